@@ -12,6 +12,7 @@
 
 #define GO_ON OUTCOMES
 
+#define TCP_FLAGS_AT 13
 #define TCP_FIN 0x01
 #define TCP_SYN 0x02
 #define TCP_RST 0x04
@@ -27,6 +28,12 @@ struct packet {
 	bool dont_fragment;
 	bool has_ports;
 };
+
+/* Not by `struct ethhdr`, which is packed, and so read byte by byte. */
+static __always_inline __be16 *ether_type(void *frame)
+{
+	return frame + 2 * ETH_ALEN;
+}
 
 /* Whether it is the first packet of a TCP connection. */
 static __always_inline bool is_syn(const struct packet *p)
@@ -68,7 +75,7 @@ static __always_inline enum outcome parse_transport(struct packet *p, void *l4, 
 	if (protocol == IPPROTO_TCP) {
 		if (length < 14 || l4 + 14 > end)
 			return DROP_L4_TRUNCATED;
-		p->tcp_flags = *(__u8 *)(l4 + 13);
+		p->tcp_flags = *(__u8 *)(l4 + TCP_FLAGS_AT);
 	} else if (length < 4 || l4 + 4 > end) {
 		return DROP_L4_TRUNCATED;
 	}
@@ -81,11 +88,10 @@ static __always_inline enum outcome parse_transport(struct packet *p, void *l4, 
 static __always_inline __u32 header_sum(__u32 a, __u32 b, __u32 c, __u32 d, __u32 e)
 {
 	__u64 sum = (__u64)a + b + c + d + e;
+	__u32 folded = (sum & 0xffff) + (sum >> 16);
 
-	sum = (sum & 0xffffffff) + (sum >> 32);
-	sum = (sum & 0xffff) + (sum >> 16);
-	sum = (sum & 0xffff) + (sum >> 16);
-	return (sum & 0xffff) + (sum >> 16);
+	/* Added to itself with its halves exchanged, a word has their sum, carry included, in the upper one. */
+	return (folded + (folded << 16 | folded >> 16)) >> 16;
 }
 
 static __always_inline enum outcome parse_v4(struct packet *p, void *data, void *end)

@@ -17,6 +17,9 @@ struct gue {
 	__be16 flags;
 };
 
+/* The compiler copies byte by byte what it does not know to be aligned; x86-64 and 64-bit Arm take words anywhere. */
+#define copy_words(to, from, bytes) __builtin_memcpy((__u64 *)(to), (const __u64 *)(from), bytes)
+
 /*
  * Whether packets may leave by an interface. Those that have this program can send what it gives them; others, such as bridges and VLANs,
  * lose it without a word.
@@ -97,8 +100,8 @@ static __always_inline void write_v6(__u32 *word, const struct packet *p, const 
 {
 	word[0] = bpf_htonl(6u << 28 | p->traffic_class << 20 | (flow & 0xfffff));
 	word[1] = bpf_htons(length - sizeof(struct ipv6hdr)) | outer_protocol(b, family) << 16 | HOP_LIMIT << 24;
-	__builtin_memcpy(word + 2, b->source, sizeof(b->source));
-	__builtin_memcpy(word + 6, b->destination, sizeof(b->destination));
+	copy_words(word + 2, b->source, sizeof(b->source));
+	copy_words(word + 6, b->destination, sizeof(b->destination));
 }
 
 /* What stands between the outer IP header and the client's packet. `length` is that of both and the packet. */
@@ -127,26 +130,33 @@ static __always_inline bool write_tunnel(void *at, void *end, const struct setti
 	return true;
 }
 
+static __always_inline void count_sent(struct service_counters *n, struct way *way, const struct packet *p)
+{
+	way->packets++;
+	way->bytes += p->length;
+	n->packets++;
+	n->bytes += p->length;
+}
+
 static __always_inline int send(struct xdp_md *ctx, const struct settings *s, const struct packet *p, const struct backend *b,
 				const struct way *way, __u32 length, __u32 id, __u64 flow, __u32 family, bool dry)
 {
 	__u32 outer = b->family == FAMILY_V4 ? sizeof(struct iphdr) : sizeof(struct ipv6hdr);
-	struct ethhdr *eth;
-	void *ip, *end;
+	void *eth, *ip, *end;
 
 	if (bpf_xdp_adjust_head(ctx, -(int)b->overhead))
 		return end_with(DROP_TX_ERROR, XDP_DROP, dry);
 	eth = (void *)(long)ctx->data;
 	end = (void *)(long)ctx->data_end;
-	ip = eth + 1;
+	ip = eth + ETH_HLEN;
 	if (ip + sizeof(struct ipv6hdr) > end) /* in IPv4, 20 bytes of it are the client's header */
 		return end_with(DROP_TX_ERROR, XDP_DROP, dry);
-	__builtin_memcpy(eth, way->macs, sizeof(way->macs));
+	copy_words(eth, way->macs, sizeof(way->macs));
 	if (b->family == FAMILY_V4) {
-		eth->h_proto = bpf_htons(ETH_P_IP);
+		*ether_type(eth) = bpf_htons(ETH_P_IP);
 		write_v4(ip, p, b, length, id, family);
 	} else {
-		eth->h_proto = bpf_htons(ETH_P_IPV6);
+		*ether_type(eth) = bpf_htons(ETH_P_IPV6);
 		write_v6(ip, p, b, length, flow, family);
 	}
 	if (!write_tunnel(ip + outer, end, s, b, length - outer, flow, family))

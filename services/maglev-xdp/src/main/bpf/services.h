@@ -41,6 +41,20 @@ static __always_inline const struct epoch *current_epoch(void)
 	return map ? bpf_map_lookup_elem(map, &zero) : NULL;
 }
 
+static __always_inline const struct backend *backend_in(__u32 row)
+{
+	__u32 zero = 0;
+	const struct backends *all = bpf_map_lookup_elem(&backends, &zero);
+
+	return all && row < BACKEND_ROWS ? &all->row[row] : NULL;
+}
+
+static __always_inline bool is_traced(const struct settings *s, const __u32 *source, __u32 family)
+{
+	return source[0] == s->tracer[0] &&
+	       (family == FAMILY_V4 || (source[1] == s->tracer[1] && source[2] == s->tracer[2] && source[3] == s->tracer[3]));
+}
+
 /* The quick hash of a destination: where its service is, and half of the hash of its connections. */
 static __always_inline __u64 destination_hash(const struct settings *s, const __u32 *address, __u32 to, __u32 family)
 {

@@ -8,6 +8,7 @@ import carousel.api.maglev.Backend.State;
 import carousel.api.maglev.VirtualAddress.FlowKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,18 @@ class ConnectionsTest {
         assertEquals(11, kernel.backend(tcp(1000, Packets.SYN)), "a SYN that comes again");
         assertEquals(11, kernel.backend(tcp(1000, Packets.ACK)));
         assertEquals(12, kernel.backend(tcp(1001, Packets.SYN)), "a new flow");
+    }
+
+    @Test
+    void knowsAFlowAsLongAsItsPacketsCome() throws IOException {
+        kernel.backend(tcp(1000, Packets.ACK));
+        kernel.install(states.slots("all", 251, SECOND).build());
+        for (int i = 0; i < 3; i++) {
+            kernel.age(Duration.ofMinutes(10));
+            assertEquals(11, kernel.backend(tcp(1000, Packets.ACK)));
+        }
+        kernel.age(Duration.ofMinutes(16));
+        assertEquals(12, kernel.backend(tcp(1000, Packets.ACK)));
     }
 
     @Test

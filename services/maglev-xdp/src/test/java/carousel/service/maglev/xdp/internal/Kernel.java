@@ -8,6 +8,7 @@ import carousel.api.maglev.ForwardingState;
 import carousel.api.os.SystemCallException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -24,11 +25,12 @@ final class Kernel {
 
     final KernelState state;
     final ConnectionTable connections;
+    private final ByteBuffer table;
 
     private Kernel(KernelState state, int buckets) throws IOException {
         this.state = state;
-        connections = new ConnectionTable(
-                state.program().memory("connections", (long) buckets * ConnectionTable.BUCKET_BYTES));
+        table = state.program().memory("connections", (long) buckets * ConnectionTable.BUCKET_BYTES);
+        connections = new ConnectionTable(table);
     }
 
     /** The program with a state; skips the test where none can be loaded. */
@@ -79,6 +81,18 @@ final class Kernel {
             program.clear("outcomes", row, Long.BYTES);
         }
         program.clear("processors", 0, PROCESSOR_BYTES);
+    }
+
+    /** Moves back the time when each flow was seen, which is in units of 2^32 ns. */
+    void age(Duration time) {
+        long seenBits = 0x1ffL << 16;
+        long older = (time.toNanos() >> 32) << 16;
+        for (int at = 0; at < table.capacity(); at += Long.BYTES) {
+            long connection = table.getLong(at);
+            if (connection != 0) {
+                table.putLong(at, (connection & ~seenBits) | ((connection - older) & seenBits));
+            }
+        }
     }
 
     TestRun.Result run(ByteBuffer packet) throws IOException {

@@ -152,11 +152,13 @@ class OracleTest {
         int flow = random.nextInt(FLOWS);
         int[] flags = {Packets.SYN, Packets.ACK, Packets.ACK, Packets.ACK, Packets.FIN | Packets.ACK, Packets.RST};
         int flag = flags[random.nextInt(flags.length)];
-        ByteBuffer packet = switch (flow % 5) {
+        ByteBuffer packet = switch (flow % 8) {
             case 0 -> Packets.tcp("10.9.1." + flow % 7, flow, States.WEB, 80, flag);
             case 1 -> Packets.udp("10.9.1." + flow % 7, flow, States.WEB, 53, random.nextInt(30));
             case 2 -> Packets.tcp("10.9.1." + flow % 7, flow, States.WEB, 8080, flag);
             case 3 -> Packets.udp("2001:db8::" + flow % 7, flow, States.WEB6, 53, random.nextInt(30));
+            case 4 -> Packets.udp("10.9.1." + flow % 7, flow, States.WEB, 123, random.nextInt(30));
+            case 5 -> Packets.udp("2001:db8::" + flow % 7, flow, States.WEB6, 123, random.nextInt(30));
             default -> Packets.tcp("2001:db8::" + flow % 7, flow, States.WEB6, 443, flag);
         };
         if (random.nextBoolean()) {
@@ -179,6 +181,8 @@ class OracleTest {
                 .address("web", States.WEB, 6, 80, "all", FlowKey.FIVE_TUPLE)
                 .address("dns", States.WEB, 17, 0, "all", FlowKey.THREE_TUPLE)
                 .address("any", States.WEB, 0, 0, "some", FlowKey.SOURCE_PORT)
+                .address("time", States.WEB, 17, 123, "all", FlowKey.FIVE_TUPLE)
+                .address("time6", States.WEB6, 17, 123, "some", FlowKey.FIVE_TUPLE)
                 .address("web6", States.WEB6, 6, 443, "all", FlowKey.FIVE_TUPLE)
                 .address("dns6", States.WEB6, 17, 53, "some", FlowKey.SOURCE);
         states.connections = 1 << 18; // so that neither plane runs out of places
