@@ -1,7 +1,6 @@
 package carousel.api.maglev;
 
 import java.nio.IntBuffer;
-import java.util.Arrays;
 
 /** A Maglev table: unsigned flow hash modulo {@link #size} is the slot, which names a backend. Never changes. */
 public final class LookupTable {
@@ -14,8 +13,14 @@ public final class LookupTable {
     /** Keeps a copy of the places in the pool's list, one for each slot. */
     public LookupTable(int... slots) {
         this.slots = slots.clone();
-        highest = Arrays.stream(slots).max().orElse(-1);
-        if (Arrays.stream(slots).anyMatch(slot -> slot < 0)) {
+        int most = -1;
+        int allBits = 0;
+        for (int backend : slots) {
+            most = Math.max(most, backend);
+            allBits |= backend;
+        }
+        highest = most;
+        if (allBits < 0) {
             throw new IllegalArgumentException("A slot without a backend.");
         }
     }

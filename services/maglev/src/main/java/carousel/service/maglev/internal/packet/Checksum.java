@@ -32,4 +32,9 @@ final class Checksum {
     static short of(long sum) {
         return (short) ~fold(sum);
     }
+
+    /** The sum of eight bytes. */
+    static long halves(long word) {
+        return (word >>> Integer.SIZE) + (word & 0xffff_ffffL);
+    }
 }

@@ -27,25 +27,21 @@ final class Encapsulation {
 
     private final Backend.Encapsulation kind;
     private final boolean isV6;
-    private final ByteBuffer source;
-    private final ByteBuffer destination;
+    private final AddressWords source;
+    private final AddressWords destination;
     private final int guePort;
 
-    /** What the outer IPv4 header's checksum has in all packets. */
-    private final long constantSum;
+    /** Both, as they stand in a header of IPv4. */
+    private final long addressesV4;
 
     /** @param source of the backend's family */
     Encapsulation(Backend.Encapsulation kind, InetAddress source, InetAddress destination, int guePort) {
         this.kind = kind;
         this.isV6 = !(destination instanceof Inet4Address);
-        this.source = ByteBuffer.wrap(source.getAddress());
-        this.destination = ByteBuffer.wrap(destination.getAddress());
+        this.source = AddressWords.of(source);
+        this.destination = AddressWords.of(destination);
         this.guePort = guePort;
-        constantSum = Checksum.add(
-                Checksum.add(0, this.source, 0, this.source.capacity()),
-                this.destination,
-                0,
-                this.destination.capacity());
+        addressesV4 = (this.source.low() << Integer.SIZE) | this.destination.low();
     }
 
     int overheadBytes() {
@@ -107,13 +103,12 @@ final class Encapsulation {
         int first = 0x4500_0000 | (packet.trafficClass << Short.SIZE) | (packet.end - at);
         int second = packet.dontFragment ? 0x4000 : identification << Short.SIZE;
         int third = (TIME_TO_LIVE << 24) | (protocol << Short.SIZE);
-        long sum = constantSum + (first & 0xffff_ffffL) + (second & 0xffff_ffffL) + third;
+        long sum = Checksum.halves(addressesV4) + (first & 0xffff_ffffL) + (second & 0xffff_ffffL) + third;
         ByteBuffer bytes = packet.bytes;
         bytes.putInt(at, first);
         bytes.putInt(at + 4, second);
         bytes.putInt(at + 8, third | (Checksum.of(sum) & 0xffff));
-        bytes.putInt(at + 12, source.getInt(0));
-        bytes.putInt(at + 16, destination.getInt(0));
+        bytes.putLong(at + 12, addressesV4);
         packet.start = at;
     }
 
@@ -122,10 +117,10 @@ final class Encapsulation {
         ByteBuffer bytes = packet.bytes;
         bytes.putInt(at, 0x6000_0000 | (packet.trafficClass << 20) | ((int) packet.hash & 0xf_ffff));
         bytes.putInt(at + 4, ((packet.end - payload) << Short.SIZE) | (protocol << Byte.SIZE) | TIME_TO_LIVE);
-        bytes.putLong(at + 8, source.getLong(0));
-        bytes.putLong(at + 16, source.getLong(8));
-        bytes.putLong(at + 24, destination.getLong(0));
-        bytes.putLong(at + 32, destination.getLong(8));
+        bytes.putLong(at + 8, source.high());
+        bytes.putLong(at + 16, source.low());
+        bytes.putLong(at + 24, destination.high());
+        bytes.putLong(at + 32, destination.low());
         packet.start = at;
     }
 }

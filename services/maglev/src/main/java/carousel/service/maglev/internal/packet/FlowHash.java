@@ -66,17 +66,17 @@ final class FlowHash {
         return hash(3);
     }
 
-    /** Two rounds for each word, and four at the end. */
+    /** Two rounds for each word, and twice two at the end: a loop of a fixed length, which the compiler unrolls. */
     private long hash(int count) {
         long a = first ^ 0x736f_6d65_7073_6575L;
         long b = second ^ 0x646f_7261_6e64_6f6dL;
         long c = first ^ 0x6c79_6765_6e65_7261L;
         long d = second ^ 0x7465_6462_7974_6573L;
-        for (int i = 0; i <= count; i++) {
+        for (int i = 0; i < count + 2; i++) {
             long word = i < count ? words[i] : 0;
-            c ^= i < count ? 0 : 0xff;
+            c ^= i == count ? 0xff : 0;
             d ^= word;
-            for (int round = i < count ? 2 : 4; round > 0; round--) {
+            for (int round = 0; round < 2; round++) {
                 a += b;
                 b = Long.rotateLeft(b, 13) ^ a;
                 a = Long.rotateLeft(a, 32);

@@ -49,22 +49,25 @@ final class Headers {
         if (totalBytes > packet.length()) {
             return DropReason.TRUNCATED;
         }
-        if (Checksum.fold(Checksum.add(0, bytes, start, start + headerBytes)) != 0xffff) {
+        long middle = bytes.getLong(start + 4);
+        long addresses = bytes.getLong(start + 12);
+        long sum = Integer.toUnsignedLong(first) + Checksum.halves(middle) + Checksum.halves(addresses);
+        if (Checksum.fold(Checksum.add(sum, bytes, start + V4_BYTES, start + headerBytes)) != 0xffff) {
             return DropReason.IP_CHECKSUM;
         }
         packet.end = start + totalBytes;
         packet.transport = start + headerBytes;
         packet.trafficClass = first >>> Short.SIZE & 0xff;
-        int second = bytes.getInt(start + 4);
+        int second = (int) (middle >>> Integer.SIZE);
         packet.dontFragment = (second & 0x4000) != 0;
         packet.identification = second >>> Short.SIZE;
         Flow flow = packet.flow;
         flow.isV6 = false;
-        flow.protocol = bytes.get(start + 9) & 0xff;
+        flow.protocol = (int) middle >>> Short.SIZE & 0xff;
         flow.sourceHigh = 0;
-        flow.sourceLow = bytes.getInt(start + 12) & 0xffff_ffffL;
+        flow.sourceLow = addresses >>> Integer.SIZE;
         flow.destinationHigh = 0;
-        flow.destinationLow = bytes.getInt(start + 16) & 0xffff_ffffL;
+        flow.destinationLow = addresses & 0xffff_ffffL;
         if ((second & 0x3fff) == 0) {
             return readTransport(packet);
         }

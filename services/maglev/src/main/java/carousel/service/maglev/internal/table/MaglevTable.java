@@ -55,7 +55,7 @@ public final class MaglevTable {
             skip[i] = (int) Long.remainderUnsigned(XxHash64.hash(name, 1), size - 1L) + 1;
         }
         int[] slots = new int[size];
-        Arrays.fill(slots, -1);
+        boolean[] taken = new boolean[size]; // a quarter of the table: the search stays in the caches
         int filled = 0;
         for (long turn = 1; filled < size; turn++) {
             for (int i = 0; i < count && filled < size; i++) {
@@ -63,21 +63,23 @@ public final class MaglevTable {
                     continue;
                 }
                 due[i] += heaviest;
-                int slot = next[i];
-                while (slots[slot] >= 0) {
-                    slot = step(slot, skip[i], size);
-                }
-                slots[slot] = i;
-                next[i] = step(slot, skip[i], size);
+                next[i] = take(taken, next[i], skip[i]);
+                slots[next[i]] = i;
                 filled++;
             }
         }
         return new LookupTable(slots);
     }
 
-    /** Without a product or a sum that could leave the range of an int. */
-    private static int step(int slot, int skip, int size) {
-        int left = size - skip;
-        return slot >= left ? slot - left : slot + skip;
+    /** Takes the first free slot on a backend's way, which passes all of them. */
+    private static int take(boolean[] taken, int from, int skip) {
+        int back = taken.length - skip;
+        int slot = from;
+        while (taken[slot]) {
+            slot -= back;
+            slot += (slot >> 31) & taken.length; // without a branch, which no processor could foresee
+        }
+        taken[slot] = true;
+        return slot;
     }
 }
