@@ -162,6 +162,12 @@ public final class ProgramBench {
         return loads;
     }
 
+    /** One from the middle of a TCP connection, from its IP header on. */
+    static byte[] establishedPacket() throws IOException {
+        byte[] frame = frame("10.9.0.0", "192.0.2.10", TCP, 80, ACK);
+        return Arrays.copyOfRange(frame, ETHERNET_BYTES, frame.length);
+    }
+
     private static byte[] frame(String from, String to, int protocol, int port, int flags) throws IOException {
         byte[] source = InetAddress.getByName(from).getAddress();
         byte[] destination = InetAddress.getByName(to).getAddress();
@@ -193,7 +199,7 @@ public final class ProgramBench {
     }
 
     /** A thousand backends of each kind of address, with tables of the usual size. */
-    private static ForwardingState state(int newFlowsPerSecond) throws IOException {
+    static ForwardingState state(int newFlowsPerSecond) throws IOException {
         return BenchStates.state(
                 newFlowsPerSecond,
                 List.of(),
