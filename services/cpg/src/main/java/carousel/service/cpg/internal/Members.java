@@ -4,6 +4,7 @@ import carousel.api.cpg.GroupMember;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The members of a group in ascending order. Who joins or leaves costs a copy, and no listener that is told of all needs another. */
 final class Members {
@@ -42,6 +43,13 @@ final class Members {
         more[place] = member;
         sorted = more;
         return true;
+    }
+
+    /** Adds some that are no members yet, with one copy for all. */
+    void addAll(List<GroupMember> newcomers) {
+        sorted = Stream.concat(Arrays.stream(sorted), newcomers.stream())
+                .sorted()
+                .toArray(GroupMember[]::new);
     }
 
     /** False when it is none. */

@@ -9,12 +9,9 @@ import carousel.api.totem.RingId;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -40,7 +37,7 @@ final class MembershipSync {
     /** Those of {@link #activated} that did not come along at some change since. */
     private final TreeSet<Integer> left = new TreeSet<>();
 
-    private final Map<Integer, Set<CpgMessages.Listed>> joinLists = new TreeMap<>();
+    private final Map<GroupName, ListedMembers> joinLists = new TreeMap<>();
     private boolean downListSent;
     /** Lists of processes that are still to be sent, this node's and its satellites'. */
     private final Queue<JoinList> unsent = new ArrayDeque<>();
@@ -110,9 +107,11 @@ final class MembershipSync {
     }
 
     void joinListReceived(int node, ByteBuffer message) {
-        Set<CpgMessages.Listed> list = joinLists.computeIfAbsent(node, unused -> new HashSet<>());
         for (int i = 0; i < CpgMessages.joinListEntries(message); i++) {
-            list.add(CpgMessages.joinListEntry(message, i));
+            CpgMessages.Listed process = CpgMessages.joinListEntry(message, i);
+            joinLists
+                    .computeIfAbsent(process.group(), unused -> new ListedMembers())
+                    .add(new GroupMember(node, process.processId()));
         }
     }
 
@@ -125,7 +124,7 @@ final class MembershipSync {
     void activate() {
         groups.forEach(this::dropLostNodes);
         groups.forEach(this::dropUnlistedProcesses);
-        addListedProcesses();
+        joinLists.forEach(this::addListedProcesses);
         groups.forEach(groups::forgetIfEmpty);
         activated = members;
         activatedRing = ring;
@@ -158,38 +157,25 @@ final class MembershipSync {
     }
 
     private void dropUnlistedProcesses(Group group) {
+        ListedMembers listed = joinLists.getOrDefault(group.name(), new ListedMembers());
         for (GroupMember member : group.members().list()) {
-            Set<CpgMessages.Listed> list = joinLists.getOrDefault(member.nodeId(), Set.of());
-            boolean listed = list.contains(new CpgMessages.Listed(member.processId(), group.name()));
-            if (member.nodeId() != service.nodeId() && !listed) {
+            if (member.nodeId() != service.nodeId() && !listed.contains(member)) {
                 group.members().remove(member);
                 group.announce(List.of(new Changed(member, Reason.PROCDOWN)), List.of());
             }
         }
     }
 
-    private void addListedProcesses() {
-        Map<GroupName, List<Changed>> joined = new HashMap<>();
-        joinLists.forEach((node, list) -> {
-            if (node != service.nodeId()) {
-                for (CpgMessages.Listed process : list) {
-                    GroupMember member = new GroupMember(node, process.processId());
-                    if (groups.make(process.group()).members().add(member)) {
-                        joined.computeIfAbsent(process.group(), unused -> new ArrayList<>())
-                                .add(new Changed(member, Reason.NODEUP));
-                    }
-                }
-            }
-        });
-        groups.forEach(group -> {
-            List<Changed> ofGroup = joined.get(group.name());
-            if (ofGroup != null) {
-                group.announce(
-                        List.of(),
-                        ofGroup.stream()
-                                .sorted((a, b) -> a.member().compareTo(b.member()))
-                                .toList());
-            }
-        });
+    private void addListedProcesses(GroupName name, ListedMembers listed) {
+        Group group = groups.make(name);
+        List<GroupMember> joined = listed.list().stream()
+                .filter(member ->
+                        member.nodeId() != service.nodeId() && !group.members().contains(member))
+                .distinct()
+                .toList();
+        if (!joined.isEmpty()) {
+            group.members().addAll(joined);
+            group.announce(List.of(), List.copyOf(CpgService.changes(joined, Reason.NODEUP)));
+        }
     }
 }
