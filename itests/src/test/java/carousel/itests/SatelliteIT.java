@@ -194,9 +194,9 @@ class SatelliteIT {
         awaitParent("\\d");
     }
 
-    /** Before it is used; use takes it past this bound (docs/performance.md). */
+    /** Behind all use. */
     @Test
-    @Order(0)
+    @Order(8)
     void satelliteIsSmall() throws Exception {
         long kilobytes = NodeMemory.anonymousKilobytes(satellite.pid());
         assertTrue(kilobytes < 80_000, "it has " + kilobytes + " kB in memory");
@@ -283,7 +283,7 @@ class SatelliteIT {
     }
 
     @Test
-    @Order(8)
+    @Order(9)
     void shutdownIsTheSatellitesAlone() throws Exception {
         tool(PLACE, "corosync-cfgtool", "-H");
         assertEquals(0, satellite.awaitExit());

@@ -3,16 +3,13 @@ package carousel.tls;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ImmediateExecutor;
-import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.MessageDigest;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
-import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
@@ -21,7 +18,6 @@ import javax.net.ssl.X509TrustManager;
 /** TLS 1.3 between those that have the cluster's key, and nobody else. */
 public final class ClusterTls {
     private static final String VERSION = "TLSv1.3";
-    private static final char[] NO_PASSWORD = {};
 
     private final byte[] clusterKey;
     private final SSLContext context;
@@ -39,22 +35,12 @@ public final class ClusterTls {
     }
 
     private static SSLContext context(byte[] clusterKey, String own, String peer) throws GeneralSecurityException {
-        KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
-        keys.init(store(Credentials.make(clusterKey, own)), NO_PASSWORD);
         SSLContext made = SSLContext.getInstance(VERSION);
-        made.init(keys.getKeyManagers(), new TrustManager[] {new Trust(clusterKey, peer)}, null);
+        made.init(
+                new KeyManager[] {new OwnKey(Credentials.make(clusterKey, own))},
+                new TrustManager[] {new Trust(clusterKey, peer)},
+                null);
         return made;
-    }
-
-    private static KeyStore store(Credentials own) throws GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        try {
-            store.load(null, NO_PASSWORD);
-        } catch (IOException e) {
-            throw new GeneralSecurityException(e);
-        }
-        store.setKeyEntry("own", own.key(), NO_PASSWORD, new Certificate[] {own.certificate()});
-        return store;
     }
 
     /** Whether it was made with this key. */
