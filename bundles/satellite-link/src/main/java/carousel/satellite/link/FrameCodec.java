@@ -37,9 +37,16 @@ public final class FrameCodec {
 
     /** The bytes of a frame; the caller's to release. */
     public static ByteBuf encode(ByteBufAllocator allocator, Frame frame) {
-        ByteBuf out = allocator.buffer(firstCapacity(frame)).writeInt(0);
-        put(out, frame);
-        return out.setInt(0, out.readableBytes() - LENGTH_BYTES);
+        ByteBuf out = allocator.buffer(firstCapacity(frame));
+        append(out, frame);
+        return out;
+    }
+
+    /** Writes a frame behind others. */
+    public static void append(ByteBuf out, Frame frame) {
+        int start = out.writerIndex();
+        put(out.writeInt(0), frame);
+        out.setInt(start, out.writerIndex() - start - LENGTH_BYTES);
     }
 
     private static int firstCapacity(Frame frame) {

@@ -43,6 +43,9 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         void closed(LinkChannel channel, String reason);
     }
 
+    /** What a record of TLS holds: sending more at once saves nothing. */
+    public static final int RECORD_BYTES = 16 << 10;
+
     /** Longest frame: the ring's longest message with its fields. */
     private static final int MAX_FRAME_BYTES = Totem.MAX_MESSAGE_BYTES + 1024;
 
@@ -55,6 +58,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     private final Listener listener;
     private final Channel channel;
     private @Nullable String reason;
+    private int queuedBytes;
     /** Whether this end has not read for a while, so that silence may be its own doing. */
     private boolean deaf;
 
@@ -104,14 +108,21 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         var unused = channel.writeAndFlush(FrameCodec.encode(channel.alloc(), frame));
     }
 
-    /** Queues the bytes of a frame, which others may get too; {@link #flush} sends them. */
-    public void write(ByteBuf frame) {
-        var unused = channel.write(frame.retainedDuplicate());
+    /** Queues the bytes of frames, which others may get too. They are sent by {@link #flush}, or when they fill a record. */
+    public void write(ByteBuf frames) {
+        queuedBytes += frames.readableBytes();
+        var unused = channel.write(frames.retainedDuplicate());
+        if (queuedBytes >= RECORD_BYTES) {
+            flush();
+        }
     }
 
     /** Sends what was queued. */
     public void flush() {
-        channel.flush();
+        if (queuedBytes > 0) {
+            queuedBytes = 0;
+            channel.flush();
+        }
     }
 
     /** Tells the peer why, and closes. */
@@ -176,7 +187,8 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
             if (handshake.isSuccess()) {
                 listener.proved(this);
             } else {
-                close("it did not prove that it has this cluster's key: " + innermost(handshake.cause()));
+                close("it did not prove that it has this cluster's key or certificate: "
+                        + innermost(handshake.cause()));
             }
         } else if (event instanceof IdleStateEvent idle) {
             if (idle.state() != IdleState.READER_IDLE) {

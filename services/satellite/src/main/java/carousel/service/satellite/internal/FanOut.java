@@ -2,25 +2,49 @@ package carousel.service.satellite.internal;
 
 import carousel.api.cpg.RelayListener;
 import carousel.api.loop.EventLoop;
+import carousel.api.loop.LoopTimer;
 import carousel.api.totem.RingId;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.FrameCodec;
+import carousel.satellite.link.LinkChannel;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries what the ring says to satellites: a message becomes bytes once, however many get it, and what a turn of the loop brings leaves together. On the loop
  * only.
  */
 final class FanOut implements RelayListener {
+    /** Satellites that are sent to in one turn of the loop: the token does not wait for hundreds of system calls. */
+    private static final int FLUSHED_AT_ONCE = 48;
+
+    /** Time from one such turn to the next, for each further satellite in it. Without a rest, a trickle of messages would take a whole processor. */
+    private static final long FLUSH_NANOS = 75_000;
+
+    /** Frames in a row for the same satellites, with the connections that these had at the first. */
+    private record Batch(List<Integer> satellites, List<Connection> receivers, ByteBuf frames) {
+        boolean isFull() {
+            return frames.readableBytes() >= LinkChannel.RECORD_BYTES;
+        }
+
+        boolean isFor(List<Integer> others) {
+            return satellites.equals(others); // mostly the same list, which takes no time
+        }
+    }
+
     private final EventLoop loop;
     private final Map<Integer, Connection> connections;
     private final Set<Connection> unflushed = new LinkedHashSet<>();
+    private final LoopTimer rest;
+    private long nextFlushNanos;
+    private @Nullable Batch batch;
     private boolean flushScheduled;
 
     /**
@@ -31,10 +55,13 @@ final class FanOut implements RelayListener {
     FanOut(EventLoop loop, Map<Integer, Connection> connections) {
         this.loop = loop;
         this.connections = connections;
+        rest = loop.newTimer(this::flushIfDue);
+        nextFlushNanos = loop.nanoTime();
     }
 
     @Override
     public void ringChanging(List<Integer> satellites, List<Integer> transitional, List<Integer> members, RingId ring) {
+        writeBatch(); // this is the first frame of a new connection, which a batch does not know
         tell(satellites, new Frame.Ring(transitional, members, ring));
     }
 
@@ -49,26 +76,47 @@ final class FanOut implements RelayListener {
     }
 
     private void tell(List<Integer> satellites, Frame frame) {
-        ByteBuf bytes = FrameCodec.encode(ByteBufAllocator.DEFAULT, frame);
-        for (int satellite : satellites) {
-            Connection connection = connections.get(satellite);
-            if (connection != null) {
-                connection.write(bytes);
-                unflushed.add(connection);
-            }
+        Batch open = batch;
+        if (open != null && !open.isFull() && open.isFor(satellites)) {
+            FrameCodec.append(open.frames, frame);
+        } else {
+            writeBatch();
+            List<Connection> receivers = satellites.stream()
+                    .map(connections::get)
+                    .filter(Objects::nonNull)
+                    .toList();
+            batch = new Batch(satellites, receivers, FrameCodec.encode(ByteBufAllocator.DEFAULT, frame));
         }
-        bytes.release();
         if (!flushScheduled) {
             flushScheduled = true;
-            loop.execute(this::flush);
+            loop.execute(this::flushIfDue);
         }
     }
 
-    private void flush() {
+    private void writeBatch() {
+        Batch full = batch;
+        if (full != null) {
+            batch = null;
+            full.receivers.forEach(connection -> connection.write(full.frames));
+            unflushed.addAll(full.receivers);
+            full.frames.release();
+        }
+    }
+
+    private void flushIfDue() {
         flushScheduled = false;
-        List<Connection> written = List.copyOf(unflushed);
-        unflushed.clear();
-        written.forEach(Connection::flush);
+        writeBatch();
+        long nowNanos = loop.nanoTime();
+        if (nowNanos - nextFlushNanos >= 0) {
+            List<Connection> longestWaiting =
+                    unflushed.stream().limit(FLUSHED_AT_ONCE).toList();
+            longestWaiting.forEach(unflushed::remove);
+            nextFlushNanos = nowNanos + (longestWaiting.size() - 1) * FLUSH_NANOS;
+            longestWaiting.forEach(Connection::flush);
+        }
+        if (!unflushed.isEmpty()) {
+            rest.start(Math.max(0, nextFlushNanos - loop.nanoTime()));
+        }
     }
 
     @Override

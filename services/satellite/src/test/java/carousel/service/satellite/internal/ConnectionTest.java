@@ -10,6 +10,7 @@ import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupRelay;
 import carousel.api.cpg.RelayListener;
 import carousel.api.totem.RingId;
+import carousel.itest.doubles.ManualLoop;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.LinkChannel;
 import io.netty.buffer.ByteBuf;
@@ -20,7 +21,11 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /** A parent's end, with a satellite that says what the test wants. */
@@ -120,7 +125,7 @@ class ConnectionTest {
     }
 
     /** All that went to the satellite, frames among each other. */
-    private String sent() {
+    private static String sent(EmbeddedChannel wire) {
         StringBuilder text = new StringBuilder();
         for (ByteBuf bytes = wire.readOutbound(); bytes != null; bytes = wire.readOutbound()) {
             text.append(bytes.toString(StandardCharsets.UTF_8));
@@ -132,7 +137,7 @@ class ConnectionTest {
     @Test
     void satelliteOfAnotherIdIsRefused() {
         greet(1, "cluster", 7);
-        assertTrue(sent().contains("it is satellite 7, not 1001 (edge)"));
+        assertTrue(sent(wire).contains("it is satellite 7, not 1001 (edge)"));
         assertEquals(List.of("in vain: it is satellite 7, not 1001 (edge)"), log);
         assertFalse(wire.isOpen());
     }
@@ -183,11 +188,89 @@ class ConnectionTest {
     @Test
     void whoDoesNotReadIsCutOff() {
         begin();
-        sent();
+        sent(wire);
         ByteBuf large = Unpooled.wrappedBuffer(new byte[2000]);
         wire.unsafe().outboundBuffer().setUserDefinedWritability(1, false); // as when the socket takes no more
         connection.write(large);
         assertEquals(List.of("dismiss 1001 NODEDOWN", "lost: it does not read what it is sent"), log);
+    }
+
+    /** Many satellites behind one {@link FanOut}. */
+    @Nested
+    final class Many {
+        private static final int COUNT = 300;
+
+        private final ManualLoop loop = new ManualLoop();
+        private final Map<Integer, Connection> connections = new HashMap<>();
+        private final List<Integer> all = IntStream.range(0, COUNT).boxed().toList();
+        private final List<EmbeddedChannel> wires =
+                all.stream().map(this::connect).toList();
+        private final FanOut fanOut = new FanOut(loop, connections);
+
+        private EmbeddedChannel connect(int id) {
+            EmbeddedChannel own = new EmbeddedChannel();
+            Connection made = new Connection(
+                    new Satellite(id, "edge", new InetSocketAddress(0), List.of()), new Relay(), new Parent());
+            made.opened(LinkChannel.of(own, new ChannelInboundHandlerAdapter(), 1 << 20, made));
+            connections.put(id, made);
+            return own;
+        }
+
+        private void deliver(List<Integer> satellites, String text) {
+            fanOut.delivered(satellites, 1, StandardCharsets.UTF_8.encode(text));
+        }
+
+        private long reached() {
+            return wires.stream()
+                    .filter(own -> !own.outboundMessages().isEmpty())
+                    .count();
+        }
+
+        private static String letters(EmbeddedChannel own) {
+            return sent(own).replaceAll("[^a-z]", "");
+        }
+
+        @Test
+        void eachGetsItsOwnMessagesInOrder() {
+            deliver(all, "a");
+            deliver(all, "b");
+            deliver(List.of(7), "c");
+            deliver(all, "d");
+            loop.run();
+            loop.advanceMillis(25);
+            all.forEach(id -> assertEquals(id == 7 ? "abcd" : "abd", letters(wires.get(id))));
+            assertEquals(0, loop.runningTimers());
+        }
+
+        @Test
+        void steadyTrickleReachesAllInTurns() {
+            deliver(all, "a");
+            loop.run();
+            assertEquals(48, reached());
+            for (int millis = 0; millis < 25; millis++) {
+                deliver(all, "b");
+                loop.run();
+                loop.advanceMillis(1);
+            }
+            assertEquals(COUNT, reached());
+        }
+
+        @Test
+        void wholeRecordsDoNotWait() {
+            deliver(all, "a".repeat(LinkChannel.RECORD_BYTES));
+            loop.run();
+            assertEquals(COUNT, reached());
+        }
+
+        @Test
+        void nextConnectionGetsNothingThatWasForTheOneBefore() {
+            deliver(List.of(7), "old");
+            EmbeddedChannel next = connect(7);
+            fanOut.ringChanging(List.of(7), List.of(), List.of(1), RingId.NONE);
+            deliver(List.of(7), "new");
+            loop.run();
+            assertEquals("new", letters(next));
+        }
     }
 
     @Test
