@@ -3,10 +3,15 @@ package carousel.satellite.link;
 import carousel.api.config.ClusterConfiguration;
 import carousel.tls.ClusterKey;
 import carousel.tls.ClusterTls;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** TLS between a parent and a satellite of the same cluster. */
 public final class LinkSecurity {
@@ -30,8 +35,7 @@ public final class LinkSecurity {
 
     private static final long HANDSHAKE_SECONDS = 5;
 
-    private final Role role;
-    private final ClusterTls tls;
+    private final Function<InetSocketAddress, SslHandler> handlers;
 
     /**
      * Makes a key pair for this process; takes longer than a loop may wait.
@@ -39,19 +43,33 @@ public final class LinkSecurity {
      * @param clusterKey the content of the cluster's authkey
      */
     public LinkSecurity(byte[] clusterKey, Role role) throws GeneralSecurityException {
-        this.role = role;
-        tls = new ClusterTls(clusterKey, role.purpose, role.peer().purpose);
+        ClusterTls tls = new ClusterTls(clusterKey, role.purpose, role.peer().purpose);
+        handlers = satellite -> tls.newHandler(role == Role.PARENT);
     }
 
-    /** By the key of a node's cluster. The ring's traffic may be clear: satellites prove that they have the key nevertheless. */
+    LinkSecurity(SslContext certified) {
+        handlers = satellite -> certified.newHandler(
+                ByteBufAllocator.DEFAULT,
+                satellite.getAddress().getHostAddress(),
+                satellite.getPort(),
+                ForkJoinPool.commonPool());
+    }
+
+    /** By the certificates that a node's configuration names, else by the key of its cluster, also where the ring's traffic is clear. */
     public static LinkSecurity of(ClusterConfiguration configuration, Role role)
             throws IOException, GeneralSecurityException {
-        return new LinkSecurity(ClusterKey.of(configuration.knet().crypto(), configuration.keys()), role);
+        return Certificates.areWanted(configuration.keys())
+                ? new LinkSecurity(Certificates.context(configuration.keys(), role))
+                : new LinkSecurity(ClusterKey.of(configuration.knet().crypto(), configuration.keys()), role);
     }
 
-    /** What seals one connection. */
-    public SslHandler newHandler() {
-        SslHandler handler = tls.newHandler(role == Role.PARENT);
+    /**
+     * What seals one connection.
+     *
+     * @param satellite where the satellite listens
+     */
+    public SslHandler newHandler(InetSocketAddress satellite) {
+        SslHandler handler = handlers.apply(satellite);
         handler.setHandshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
         return handler;
     }

@@ -62,7 +62,7 @@ final class Entrance implements LinkChannel.Listener {
                         .childHandler(new ChannelInitializer<Channel>() {
                             @Override
                             protected void initChannel(Channel arriving) {
-                                arrived(arriving, () -> security.newHandler());
+                                arrived(arriving, () -> security.newHandler(place));
                             }
                         }),
                 place,

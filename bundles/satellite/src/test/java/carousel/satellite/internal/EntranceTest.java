@@ -93,7 +93,7 @@ class EntranceTest {
                     .handler(new ChannelInitializer<Channel>() {
                         @Override
                         protected void initChannel(Channel channel) {
-                            LinkChannel.of(channel, security.newHandler(), 1 << 20, Caller.this);
+                            LinkChannel.of(channel, security.newHandler(place), 1 << 20, Caller.this);
                         }
                     })
                     .connect(place);

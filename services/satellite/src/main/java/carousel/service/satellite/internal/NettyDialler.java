@@ -10,6 +10,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
 
 /** Connects by TCP, on the node's loop. */
@@ -28,6 +29,7 @@ record NettyDialler(NettyEventLoop loop, LinkSecurity security) implements Diall
 
     @Override
     public void call(Connection connection) {
+        InetSocketAddress address = connection.satellite().address();
         var unused = new Bootstrap()
                 .group(loop.netty())
                 .channel(LinkSockets.client(loop.netty()))
@@ -36,10 +38,11 @@ record NettyDialler(NettyEventLoop loop, LinkSecurity security) implements Diall
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        connection.opened(LinkChannel.of(channel, security.newHandler(), BACKLOG_BYTES, connection));
+                        connection.opened(
+                                LinkChannel.of(channel, security.newHandler(address), BACKLOG_BYTES, connection));
                     }
                 })
-                .connect(connection.satellite().address())
+                .connect(address)
                 .addListener(connected -> {
                     if (!connected.isSuccess()) {
                         connection.failed(String.valueOf(connected.cause().getMessage()));

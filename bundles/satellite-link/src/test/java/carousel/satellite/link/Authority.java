@@ -1,0 +1,49 @@
+package carousel.satellite.link;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** Issues certificates by the commands of docs/satellites.md. */
+final class Authority {
+    private static final Path OPENSSL = Path.of("/usr/bin/openssl");
+
+    private final Path folder;
+    private final String name;
+
+    Authority(Path folder, String name) throws IOException, InterruptedException {
+        assumeTrue(Files.isExecutable(OPENSSL), "skipped: openssl is not installed");
+        this.folder = folder;
+        this.name = name;
+        make(name, "");
+    }
+
+    /** The keys of the holder's configuration. */
+    Map<String, String> issue(String holder, String usage, String address) throws IOException, InterruptedException {
+        make(
+                holder,
+                " -CA " + name + ".pem -CAkey " + name
+                        + ".key -addext basicConstraints=CA:false -addext extendedKeyUsage=" + usage
+                        + " -addext subjectAltName=IP:" + address);
+        return Map.of(
+                "satellites.certfile", folder + "/" + holder + ".pem",
+                "satellites.keyfile", folder + "/" + holder + ".key",
+                "satellites.cafile", folder + "/" + name + ".pem");
+    }
+
+    private void make(String holder, String options) throws IOException, InterruptedException {
+        String command = OPENSSL + " req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 1 -subj /CN="
+                + holder + " -keyout " + holder + ".key -out " + holder + ".pem" + options;
+        Process openssl = new ProcessBuilder(command.split(" ", -1))
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String said = new String(openssl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, openssl.waitFor(), said);
+    }
+}
