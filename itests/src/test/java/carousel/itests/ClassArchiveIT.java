@@ -59,6 +59,14 @@ class ClassArchiveIT {
         assertEquals(new Used(false, false), usedByReady(fourth));
     }
 
+    /** The larger a distribution, the likelier a collection between the stop of its bundles and the writing of the archive. */
+    @Test
+    void archiveHasTheClassesOfBundles() throws IOException {
+        Path archive = Path.of(System.getProperty("standard.dir"), "classes.jsa");
+        assertTrue(Files.readString(archive, StandardCharsets.ISO_8859_1)
+                .contains("carousel/totem/internal/TokenPassing"));
+    }
+
     /** What a node began with. */
     private record Used(boolean classArchive, boolean bundleCache) {}
 
