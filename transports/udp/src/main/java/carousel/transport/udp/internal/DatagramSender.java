@@ -25,8 +25,11 @@ final class DatagramSender {
     /** The longest UDP payload over IPv6; over IPv4 it could be 20 bytes more. */
     static final int MAX_GROUP_BYTES = 65_535 - 40 - 8;
 
-    /** A turn that sends more than this does not wait for its end: the kernel can work while the rest is made. */
-    private static final int FLUSH_BYTES = 1 << 20;
+    /**
+     * A turn that sends more than this does not wait for its end: receivers work while the rest is made. It is well below a chunk of the loop's
+     * allocator, which would take a further one from the system and give it back in every turn.
+     */
+    private static final int FLUSH_BYTES = 256 << 10;
 
     /** Promises kept for reuse: more than a turn needs, so that a queue once full leaves little behind. */
     private static final int MAX_FREE = 1024;
