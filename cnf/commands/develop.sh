@@ -21,8 +21,12 @@ test_all() {
     esac
     lock_build
     tests_begin=$instances/test.begin
-    : > "$tests_begin"
+    echo "$root" > "$tests_begin"
     run_maven verify -T 1C -Dmaven.javadoc.skip=true "$@"
+    # What the other commands need has just been built.
+    for module in itests/simulator itests/verify itests/fuzz launcher/distributions/standard; do
+        cp -p "$tests_begin" "$root/$module/target/built"
+    done
     unlock_build
     tell_slowest "$tests_begin"
     echo "all tests passed"
