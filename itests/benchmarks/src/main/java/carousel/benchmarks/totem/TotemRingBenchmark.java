@@ -36,8 +36,10 @@ import org.openjdk.jmh.annotations.Warmup;
 @Warmup(iterations = 3, time = 2)
 @Measurement(iterations = 5, time = 2)
 public class TotemRingBenchmark {
+    /** Messages of one call. */
+    public static final int BATCH = 10_000;
+
     private static final int MEMBERS = 3;
-    private static final int BATCH = 10_000;
     private static final long TOKEN_MILLIS = 1000;
     private static final int FORMING_STEPS = 10_000;
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
