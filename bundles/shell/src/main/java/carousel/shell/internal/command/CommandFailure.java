@@ -1,7 +1,9 @@
 package carousel.shell.internal.command;
 
+import java.util.function.IntSupplier;
+
 /** A command could not do what it was asked; the message is a sentence for who typed it. */
-public final class CommandFailure extends Exception {
+public final class CommandFailure extends Exception implements IntSupplier {
     private static final long serialVersionUID = 1L;
 
     private final int status;
@@ -27,6 +29,12 @@ public final class CommandFailure extends Exception {
 
     /** What the command ends with. */
     public int status() {
+        return status;
+    }
+
+    /** The status, for other bundles that run commands and cannot see this class. */
+    @Override
+    public int getAsInt() {
         return status;
     }
 }

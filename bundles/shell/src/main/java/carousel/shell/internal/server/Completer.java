@@ -49,6 +49,10 @@ final class Completer {
             Map.entry("providers", List.of("--help", "--json")),
             Map.entry("services", List.of("--help", "--json")),
             Map.entry("sam", List.of("--help", "--json")),
+            Map.entry("deploy", List.of("--help", "--json")),
+            Map.entry("undeploy", List.of("--help", "--json")),
+            Map.entry("on", List.of("--help", "--json", "--timeout")),
+            Map.entry("config", List.of("--group", "--help", "--json")),
             Map.entry("watch", List.of("--count", "--help", "--interval", "--json")),
             Map.entry("shutdown", List.of("--force")));
 
@@ -107,7 +111,7 @@ final class Completer {
         return List.of();
     }
 
-    /** Of this bundle's commands. */
+    /** Of the commands in the scope carousel. */
     private Collection<String> arguments(String function, List<String> words, String prefix) {
         String before = words.get(words.size() - 1);
         return switch (function) {
@@ -127,10 +131,31 @@ final class Completer {
                     default -> List.of();
                 };
             case "kill" -> words.size() == 1 ? vocabulary.nodeIds() : List.of();
+            case "undeploy" -> isFirstOperand(words) ? vocabulary.bundleNames() : List.of();
+            case "on" -> isFirstOperand(words) ? nodeLists(prefix) : List.of();
+            case "config" -> isFirstOperand(words) ? List.of("list", "set", "unset") : List.of();
             case "links" -> vocabulary.links();
             case "sam" -> words.size() == 1 ? SamCommand.ACTIONS : List.of();
             default -> List.of();
         };
+    }
+
+    /** Whether nothing but options, with their values, stands behind a command of cluster-wide administration. */
+    private static boolean isFirstOperand(List<String> words) {
+        int next = 1;
+        while (next < words.size() && words.get(next).startsWith("-")) {
+            next += Set.of("--group", "--timeout").contains(words.get(next)) ? 2 : 1;
+        }
+        return next == words.size();
+    }
+
+    /** All nodes, or one more behind the last comma. */
+    private List<String> nodeLists(String prefix) {
+        String chosen = prefix.substring(0, prefix.lastIndexOf(',') + 1);
+        List<String> lists = new ArrayList<>(List.of("all"));
+        vocabulary.nodeIds().forEach(id -> lists.add(chosen + id));
+        vocabulary.nodeNames().forEach(name -> lists.add(chosen + name));
+        return lists;
     }
 
     private Collection<String> cmapctl(List<String> words, String before, String prefix) {

@@ -117,6 +117,12 @@ public final class ShellServerComponent {
         }
 
         @Override
+        public List<String> nodeNames() {
+            return status().map(status -> List.copyOf(status.nodeNames().values()))
+                    .orElse(List.of());
+        }
+
+        @Override
         public List<String> links() {
             return status().map(LinkChoice::words).orElse(List.of());
         }

@@ -16,6 +16,9 @@ interface Vocabulary {
     /** Ids of all configured nodes. */
     List<String> nodeIds();
 
+    /** Names of all configured nodes. */
+    List<String> nodeNames();
+
     /** Links by all their words. */
     List<String> links();
 }

@@ -42,6 +42,11 @@ class CompleterTest {
         }
 
         @Override
+        public List<String> nodeNames() {
+            return List.of("node1", "node2");
+        }
+
+        @Override
         public List<String> links() {
             return List.of("2", "2/0", "node2", "node2/0");
         }
@@ -66,6 +71,17 @@ class CompleterTest {
                 List.of(candidates),
                 completer.complete(lineWithCursor.replace("^", ""), cursor, session),
                 lineWithCursor);
+    }
+
+    @Test
+    void completesClusterWideAdministration() {
+        assertCandidates("on ^", "1", "2", "20", "all", "node1", "node2");
+        assertCandidates("on --timeout 5 20,n^", "20,node1", "20,node2");
+        assertCandidates("on --timeout ^");
+        assertCandidates("on all ^");
+        assertCandidates("config --json --group web ^", "list", "set", "unset");
+        assertCandidates("undeploy z^", "zlib");
+        assertCandidates("deploy --j^", "--json");
     }
 
     @Test
