@@ -1,0 +1,160 @@
+package carousel.administration.internal;
+
+import carousel.api.cpg.Cpg;
+import carousel.api.quorum.Quorum;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.apache.felix.service.command.CommandProcessor;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleEvent;
+import org.osgi.framework.BundleListener;
+import org.osgi.framework.Constants;
+import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.cm.ConfigurationEvent;
+import org.osgi.service.cm.ConfigurationListener;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
+import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lets this node take part when its settings name a key. Without one it joins no group and takes no order. */
+@Component(
+        configurationPid = Settings.PID,
+        service = {Administration.class, ConfigurationListener.class},
+        immediate = true)
+public final class Administration implements ConfigurationListener {
+    private static final Logger LOG = LoggerFactory.getLogger("ADMIN");
+
+    /** For a node's reply to one step; well above the time after which a node interrupts a start. */
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private final BundleContext context;
+    private final BundleListener localBundles = this::bundleChanged;
+    private volatile @Nullable Participant participant;
+    private volatile @Nullable Initiator initiator;
+    private volatile String whyOff = "";
+
+    /** Called by DS. */
+    @Activate
+    public Administration(
+            BundleContext context,
+            Map<String, Object> properties,
+            @Reference Cpg cpg,
+            @Reference Quorum quorum,
+            @Reference ConfigurationAdmin admin,
+            @Reference CommandProcessor processor,
+            @Reference ServiceComponentRuntime components,
+            @Reference(
+                            target = "(carousel.check=signature)",
+                            cardinality = ReferenceCardinality.OPTIONAL,
+                            policyOption = ReferencePolicyOption.GREEDY)
+                    @Nullable
+                    UnaryOperator<String> signatures) {
+        this.context = context;
+        try {
+            Settings settings = Settings.of(
+                    properties, Path.of(Objects.requireNonNullElse(context.getProperty("carousel.etc"), "etc")));
+            Peers peers = new Peers(
+                    listener -> cpg.join(Peers.GROUP, listener), Seal.read(settings.key()), new SecureRandom());
+            String state = context.getProperty("carousel.state");
+            Store store = new Store(
+                    state == null ? context.getDataFile("administration").toPath() : Path.of(state, "administration"));
+            Bundles bundles = new FrameworkBundles(
+                    context,
+                    store,
+                    signatures == null ? file -> "" : signatures,
+                    bundle -> failure(components, bundle));
+            Participant started = new Participant(
+                    peers,
+                    store,
+                    bundles,
+                    new SharedConfigurations(admin, settings.groups()),
+                    new RemoteLines(processor));
+            context.addBundleListener(localBundles);
+            started.start();
+            participant = started;
+            initiator = new Initiator(
+                    peers, started.catalogue(), () -> quorum.state().quorate(), System::currentTimeMillis, PATIENCE);
+            LOG.info(
+                    "Nodes with the key {} may administer this one; its groups are {}",
+                    settings.key(),
+                    settings.groups());
+        } catch (Refusal e) {
+            whyOff = "Administration of the cluster is off on this node: " + e.reason() + ".";
+            if (properties.containsKey(Constants.SERVICE_PID)) {
+                LOG.error("{}", whyOff);
+            }
+        }
+    }
+
+    @Deactivate
+    void close() {
+        context.removeBundleListener(localBundles);
+        Participant current = participant;
+        if (current != null) {
+            current.close();
+        }
+    }
+
+    Initiator initiator() throws Refusal {
+        Initiator current = initiator;
+        if (current == null) {
+            throw new Refusal(whyOff);
+        }
+        return current;
+    }
+
+    /** A shared configuration takes the place of the node's own when that goes. */
+    @Override
+    public void configurationEvent(ConfigurationEvent event) {
+        if (event.getType() == ConfigurationEvent.CM_DELETED) {
+            retry();
+        }
+    }
+
+    /** A bundle of the node's own may be what a deployed one lacks, or what was in its way. */
+    private void bundleChanged(BundleEvent event) {
+        if ((event.getType() == BundleEvent.STARTED || event.getType() == BundleEvent.UNINSTALLED)
+                && !FrameworkBundles.isDeployed(event.getBundle())) {
+            retry();
+        }
+    }
+
+    private void retry() {
+        Participant current = participant;
+        if (current != null) {
+            current.retry();
+        }
+    }
+
+    /** A bundle is active even when its components throw. */
+    private static Optional<String> failure(ServiceComponentRuntime components, Bundle bundle) {
+        return components.getComponentDescriptionDTOs(bundle).stream()
+                .flatMap(description -> components.getComponentConfigurationDTOs(description).stream())
+                .filter(component -> component.state == ComponentConfigurationDTO.FAILED_ACTIVATION)
+                .map(component -> "its component " + component.description.name + " fails: "
+                        + cause(String.valueOf(component.failure)))
+                .findFirst();
+    }
+
+    private static String cause(String stackTrace) {
+        return stackTrace
+                .replaceFirst("(?s).*\nCaused by: ", "")
+                .lines()
+                .findFirst()
+                .orElse("");
+    }
+}

@@ -1,0 +1,67 @@
+package carousel.administration.internal;
+
+import carousel.api.os.FileErrors;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
+import java.util.zip.ZipException;
+import org.osgi.framework.Constants;
+import org.osgi.framework.Version;
+
+/** A jar that is to be deployed. */
+record BundleFile(String name, String version, ByteBuffer content) {
+    /** Every node holds it in memory while it travels. */
+    static final int MAX_BYTES = 16 * 1024 * 1024;
+
+    static BundleFile read(Path file) throws Refusal {
+        try {
+            long bytes = Files.size(file);
+            if (!Files.isRegularFile(file)) {
+                throw new Refusal(file + " is not a file.");
+            }
+            if (bytes > MAX_BYTES) {
+                throw new Refusal(file + " has " + bytes + " bytes, expected at most " + MAX_BYTES + ".");
+            }
+            Attributes headers = headers(file);
+            String name = headers.getValue(Constants.BUNDLE_SYMBOLICNAME);
+            if (name == null) {
+                throw new Refusal(file + " is not a bundle: its manifest has no Bundle-SymbolicName.");
+            }
+            if (headers.getValue(Constants.FRAGMENT_HOST) != null) {
+                throw new Refusal(
+                        file + " is a fragment, which cannot be started; it belongs in each node's folder deploy.");
+            }
+            return new BundleFile(
+                    name.split(";", -1)[0].strip(),
+                    Version.parseVersion(headers.getValue(Constants.BUNDLE_VERSION))
+                            .toString(),
+                    ByteBuffer.wrap(Files.readAllBytes(file)));
+        } catch (ZipException | IllegalArgumentException e) {
+            throw new Refusal(file + " is not a bundle: " + e.getMessage());
+        } catch (IOException e) {
+            throw new Refusal(file + " cannot be read by the node: " + FileErrors.reason(e));
+        }
+    }
+
+    private static Attributes headers(Path file) throws IOException {
+        try (JarFile jar = new JarFile(file.toFile(), false)) {
+            Manifest manifest = jar.getManifest();
+            return manifest == null ? new Attributes() : manifest.getMainAttributes();
+        }
+    }
+
+    static String digest(byte[] content) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package carousel.administration.internal;
+
+import carousel.administration.internal.Entry.Deployed;
+import carousel.administration.internal.Entry.Setting;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** What all nodes are to have. Catalogues that have merged the same entries are equal, in whatever order they did. */
+final class Catalogue {
+    /** So that it travels as one message. */
+    static final int MAX_BYTES = 256 * 1024;
+
+    private final SortedMap<String, Entry> entries = new TreeMap<>();
+
+    /** Takes what is later than its own, and returns that. */
+    synchronized List<Entry> merge(List<? extends Entry> offered) {
+        List<Entry> news = new ArrayList<>();
+        for (Entry entry : offered) {
+            Entry known = entries.get(entry.subject());
+            if (known == null || entry.revision().isAfter(known.revision())) {
+                entries.put(entry.subject(), entry);
+                news.add(entry);
+            }
+        }
+        return news;
+    }
+
+    /** With what was removed. */
+    synchronized List<Entry> entries() {
+        return List.copyOf(entries.values());
+    }
+
+    /** A copy that has merged the changes. */
+    Catalogue with(List<? extends Entry> changes) {
+        Catalogue copy = new Catalogue();
+        copy.merge(entries());
+        copy.merge(changes);
+        return copy;
+    }
+
+    void requireRoom(List<? extends Entry> changes) throws Refusal {
+        int bytes = Entry.encode(with(changes).entries()).remaining();
+        if (bytes > MAX_BYTES) {
+            throw new Refusal("The shared settings and names of bundles would take " + bytes
+                    + " bytes, expected at most " + MAX_BYTES + ".");
+        }
+    }
+
+    long latestMillis() {
+        return entries().stream()
+                .mapToLong(entry -> entry.revision().millis())
+                .max()
+                .orElse(0);
+    }
+
+    /** In the order in which they were deployed. */
+    List<Deployed> bundles() {
+        return present(Deployed.class)
+                .sorted(Comparator.comparingLong(bundle -> bundle.revision().millis()))
+                .toList();
+    }
+
+    Optional<Deployed> bundle(String name) {
+        return present(Deployed.class)
+                .filter(bundle -> bundle.name().equals(name))
+                .findAny();
+    }
+
+    List<Setting> settings() {
+        return present(Setting.class).toList();
+    }
+
+    /** Properties by PID for a node in these groups, of which the later overrides the earlier. */
+    Map<String, Map<String, String>> configurations(List<String> groups) {
+        Map<String, Map<String, String>> configurations = new TreeMap<>();
+        for (String group : groups) {
+            for (Setting setting : settings()) {
+                if (setting.group().equals(group)) {
+                    configurations
+                            .computeIfAbsent(setting.pid(), pid -> new TreeMap<>(String.CASE_INSENSITIVE_ORDER))
+                            .put(setting.key(), setting.value());
+                }
+            }
+        }
+        return configurations;
+    }
+
+    private <T extends Entry> Stream<T> present(Class<T> kind) {
+        return entries().stream()
+                .filter(entry -> kind.isInstance(entry) && !entry.isRemoved())
+                .map(kind::cast);
+    }
+}

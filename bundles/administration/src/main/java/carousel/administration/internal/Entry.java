@@ -1,0 +1,79 @@
+package carousel.administration.internal;
+
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** One fact of the catalogue. What is removed keeps an entry, or a node that was away would bring it back. */
+sealed interface Entry {
+    /** Of entries with the same subject, the one of the latest revision holds. */
+    String subject();
+
+    Revision revision();
+
+    boolean isRemoved();
+
+    Wire write(Wire wire);
+
+    /** A bundle for all nodes; its digest names the jar, and is empty when it is undeployed. */
+    record Deployed(Revision revision, String name, String version, String digest) implements Entry {
+        @Override
+        public String subject() {
+            return name;
+        }
+
+        @Override
+        public boolean isRemoved() {
+            return digest.isEmpty();
+        }
+
+        @Override
+        public Wire write(Wire wire) {
+            return wire.put("bundle").put(name).put(version).put(digest);
+        }
+    }
+
+    /** A property of a configuration for the nodes of a group. */
+    record Setting(
+            Revision revision,
+            String group,
+            String pid,
+            String key,
+            @Nullable String value) implements Entry {
+        /** Config Admin takes keys that differ in case for the same. */
+        @Override
+        public String subject() {
+            return group + " " + pid + " " + key.toLowerCase(Locale.ROOT);
+        }
+
+        @Override
+        public boolean isRemoved() {
+            return value == null;
+        }
+
+        @Override
+        public Wire write(Wire wire) {
+            wire.put(value == null ? "unset" : "set").put(group).put(pid).put(key);
+            return value == null ? wire : wire.put(value);
+        }
+    }
+
+    static ByteBuffer encode(Collection<? extends Entry> entries) {
+        Wire wire = new Wire();
+        entries.forEach(entry -> entry.write(
+                wire.putLong(entry.revision().millis()).put(entry.revision().nodeId())));
+        return wire.buffer();
+    }
+
+    static Entry read(ByteBuffer bytes) {
+        Revision revision = new Revision(bytes.getLong(), bytes.getInt());
+        String kind = Wire.text(bytes);
+        return switch (kind) {
+            case "bundle" -> new Deployed(revision, Wire.text(bytes), Wire.text(bytes), Wire.text(bytes));
+            case "set" -> new Setting(revision, Wire.text(bytes), Wire.text(bytes), Wire.text(bytes), Wire.text(bytes));
+            case "unset" -> new Setting(revision, Wire.text(bytes), Wire.text(bytes), Wire.text(bytes), null);
+            default -> throw new IllegalArgumentException("this version knows no entry \"" + kind + "\"");
+        };
+    }
+}

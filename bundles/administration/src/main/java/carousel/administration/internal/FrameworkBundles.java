@@ -1,0 +1,181 @@
+package carousel.administration.internal;
+
+import carousel.administration.internal.Entry.Deployed;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleException;
+import org.osgi.framework.Constants;
+import org.osgi.framework.startlevel.BundleStartLevel;
+import org.osgi.framework.wiring.FrameworkWiring;
+
+/** Deployed bundles in the OSGi framework. Their location has the digest of their jar, so the framework itself knows what runs. */
+final class FrameworkBundles implements Bundles {
+    private static final String SCHEME = "cluster:";
+
+    private final BundleContext context;
+    private final FrameworkWiring wiring;
+    private final Store store;
+    private final UnaryOperator<String> signatures;
+    private final Function<Bundle, Optional<String>> componentFailure;
+
+    /** Bundles that ran until what they need was removed; they are started when it is back. */
+    private final Set<Bundle> deprived = new HashSet<>();
+
+    /** @param signatures why a file may not run, empty when it may */
+    FrameworkBundles(
+            BundleContext context,
+            Store store,
+            UnaryOperator<String> signatures,
+            Function<Bundle, Optional<String>> componentFailure) {
+        this.context = context;
+        this.wiring = context.getBundle(Constants.SYSTEM_BUNDLE_ID).adapt(FrameworkWiring.class);
+        this.store = store;
+        this.signatures = signatures;
+        this.componentFailure = componentFailure;
+    }
+
+    static boolean isDeployed(Bundle bundle) {
+        return bundle.getLocation().startsWith(SCHEME);
+    }
+
+    @Override
+    public void check(Deployed bundle) throws Refusal {
+        admit(bundle);
+        try {
+            TrialResolution.check(context, wiring, bundle.name(), store.jar(bundle.digest()));
+        } catch (BundleException e) {
+            throw new Refusal("it cannot be installed: " + reason(e));
+        }
+    }
+
+    @Override
+    public boolean isRunning(Deployed bundle) {
+        Bundle installed = context.getBundle(SCHEME + bundle.digest());
+        return installed != null && installed.getState() == Bundle.ACTIVE;
+    }
+
+    @Override
+    public Map<String, String> run(List<Deployed> wanted) throws InterruptedException {
+        Map<String, String> problems = new HashMap<>();
+        List<Deployed> coming = new ArrayList<>();
+        List<Bundle> going = new ArrayList<>(deployed());
+        for (Deployed bundle : wanted) {
+            try {
+                if (!going.remove(context.getBundle(SCHEME + bundle.digest()))) {
+                    admit(bundle);
+                    coming.add(bundle);
+                }
+            } catch (Refusal e) {
+                problems.put(bundle.name(), e.reason());
+                going.removeIf(earlier -> bundle.name().equals(earlier.getSymbolicName()));
+            }
+        }
+        uninstall(going, problems);
+        // All are installed before the first starts, so that each finds what it imports.
+        Set<Bundle> starting = new TreeSet<>(install(coming, problems));
+        refresh(going);
+        deprived.removeIf(bundle -> bundle.getState() == Bundle.UNINSTALLED);
+        // A bundle that an administrator has stopped on this node stays so.
+        Stream.concat(deployed().stream(), deprived.stream())
+                .filter(bundle -> bundle.adapt(BundleStartLevel.class).isPersistentlyStarted())
+                .forEach(starting::add);
+        starting.forEach(
+                bundle -> start(bundle).ifPresent(problem -> problems.putIfAbsent(bundle.getSymbolicName(), problem)));
+        deprived.removeIf(bundle -> bundle.getState() == Bundle.ACTIVE);
+        return problems;
+    }
+
+    private List<Bundle> deployed() {
+        return Stream.of(context.getBundles())
+                .filter(FrameworkBundles::isDeployed)
+                .toList();
+    }
+
+    /** Asked before every installation: a node that was away has had no say in the deployment. */
+    private void admit(Deployed bundle) throws Refusal {
+        if (!store.has(bundle.digest())) {
+            throw new Refusal("its jar is missing or damaged");
+        }
+        String problem = signatures.apply(store.jar(bundle.digest()).toString());
+        if (!problem.isEmpty()) {
+            throw new Refusal(problem);
+        }
+        for (Bundle other : context.getBundles()) {
+            if (bundle.name().equals(other.getSymbolicName()) && !isDeployed(other)) {
+                throw new Refusal("the node has a bundle of this name from " + other.getLocation());
+            }
+        }
+    }
+
+    private void uninstall(List<Bundle> going, Map<String, String> problems) {
+        wiring.getDependencyClosure(going).stream()
+                .filter(bundle -> bundle.getState() == Bundle.ACTIVE)
+                .forEach(deprived::add);
+        for (Bundle bundle : going) {
+            try {
+                bundle.uninstall();
+            } catch (BundleException e) {
+                problems.put(bundle.getSymbolicName(), "it cannot be removed: " + reason(e));
+            }
+        }
+    }
+
+    private List<Bundle> install(List<Deployed> coming, Map<String, String> problems) {
+        List<Bundle> installed = new ArrayList<>();
+        for (Deployed bundle : coming) {
+            try (InputStream jar = Files.newInputStream(store.jar(bundle.digest()))) {
+                installed.add(context.installBundle(SCHEME + bundle.digest(), jar));
+            } catch (BundleException | IOException e) {
+                problems.put(bundle.name(), "it cannot be installed: " + reason(e));
+            }
+        }
+        return installed;
+    }
+
+    private void refresh(List<Bundle> gone) throws InterruptedException {
+        List<Bundle> inUse = wiring.getRemovalPendingBundles().stream()
+                .filter(gone::contains)
+                .toList();
+        if (!inUse.isEmpty()) {
+            CountDownLatch refreshed = new CountDownLatch(1);
+            wiring.refreshBundles(inUse, event -> refreshed.countDown());
+            refreshed.await();
+        }
+    }
+
+    private Optional<String> start(Bundle bundle) {
+        try {
+            bundle.start();
+            return componentFailure.apply(bundle);
+        } catch (BundleException e) {
+            return Optional.of(
+                    bundle.getState() == Bundle.INSTALLED
+                            ? TrialResolution.whyUnresolved(wiring, bundle)
+                            : "it does not start: " + reason(e));
+        } finally {
+            Thread.interrupted(); // the node interrupts a start that hangs, which is not meant for what follows
+        }
+    }
+
+    private static String reason(Throwable failure) {
+        if (failure.getCause() != null) {
+            return reason(failure.getCause());
+        }
+        return failure instanceof InterruptedException ? "it hung and was interrupted" : failure.toString();
+    }
+}

@@ -1,0 +1,67 @@
+package carousel.administration.internal;
+
+import carousel.api.cpg.GroupMember;
+import carousel.api.node.Node;
+import carousel.api.node.NodeStatus;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+
+/**
+ * The nodes of the cluster as an administrator calls them.
+ *
+ * @param names of all configured nodes, by id
+ * @param ring ids of those in the ring
+ */
+record NodeNames(SortedMap<Integer, String> names, List<Integer> ring) {
+    private static final int PATIENCE_SECONDS = 10;
+
+    static NodeNames of(Node node) throws Refusal, InterruptedException {
+        try {
+            NodeStatus status = node.status().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return new NodeNames(status.nodeNames(), status.ring().members());
+        } catch (ExecutionException | TimeoutException e) {
+            throw new Refusal("The node does not answer.");
+        }
+    }
+
+    String name(int nodeId) {
+        String name = names.getOrDefault(nodeId, "");
+        return name.isEmpty() ? Integer.toUnsignedString(nodeId) : name;
+    }
+
+    /** The nodes that are not among the peers. */
+    List<Integer> others(Collection<GroupMember> peers) {
+        Set<Integer> others = new TreeSet<>(names.keySet());
+        others.addAll(ring);
+        peers.forEach(peer -> others.remove(peer.nodeId()));
+        return List.copyOf(others);
+    }
+
+    String whyAbsent(int nodeId) {
+        return ring.contains(nodeId) ? "takes no part (a Corosync daemon, or without this key)" : "is not in the ring";
+    }
+
+    /** @param words names and ids, with commas between */
+    List<GroupMember> choose(String words, List<GroupMember> peers) throws Refusal {
+        Set<GroupMember> chosen = new TreeSet<>();
+        for (String word : words.strip().split("\\s*,\\s*", -1)) {
+            int nodeId = Stream.concat(peers.stream().map(GroupMember::nodeId), others(peers).stream())
+                    .filter(id -> Integer.toUnsignedString(id).equals(word) || name(id).equalsIgnoreCase(word))
+                    .findFirst()
+                    .orElseThrow(() -> new Refusal("There is no node \"" + Report.printable(word) + "\"; there are "
+                            + String.join(", ", names.values()) + "."));
+            chosen.add(peers.stream()
+                    .filter(peer -> peer.nodeId() == nodeId)
+                    .findFirst()
+                    .orElseThrow(() -> new Refusal("Nothing is run: " + name(nodeId) + " " + whyAbsent(nodeId) + ".")));
+        }
+        return List.copyOf(chosen);
+    }
+}

@@ -1,0 +1,98 @@
+package carousel.administration.internal;
+
+import carousel.api.cpg.GroupMember;
+import carousel.api.node.Node;
+import carousel.text.Json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.felix.service.command.Descriptor;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Reference;
+
+/** {@code carousel:on}. */
+@Component(
+        configurationPolicy = ConfigurationPolicy.IGNORE,
+        service = OnCommand.class,
+        property = {"osgi.command.scope=carousel", "osgi.command.function=on"})
+public final class OnCommand {
+    private static final String USAGE = """
+            on [--timeout SECONDS] [--json] [-h] all|NODE[,NODE...] 'COMMAND'
+
+            Runs a line in the shells of several nodes at once and gathers the answers. Ends with 1 when it fails on any.
+            options:
+              NODE               a node's name or id
+              --timeout SECONDS  interrupt the line after this time, 1 to 3600, default 30
+              --json             print one JSON object instead of lines
+              -h                 display this help
+
+            Examples:
+              on all ring
+              on node2,3 'cmapctl -g totem.token'""";
+
+    private static final int MAX_TIMEOUT_SECONDS = 3600;
+    private static final int MAX_LINE_CHARACTERS = 65_536;
+
+    private final Administration administration;
+    private final Node node;
+
+    /** Called by DS. */
+    @Activate
+    public OnCommand(@Reference Administration administration, @Reference Node node) {
+        this.administration = administration;
+        this.node = node;
+    }
+
+    /** The command. */
+    @Descriptor(USAGE)
+    public void on(@Descriptor("options") String[] words) throws Refusal, InterruptedException {
+        Arguments arguments = Arguments.parse("on", words, "--timeout");
+        if (arguments.help()) {
+            Report.print(System.out, USAGE);
+            return;
+        }
+        String line = line(arguments);
+        Initiator initiator = administration.initiator();
+        Report report = Report.of(node, arguments.json());
+        String choice = arguments.operands().get(0);
+        boolean isAll = choice.equals("all");
+        List<GroupMember> nodes = isAll ? initiator.nodes() : report.names().choose(choice, initiator.nodes());
+        Map<GroupMember, Reply> replies = initiator.run(nodes, line, timeoutSeconds(arguments));
+
+        List<JsonObject> answers = new ArrayList<>();
+        replies.forEach((member, reply) -> {
+            reply.text().lines().forEach(text -> report.line(member, text));
+            report.error(
+                    member.nodeId(),
+                    reply.problem().isEmpty() && !reply.isDone() ? "status " + reply.status() : reply.problem());
+            answers.add(report.node(member.nodeId())
+                    .with("status", reply.status())
+                    .with("output", reply.text())
+                    .with("errors", reply.problem()));
+        });
+        report.object(new JsonObject().with("nodes", answers).with("absent", isAll ? report.absent(nodes) : List.of()));
+        report.requireDone("The command has failed on ", replies);
+    }
+
+    private static String line(Arguments arguments) throws Refusal {
+        if (arguments.operands().size() != 2 || arguments.operands().get(1).isBlank()) {
+            throw arguments.misuse("the nodes, and one command in quotes");
+        }
+        String line = arguments.operands().get(1);
+        if (line.length() > MAX_LINE_CHARACTERS) {
+            throw arguments.misuse("a command of at most " + MAX_LINE_CHARACTERS + " characters");
+        }
+        return line;
+    }
+
+    private static int timeoutSeconds(Arguments arguments) throws Refusal {
+        String seconds = arguments.values().getOrDefault("--timeout", "30");
+        if (!seconds.matches("[1-9][0-9]{0,3}") || Integer.parseInt(seconds) > MAX_TIMEOUT_SECONDS) {
+            throw arguments.misuse(
+                    "a timeout of 1 to " + MAX_TIMEOUT_SECONDS + " seconds, not \"" + Report.printable(seconds) + "\"");
+        }
+        return Integer.parseInt(seconds);
+    }
+}

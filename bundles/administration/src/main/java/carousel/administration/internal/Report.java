@@ -1,0 +1,100 @@
+package carousel.administration.internal;
+
+import carousel.api.cpg.GroupMember;
+import carousel.api.node.Node;
+import carousel.text.Json.JsonObject;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+
+/** Prints what nodes have replied: lines for people, or one object for programs. */
+record Report(NodeNames names, boolean json) {
+    static Report of(Node node, boolean json) throws Refusal, InterruptedException {
+        return new Report(NodeNames.of(node), json);
+    }
+
+    /** Keeps what others have sent from steering the terminal. */
+    static String printable(String text) {
+        return text.replaceAll("[\\p{Cc}&&[^\t]]", "?");
+    }
+
+    void line(String text) {
+        if (!json) {
+            print(System.out, printable(text));
+        }
+    }
+
+    void line(GroupMember node, String text) {
+        line(names.name(node.nodeId()) + ": " + text);
+    }
+
+    void error(int nodeId, String text) {
+        if (!json) {
+            text.lines().forEach(line -> print(System.err, printable(names.name(nodeId) + ": " + line)));
+        }
+    }
+
+    void object(JsonObject object) {
+        if (json) {
+            print(System.out, object.text());
+        }
+    }
+
+    JsonObject node(int nodeId) {
+        return new JsonObject().withNode("node_id", nodeId).with("name", names.name(nodeId));
+    }
+
+    List<JsonObject> nodes(Map<GroupMember, Reply> replies) {
+        List<JsonObject> nodes = new ArrayList<>();
+        replies.forEach((node, reply) ->
+                nodes.add(node(node.nodeId()).with("ok", reply.isDone()).with("problem", reply.problem())));
+        return nodes;
+    }
+
+    /** Tells which nodes were not asked, so that nobody takes them for done. */
+    List<JsonObject> absent(Collection<GroupMember> asked) {
+        List<Integer> others = names.others(asked);
+        others.forEach(nodeId -> error(nodeId, names.whyAbsent(nodeId)));
+        return others.stream()
+                .map(nodeId -> node(nodeId).with("in_ring", names.ring().contains(nodeId)))
+                .toList();
+    }
+
+    /**
+     * Ends a command that changes something.
+     *
+     * @param participle what has become of the subject if all went well
+     */
+    void outcome(String subject, String participle, JsonObject object, Outcome outcome) throws Refusal {
+        Map<GroupMember, Reply> replies = outcome.replies();
+        replies.forEach((node, reply) -> error(node.nodeId(), reply.problem()));
+        object(object.with("changed", outcome.isAdopted())
+                .with("nodes", nodes(replies))
+                .with("absent", absent(replies.keySet())));
+        if (!outcome.isAdopted()) {
+            throw new Refusal(subject + " is not " + participle + "; the change is taken back.");
+        }
+        requireDone(subject + " is " + participle + ", but with a problem on ", replies);
+        line(subject + " is " + participle + ".");
+    }
+
+    /** @param sentence is followed by the nodes that have failed */
+    void requireDone(String sentence, Map<GroupMember, Reply> replies) throws Refusal {
+        List<String> failed = replies.entrySet().stream()
+                .filter(reply -> !reply.getValue().isDone())
+                .map(reply -> names.name(reply.getKey().nodeId()))
+                .toList();
+        if (!failed.isEmpty()) {
+            throw new Refusal(sentence + String.join(", ", failed) + ".");
+        }
+    }
+
+    /** In UTF-8, whatever the node's locale is. */
+    static void print(PrintStream stream, String line) {
+        stream.writeBytes((line + "\n").getBytes(StandardCharsets.UTF_8));
+        stream.flush();
+    }
+}

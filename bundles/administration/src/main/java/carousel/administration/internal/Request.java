@@ -1,0 +1,116 @@
+package carousel.administration.internal;
+
+import carousel.administration.internal.Entry.Deployed;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** What one node asks of others. */
+sealed interface Request {
+    Wire write(Wire wire);
+
+    /** Opens the trial of a change, unless another is open. */
+    record Begin(Deployed change) implements Request {
+        @Override
+        public Wire write(Wire wire) {
+            return wire.put("begin").put(Entry.encode(List.of(change)));
+        }
+    }
+
+    /** The next part of the jar on trial. */
+    record Piece(ByteBuffer bytes) implements Request {
+        @Override
+        public Wire write(Wire wire) {
+            return wire.put("piece").put(bytes);
+        }
+    }
+
+    /** Asks whether the jar on trial is whole, may run and resolves. */
+    record Check() implements Request {
+        @Override
+        public Wire write(Wire wire) {
+            return wire.put("check");
+        }
+    }
+
+    /** Puts the change on trial into effect. */
+    record Apply() implements Request {
+        @Override
+        public Wire write(Wire wire) {
+            return wire.put("apply");
+        }
+    }
+
+    /** Ends a trial: the node is as its catalogue says again, which takes back a change that was not adopted. */
+    record End(long revisionMillis) implements Request {
+        @Override
+        public Wire write(Wire wire) {
+            return wire.put("end").putLong(revisionMillis);
+        }
+    }
+
+    /** Merges entries into the catalogue. */
+    record Adopt(List<? extends Entry> entries) implements Request {
+        @Override
+        public Wire write(Wire wire) {
+            return wire.put("adopt").put(Entry.encode(entries));
+        }
+    }
+
+    /** Asks for the time of the catalogue's latest revision. */
+    record Latest() implements Request {
+        @Override
+        public Wire write(Wire wire) {
+            return wire.put("latest");
+        }
+    }
+
+    /** Asks for a part of a jar; it is empty at the end. */
+    record Fetch(String digest, int offset) implements Request {
+        @Override
+        public Wire write(Wire wire) {
+            return wire.put("fetch").put(digest).put(offset);
+        }
+    }
+
+    /** Asks whether a deployed bundle runs. */
+    record Inspect(String name) implements Request {
+        @Override
+        public Wire write(Wire wire) {
+            return wire.put("inspect").put(name);
+        }
+    }
+
+    /** Runs a line of the shell. */
+    record Run(long number, String line, int timeoutSeconds) implements Request {
+        @Override
+        public Wire write(Wire wire) {
+            return wire.put("run").putLong(number).put(line).put(timeoutSeconds);
+        }
+    }
+
+    /** Interrupts the sender's line of this number. */
+    record Cancel(long number) implements Request {
+        @Override
+        public Wire write(Wire wire) {
+            return wire.put("cancel").putLong(number);
+        }
+    }
+
+    static Request read(ByteBuffer bytes) {
+        String kind = Wire.text(bytes);
+        return switch (kind) {
+            case "begin" -> new Begin((Deployed) Entry.read(Wire.bytes(bytes)));
+            case "piece" -> new Piece(Wire.bytes(bytes));
+            case "check" -> new Check();
+            case "apply" -> new Apply();
+            case "end" -> new End(bytes.getLong());
+            case "adopt" -> new Adopt(Wire.list(Wire.bytes(bytes), Entry::read));
+            case "latest" -> new Latest();
+            case "fetch" -> new Fetch(Wire.text(bytes), bytes.getInt());
+            case "inspect" -> new Inspect(Wire.text(bytes));
+            case "run" -> new Run(bytes.getLong(), Wire.text(bytes), bytes.getInt());
+            case "cancel" -> new Cancel(bytes.getLong());
+            default -> throw new IllegalArgumentException("this version knows no request \"" + kind + "\"");
+        };
+    }
+}

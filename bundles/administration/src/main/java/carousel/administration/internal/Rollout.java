@@ -1,0 +1,91 @@
+package carousel.administration.internal;
+
+import carousel.administration.internal.Entry.Deployed;
+import carousel.api.cpg.GroupMember;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** The steps of one change of a bundle, as its initiator takes them. */
+final class Rollout {
+    private final Peers peers;
+    private final Duration patience;
+    private final Deployed change;
+    private final List<GroupMember> nodes;
+    private final SortedMap<GroupMember, Reply> replies = new TreeMap<>();
+
+    /** @param patience for each step */
+    Rollout(Peers peers, List<GroupMember> nodes, Duration patience, Deployed change) {
+        this.peers = peers;
+        this.nodes = nodes;
+        this.patience = patience;
+        this.change = change;
+    }
+
+    /** @param progress told of each node that has applied the change */
+    Outcome run(ByteBuffer jar, BooleanSupplier isQuorate, Consumer<GroupMember> progress) throws InterruptedException {
+        Request end = new Request.End(change.revision().millis());
+        boolean isAdopted;
+        try {
+            isAdopted = step(nodes, new Request.Begin(change))
+                    && (change.isRemoved() || sendAndCheck(jar))
+                    && applyInTurn(progress)
+                    && isStillQuorate(isQuorate);
+            if (isAdopted) {
+                step(nodes, new Request.Adopt(List.of(change)));
+            }
+        } catch (InterruptedException | RuntimeException e) {
+            peers.tell(nodes, end);
+            throw e;
+        }
+        step(nodes, end);
+        return new Outcome(isAdopted, replies);
+    }
+
+    private boolean sendAndCheck(ByteBuffer jar) throws InterruptedException {
+        for (int offset = 0; offset < jar.limit(); offset += Store.PIECE_BYTES) {
+            if (!step(nodes, new Request.Piece(jar.slice(offset, Math.min(Store.PIECE_BYTES, jar.limit() - offset))))) {
+                return false;
+            }
+        }
+        return step(nodes, new Request.Check());
+    }
+
+    private boolean applyInTurn(Consumer<GroupMember> progress) throws InterruptedException {
+        for (GroupMember node : nodes) {
+            // The bundle may be what has killed a node before: then it gets no further one.
+            if (!step(List.of(node), new Request.Apply()) || !step(nodes, new Request.Latest())) {
+                return false;
+            }
+            progress.accept(node);
+        }
+        return true;
+    }
+
+    /** Quorum may go with nodes that take no part. */
+    private boolean isStillQuorate(BooleanSupplier isQuorate) {
+        if (isQuorate.getAsBoolean()) {
+            return true;
+        }
+        replies.replaceAll((node, reply) -> Reply.failed("quorum was lost"));
+        return false;
+    }
+
+    private boolean step(List<GroupMember> asked, Request request) throws InterruptedException {
+        peers.ask(asked, request, patience).forEach((node, reply) -> replies.merge(node, reply, Rollout::both));
+        return replies.values().stream().allMatch(Reply::isDone);
+    }
+
+    private static Reply both(Reply earlier, Reply later) {
+        return Reply.ofProblems(Stream.of(earlier, later)
+                .filter(reply -> !reply.isDone())
+                .map(Reply::problem)
+                .distinct()
+                .toList());
+    }
+}

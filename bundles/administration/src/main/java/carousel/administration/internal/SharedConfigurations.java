@@ -1,0 +1,87 @@
+package carousel.administration.internal;
+
+import carousel.api.os.FileErrors;
+import java.io.IOException;
+import java.util.Dictionary;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.service.cm.Configuration;
+import org.osgi.service.cm.ConfigurationAdmin;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes shared configurations to Config Admin. One that the node has of its own, from a file in etc for instance, is left alone. */
+final class SharedConfigurations implements Configurations {
+    /** Marks a configuration as shared. */
+    static final String MARK = "carousel.shared";
+
+    /** For whichever bundle asks. */
+    private static final String ANY_LOCATION = "?";
+
+    private static final Logger LOG = LoggerFactory.getLogger("ADMIN");
+
+    private final ConfigurationAdmin admin;
+    private final List<String> groups;
+
+    SharedConfigurations(ConfigurationAdmin admin, List<String> groups) {
+        this.admin = admin;
+        this.groups = groups;
+    }
+
+    @Override
+    public Map<String, String> follow(Catalogue catalogue) {
+        Map<String, Map<String, String>> wanted = catalogue.configurations(groups);
+        Set<String> pids = new TreeSet<>(wanted.keySet());
+        pids.addAll(present());
+        Map<String, String> problems = new HashMap<>();
+        for (String pid : pids) {
+            try {
+                write(pid, wanted.get(pid));
+            } catch (Refusal e) {
+                problems.put(pid, e.reason());
+            } catch (IOException | IllegalStateException | IllegalArgumentException e) {
+                problems.put(pid, "Config Admin does not take it: " + FileErrors.reason(e));
+            }
+        }
+        return problems;
+    }
+
+    private List<String> present() {
+        try {
+            Configuration[] shared = admin.listConfigurations("(" + MARK + "=true)");
+            return shared == null
+                    ? List.of()
+                    : Stream.of(shared).map(Configuration::getPid).toList();
+        } catch (IOException | InvalidSyntaxException e) {
+            throw new IllegalStateException("Config Admin does not list its configurations", e);
+        }
+    }
+
+    private void write(String pid, @Nullable Map<String, String> properties) throws IOException, Refusal {
+        String[] factoryAndName = pid.split("~", 2);
+        Configuration configuration = factoryAndName.length == 2
+                ? admin.getFactoryConfiguration(factoryAndName[0], factoryAndName[1], ANY_LOCATION)
+                : admin.getConfiguration(pid, ANY_LOCATION);
+        Dictionary<String, Object> before = configuration.getProperties();
+        if (before != null && before.get(MARK) == null) {
+            throw new Refusal("the node's own configuration of this PID stays in effect");
+        }
+        if (properties == null) {
+            configuration.delete();
+            LOG.info("The shared configuration {} is deleted", pid);
+            return;
+        }
+        Map<String, String> marked = new HashMap<>(properties);
+        marked.put(MARK, "true");
+        if (configuration.updateIfDifferent(FrameworkUtil.asDictionary(marked))) {
+            LOG.info("The shared configuration {} is updated", pid);
+        }
+    }
+}

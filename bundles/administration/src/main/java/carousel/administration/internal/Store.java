@@ -1,0 +1,136 @@
+package carousel.administration.internal;
+
+import carousel.administration.internal.Entry.Deployed;
+import carousel.api.os.FileErrors;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+
+/** The folder that outlives a restart: the catalogue, and each jar under its digest. A file has its name only when it is whole. */
+final class Store {
+    /** Small enough for other groups' messages to pass between two. */
+    static final int PIECE_BYTES = 128 * 1024;
+
+    private final Path folder;
+    private final Path catalogue;
+
+    Store(Path folder) {
+        this.folder = folder;
+        this.catalogue = folder.resolve("catalogue");
+    }
+
+    /** Makes the folder if need be, and reads the catalogue. */
+    List<Entry> open() throws Refusal {
+        try {
+            Files.createDirectories(
+                    folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        } catch (IOException e) {
+            throw unusable(e);
+        }
+        if (Files.notExists(catalogue)) {
+            return List.of();
+        }
+        try (InputStream file = Files.newInputStream(catalogue);
+                InputStream content = new GZIPInputStream(file)) {
+            return Wire.list(ByteBuffer.wrap(content.readAllBytes()), Entry::read);
+        } catch (IOException | IllegalArgumentException | BufferUnderflowException e) {
+            throw new Refusal(catalogue + " cannot be read (" + FileErrors.reason(e)
+                    + "); without this file the node takes that of the others");
+        }
+    }
+
+    void save(List<Entry> entries) throws Refusal {
+        try {
+            // Compressed for the sake of the checksum.
+            try (OutputStream file = Files.newOutputStream(partOf(catalogue));
+                    OutputStream content = new GZIPOutputStream(file)) {
+                content.write(Wire.array(Entry.encode(entries)));
+            }
+            publish(catalogue);
+        } catch (IOException e) {
+            throw unusable(e);
+        }
+    }
+
+    Path jar(String digest) {
+        if (!digest.matches("[0-9a-f]{64}")) {
+            throw new IllegalArgumentException("not a digest: " + digest);
+        }
+        return folder.resolve(digest + ".jar");
+    }
+
+    /** Whether the jar is there and undamaged. */
+    boolean has(String digest) {
+        try {
+            return BundleFile.digest(Files.readAllBytes(jar(digest))).equals(digest);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    ByteBuffer piece(String digest, int offset) throws Refusal {
+        try (InputStream jar = Files.newInputStream(jar(digest))) {
+            jar.skipNBytes(offset);
+            return ByteBuffer.wrap(jar.readNBytes(PIECE_BYTES));
+        } catch (IOException e) {
+            throw unusable(e);
+        }
+    }
+
+    void keep(String digest, byte[] content) throws Refusal {
+        if (!BundleFile.digest(content).equals(digest)) {
+            throw new Refusal("the jar has arrived damaged");
+        }
+        try {
+            Files.write(partOf(jar(digest)), content);
+            publish(jar(digest));
+        } catch (IOException e) {
+            throw unusable(e);
+        }
+    }
+
+    /** Deletes all other jars, and what a full disk or a crash has left. */
+    void retain(List<Deployed> bundles) throws Refusal {
+        List<Path> wanted = bundles.stream().map(bundle -> jar(bundle.digest())).toList();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*.{jar,jar.part}")) {
+            for (Path file : files) {
+                if (!wanted.contains(file)) {
+                    Files.delete(file);
+                }
+            }
+        } catch (IOException e) {
+            throw unusable(e);
+        }
+    }
+
+    private static Path partOf(Path file) {
+        return file.resolveSibling(file.getFileName() + ".part");
+    }
+
+    private void publish(Path file) throws IOException {
+        force(partOf(file));
+        Files.move(partOf(file), file, StandardCopyOption.ATOMIC_MOVE);
+        force(folder);
+    }
+
+    private static void force(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file)) {
+            channel.force(true);
+        }
+    }
+
+    private Refusal unusable(IOException failure) {
+        return new Refusal(folder + " cannot be used: " + FileErrors.reason(failure));
+    }
+}

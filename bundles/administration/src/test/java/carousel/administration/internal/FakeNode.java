@@ -1,0 +1,122 @@
+package carousel.administration.internal;
+
+import carousel.administration.internal.Entry.Deployed;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.felix.gogo.runtime.CommandProcessorImpl;
+
+/** The real protocol, store and shell, with notes in the place of a framework. */
+public final class FakeNode implements Bundles, Configurations {
+    static final String KEY = "the key";
+
+    final Peers peers;
+    final Participant participant;
+    final Initiator initiator;
+    final Semaphore hanging = new Semaphore(0);
+    final Semaphore interrupted = new Semaphore(0);
+    volatile List<Deployed> running = List.of();
+    volatile Map<String, Map<String, String>> configurations = Map.of();
+    volatile boolean refuses;
+    volatile Predicate<String> startsVersion = version -> true;
+    volatile BooleanSupplier isQuorate;
+    volatile long clockMillis = 1000;
+
+    private final int id;
+    private final Store store;
+    private final List<String> events;
+    private final CommandProcessorImpl shell = new CommandProcessorImpl();
+
+    FakeNode(FakeGroup group, int id, String key, Path folder, List<String> events) throws Refusal {
+        this.id = id;
+        this.events = events;
+        isQuorate = () -> group.isInMajority(id);
+        store = new Store(folder);
+        List.of("note", "hang", "flood").forEach(command -> shell.addCommand("test", this, command));
+        peers = new Peers(
+                listener -> group.join(id, listener),
+                new Seal(key.getBytes(StandardCharsets.UTF_8)),
+                new SecureRandom());
+        participant = new Participant(peers, store, this, this, new RemoteLines(shell));
+        initiator = initiator(Duration.ofSeconds(30));
+        participant.start();
+    }
+
+    Initiator initiator(Duration patience) {
+        return new Initiator(
+                peers, participant.catalogue(), () -> isQuorate.getAsBoolean(), () -> clockMillis, patience);
+    }
+
+    public String note(String text) {
+        events.add(text + " on " + id);
+        return text + " on " + id;
+    }
+
+    public void hang() throws InterruptedException {
+        hanging.release();
+        try {
+            new CountDownLatch(1).await();
+        } finally {
+            interrupted.release();
+        }
+    }
+
+    public String flood() {
+        return "x".repeat(2 * RemoteLines.MAX_OUTPUT_BYTES);
+    }
+
+    /** Empty while nothing runs. */
+    String version() {
+        return running.stream().map(Deployed::version).collect(Collectors.joining());
+    }
+
+    @Override
+    public void check(Deployed bundle) throws Refusal {
+        events.add("check");
+        if (refuses) {
+            throw new Refusal("it is not signed");
+        }
+    }
+
+    @Override
+    public Map<String, String> run(List<Deployed> wanted) {
+        Map<String, String> problems = new HashMap<>();
+        for (Deployed bundle : wanted) {
+            if (!isRunning(bundle)) {
+                note(bundle.version());
+                if (!store.has(bundle.digest()) || !startsVersion.test(bundle.version())) {
+                    problems.put(bundle.name(), "it does not start");
+                }
+            }
+        }
+        running = wanted.stream()
+                .filter(bundle -> !problems.containsKey(bundle.name()))
+                .toList();
+        return problems;
+    }
+
+    @Override
+    public boolean isRunning(Deployed bundle) {
+        return running.contains(bundle);
+    }
+
+    @Override
+    public Map<String, String> follow(Catalogue catalogue) {
+        configurations = catalogue.configurations(id == 3 ? List.of("all", "web") : List.of("all"));
+        return Map.of();
+    }
+
+    void close() {
+        participant.close();
+        shell.stop();
+    }
+}

@@ -1,0 +1,234 @@
+package carousel.administration.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A change of a bundle ends on all nodes or on none. Each test begins with version 1 everywhere. */
+class RolloutTest extends ThreeNodes {
+    private final Semaphore starting = new Semaphore(0);
+    private final Semaphore mayStart = new Semaphore(0);
+
+    @BeforeEach
+    void deployFirstVersion() throws Exception {
+        assertTrue(deploy(1, "1").isAdopted());
+        events.clear();
+    }
+
+    @Test
+    void allCheckBeforeOneAfterTheOtherStarts() throws Exception {
+        assertTrue(deploy(2, "2").isAdopted());
+        assertEquals(List.of("check", "check", "check", "2 on 1", "2 on 2", "2 on 3"), events);
+        assertEquals(List.of("2", "2", "2"), ofEach(FakeNode::version));
+        assertFalse(Files.exists(jarOnNode2("1")));
+    }
+
+    @Test
+    void nothingStartsWhenOneRefuses() throws Exception {
+        node(3).refuses = true;
+        assertTakenBack(deploy(1, "2"), "", "", "it is not signed");
+        assertEquals(List.of("check", "check", "check"), events);
+        assertFalse(Files.exists(jarOnNode2("2")));
+    }
+
+    @Test
+    void failedStartBringsTheEarlierVersionBack() throws Exception {
+        node(2).startsVersion = "1"::equals;
+        assertTakenBack(deploy(1, "2"), "", "it does not start", "");
+        assertTrue(events.contains("2 on 1"));
+        assertFalse(events.contains("2 on 3"));
+    }
+
+    @Test
+    void othersTakeItBackWhenTheInitiatorDies() throws Exception {
+        Future<Outcome> deployment = deployUntilNode2Starts(3);
+        node(3).close();
+        mayStart.release();
+        assertFalse(deployment.get().isAdopted());
+        awaitVersions("1", "1", "1");
+        assertTrue(deploy(1, "3").isAdopted());
+    }
+
+    @Test
+    void deathOfANodeThatHasStartedItTakesItBack() throws Exception {
+        Future<Outcome> deployment = deployUntilNode2Starts(3);
+        node(1).close();
+        mayStart.release();
+        assertTakenBack(deployment.get(), "the node has left", "", "");
+        assertFalse(events.contains("2 on 3"));
+    }
+
+    @Test
+    void interruptTakesItBack() throws Exception {
+        deployUntilNode2Starts(3).cancel(true);
+        mayStart.release();
+        awaitVersions("1", "1", "1");
+        assertTrue(deploy(1, "3").isAdopted());
+    }
+
+    @Test
+    void nodeThatHangsIsGivenUp() throws Exception {
+        holdNode2();
+        Outcome outcome;
+        do {
+            outcome = node(1).initiator(Duration.ofSeconds(1)).deploy(file("2"), member -> {});
+        } while (!starting.tryAcquire()); // on a busy machine an earlier step may be the late one
+        mayStart.release();
+        assertFalse(outcome.isAdopted());
+        assertEquals("no answer within 1 s", problems(outcome.replies()).get(1));
+        awaitVersions("1", "1", "1");
+    }
+
+    @Test
+    void secondChangeIsRefusedAndLeavesTheFirstAlone() throws Exception {
+        Future<Outcome> first = inBackground(() -> node(1).initiator.deploy(file("2"), member -> pause()));
+        starting.acquire();
+        for (int id : List.of(1, 2)) {
+            assertEquals(
+                    Collections.nCopies(3, "node 1 is changing orders; try again when that is over"),
+                    problems(deploy(id, "3").replies()));
+        }
+        mayStart.release(3);
+        assertTrue(first.get().isAdopted());
+        awaitVersions("2", "2", "2");
+    }
+
+    @Test
+    void quorumIsNeededFromBeginningToEnd() throws Exception {
+        Outcome outcome = node(1).initiator.deploy(file("2"), member -> node(1).isQuorate = () -> false);
+        assertTakenBack(outcome, "quorum was lost", "quorum was lost", "quorum was lost");
+        assertThrows(Refusal.class, () -> deploy(1, "2"));
+    }
+
+    @Test
+    void diskThatCannotBeWrittenRefuses() throws Exception {
+        Files.createDirectory(folder.resolve("node2/catalogue.part"));
+        assertTakenBack(deploy(1, "2"), "", folder.resolve("node2") + " cannot be used: Is a directory", "");
+    }
+
+    @Test
+    void nodeThatComesInTheMiddleCatchesUp() throws Exception {
+        Future<Outcome> deployment = deployUntilNode2Starts(1);
+        start(4, FakeNode.KEY);
+        awaitPeers(4, 4, 4, 4);
+        mayStart.release();
+        assertTrue(deployment.get().isAdopted());
+        awaitVersions("2", "2", "2", "2");
+    }
+
+    @Test
+    void nodeThatWasAwayRunsWhatItHadAndThenFollowsAnUndeploy() throws Exception {
+        group.isolate(3);
+        awaitPeers(2, 2, 1);
+        assertTrue(node(1).initiator.undeploy("orders", member -> {}).isAdopted());
+        restart(3);
+        awaitVersions("", "", "1");
+        group.heal();
+        awaitVersions("", "", "");
+    }
+
+    @Test
+    void damagedJarIsFetchedAgain() throws Exception {
+        Files.writeString(jarOnNode2("1"), "damaged");
+        restart(2);
+        awaitVersions("1", "1", "1");
+    }
+
+    @Test
+    void partitionAtAnyMessageEndsAsTheInitiatorWasTold() throws Exception {
+        String agreed = "1";
+        Set<Boolean> outcomes = new HashSet<>();
+        for (int isolated : List.of(1, 2)) {
+            for (int cut = 1; cut <= 60; cut++) {
+                AtomicLong left = new AtomicLong(cut);
+                group.beforeDelivery = message -> {
+                    if (left.decrementAndGet() == 0) {
+                        group.isolate(isolated);
+                    }
+                };
+                String version = isolated + "." + cut;
+                boolean isAdopted = tryToDeploy(version);
+                outcomes.add(isAdopted);
+                agreed = isAdopted ? version : agreed;
+                group.beforeDelivery = message -> {};
+                group.isolate(isolated);
+                awaitPeers(isolated == 1 ? 1 : 2, isolated == 2 ? 1 : 2, 2);
+                group.heal();
+                awaitPeers(3, 3, 3);
+                awaitVersions(agreed, agreed, agreed);
+            }
+        }
+        assertEquals(Set.of(true, false), outcomes);
+    }
+
+    private boolean tryToDeploy(String version) throws InterruptedException {
+        try {
+            return node(1).initiator
+                    .deploy(new BundleFile("orders", version, StandardCharsets.UTF_8.encode(version)), member -> {})
+                    .isAdopted();
+        } catch (Refusal withoutQuorum) {
+            return false;
+        }
+    }
+
+    /** Of more than one piece. */
+    private static BundleFile file(String version) {
+        return new BundleFile("orders", version, StandardCharsets.UTF_8.encode(version.repeat(Store.PIECE_BYTES + 7)));
+    }
+
+    private Path jarOnNode2(String version) {
+        return new Store(folder.resolve("node2"))
+                .jar(BundleFile.digest(Wire.array(file(version).content())));
+    }
+
+    private Outcome deploy(int initiator, String version) throws Exception {
+        return node(initiator).initiator.deploy(file(version), member -> {});
+    }
+
+    private void pause() {
+        starting.release();
+        mayStart.acquireUninterruptibly();
+    }
+
+    private void holdNode2() {
+        node(2).startsVersion = version -> {
+            if (version.equals("2")) {
+                pause();
+            }
+            return true;
+        };
+    }
+
+    private Future<Outcome> deployUntilNode2Starts(int initiator) throws InterruptedException {
+        holdNode2();
+        Future<Outcome> deployment = inBackground(() -> deploy(initiator, "2"));
+        starting.acquire();
+        assertEquals("2", node(1).version());
+        return deployment;
+    }
+
+    private void assertTakenBack(Outcome outcome, String... problems) {
+        assertFalse(outcome.isAdopted());
+        assertEquals(List.of(problems), problems(outcome.replies()));
+        assertEquals(List.of("1", "1", "1"), ofEach(FakeNode::version));
+    }
+
+    private void awaitVersions(String... versions) throws InterruptedException {
+        await(List.of(versions), FakeNode::version);
+    }
+}

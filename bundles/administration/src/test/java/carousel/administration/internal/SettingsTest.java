@@ -1,0 +1,42 @@
+package carousel.administration.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a node needs to take part. */
+class SettingsTest {
+    @TempDir
+    Path etc;
+
+    @Test
+    void byteOrderMarkCaseAndBlanksDoNotMatter() throws Exception {
+        assertEquals(
+                new Settings(etc.resolve("k"), List.of("all", "web", "db")),
+                Settings.of(Map.of("\uFEFFKey", "k \r", "GROUPS", " Web,\u00A0db, all"), etc));
+    }
+
+    @Test
+    void keyIsNamedLongAndPrivate() throws Exception {
+        assertThrows(Refusal.class, () -> Settings.of(Map.of("groups", "web"), etc));
+        assertKeyRefused("No such file");
+        Path key = Files.write(etc.resolve("k"), new byte[127]);
+        assertKeyRefused("128 to 4096 bytes");
+        Files.setPosixFilePermissions(Files.write(key, new byte[128]), PosixFilePermissions.fromString("rw-r-----"));
+        assertKeyRefused("open to other users");
+    }
+
+    private void assertKeyRefused(String expected) {
+        String reason =
+                assertThrows(Refusal.class, () -> Seal.read(etc.resolve("k"))).reason();
+        assertTrue(reason.contains(expected), reason);
+    }
+}

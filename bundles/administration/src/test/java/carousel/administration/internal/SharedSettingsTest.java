@@ -1,0 +1,90 @@
+package carousel.administration.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Settings reach the nodes of their group; node 3 is in the group web. */
+class SharedSettingsTest extends ThreeNodes {
+    @Test
+    void groupOverridesAllKeyByKey() throws Exception {
+        node(1).initiator.set("web", "orders", Map.of("A", "web"));
+        set(2, Map.of("a", "1", "b", "2"));
+        awaitSettings("{a=1, b=2}", "{a=1, b=2}", "{a=web, b=2}");
+        node(3).initiator.unset("all", "orders", List.of());
+        awaitSettings("null", "null", "{A=web}");
+    }
+
+    @Test
+    void laterChangeWinsWhateverTheClocksSay() throws Exception {
+        node(2).clockMillis = 1_000_000;
+        set(2, Map.of("a", "1"));
+        set(1, Map.of("a", "2"));
+        awaitSettings("{a=2}", "{a=2}", "{a=2}");
+    }
+
+    @Test
+    void minorityKeepsWhatItHasAndCatchesUp() throws Exception {
+        set(1, Map.of("a", "1", "b", "1"));
+        group.isolate(3);
+        restart(3);
+        awaitPeers(2, 2, 1);
+        assertThrows(Refusal.class, () -> set(3, Map.of("c", "3")));
+        node(1).initiator.unset("all", "orders", List.of("b"));
+        awaitSettings("{a=1}", "{a=1}", "{a=1, b=1}");
+        group.heal();
+        start(4, FakeNode.KEY);
+        awaitSettings("{a=1}", "{a=1}", "{a=1}", "{a=1}");
+    }
+
+    @Test
+    void partsThatWereBothQuorateMergeKeyByKey() throws Exception {
+        group.isolate(3);
+        awaitPeers(2, 2, 1);
+        node(3).isQuorate = () -> true;
+        set(3, Map.of("a", "3", "b", "3"));
+        node(1).clockMillis = 2000;
+        set(1, Map.of("a", "1"));
+        group.heal();
+        awaitSettings("{a=1, b=3}", "{a=1, b=3}", "{a=1, b=3}");
+    }
+
+    @Test
+    void nodeThatCannotSaveSaysSo() throws Exception {
+        Files.createDirectory(folder.resolve("node2/catalogue.part"));
+        assertEquals(
+                List.of(true, false, true),
+                set(1, Map.of("a", "1")).replies().values().stream()
+                        .map(Reply::isDone)
+                        .toList());
+        awaitSettings("{a=1}", "{a=1}", "{a=1}");
+    }
+
+    @Test
+    void tooMuchIsRefused() {
+        assertThrows(Refusal.class, () -> set(1, Map.of("a", "x".repeat(Catalogue.MAX_BYTES))));
+    }
+
+    @Test
+    void damagedCatalogueIsNamed() throws Exception {
+        set(1, Map.of("a", "1"));
+        Path file = folder.resolve("node1/catalogue");
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) - 1));
+        assertTrue(assertThrows(Refusal.class, () -> restart(1)).reason().startsWith(file + " cannot be read"));
+    }
+
+    private Outcome set(int initiator, Map<String, String> properties) throws Exception {
+        return node(initiator).initiator.set("all", "orders", properties);
+    }
+
+    private void awaitSettings(String... expected) throws InterruptedException {
+        await(List.of(expected), node -> String.valueOf(node.configurations.get("orders")));
+    }
+}
