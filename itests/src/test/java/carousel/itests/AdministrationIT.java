@@ -139,6 +139,11 @@ class AdministrationIT {
         assertFails("config set orders limit=20", "node2: the node's own configuration");
         Files.delete(own);
         awaitOrders("1 20", "1 20", "1 a lot");
+        for (int limit = 21; limit < 30; limit++) {
+            node(1).shell("config unset orders; config set orders limit=" + limit);
+            awaitOrders("1 " + limit, "1 " + limit, "1 a lot");
+        }
+        assertFalse(node(2).log().contains("The events of Config Admin"), node(2)::log);
         node(1).shell("config unset orders");
         awaitOrders("1 -", "1 -", "1 a lot");
     }

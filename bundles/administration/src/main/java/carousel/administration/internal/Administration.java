@@ -81,7 +81,7 @@ public final class Administration implements ConfigurationListener {
                     peers,
                     store,
                     bundles,
-                    new SharedConfigurations(admin, settings.groups()),
+                    new SharedConfigurations(context, admin, settings.groups()),
                     new RemoteLines(processor));
             context.addBundleListener(localBundles);
             started.start();
@@ -120,7 +120,8 @@ public final class Administration implements ConfigurationListener {
     /** A shared configuration takes the place of the node's own when that goes. */
     @Override
     public void configurationEvent(ConfigurationEvent event) {
-        if (event.getType() == ConfigurationEvent.CM_DELETED) {
+        if (event.getType() == ConfigurationEvent.CM_DELETED
+                && !event.getPid().equals(SharedConfigurations.BARRIER_PID)) {
             retry();
         }
     }

@@ -8,12 +8,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.cm.ConfigurationListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,15 +27,22 @@ final class SharedConfigurations implements Configurations {
     /** Marks a configuration as shared. */
     static final String MARK = "carousel.shared";
 
+    /** A configuration that is deleted only for the sake of its event. */
+    static final String BARRIER_PID = Settings.PID + ".barrier";
+
+    private static final int BARRIER_SECONDS = 10;
+
     /** For whichever bundle asks. */
     private static final String ANY_LOCATION = "?";
 
     private static final Logger LOG = LoggerFactory.getLogger("ADMIN");
 
+    private final BundleContext context;
     private final ConfigurationAdmin admin;
     private final List<String> groups;
 
-    SharedConfigurations(ConfigurationAdmin admin, List<String> groups) {
+    SharedConfigurations(BundleContext context, ConfigurationAdmin admin, List<String> groups) {
+        this.context = context;
         this.admin = admin;
         this.groups = groups;
     }
@@ -78,10 +90,37 @@ final class SharedConfigurations implements Configurations {
             LOG.info("The shared configuration {} is deleted", pid);
             return;
         }
+        if (before == null) {
+            awaitEarlierEvents();
+        }
         Map<String, String> marked = new HashMap<>(properties);
         marked.put(MARK, "true");
         if (configuration.updateIfDifferent(FrameworkUtil.asDictionary(marked))) {
             LOG.info("The shared configuration {} is updated", pid);
+        }
+    }
+
+    /**
+     * Lets the component runtime hear of a deletion before the PID is used again. Otherwise it takes the new configuration, whose change count begins anew,
+     * for an outdated one, and components keep the deleted values. Felix delivers all events on one thread.
+     */
+    private void awaitEarlierEvents() throws IOException {
+        CountDownLatch delivered = new CountDownLatch(1);
+        ConfigurationListener listener = event -> {
+            if (event.getPid().equals(BARRIER_PID)) {
+                delivered.countDown();
+            }
+        };
+        ServiceRegistration<?> registration = context.registerService(ConfigurationListener.class, listener, null);
+        try {
+            admin.getConfiguration(BARRIER_PID, ANY_LOCATION).delete();
+            if (!delivered.await(BARRIER_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("The events of Config Admin are more than {} s behind", BARRIER_SECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            registration.unregister();
         }
     }
 }
