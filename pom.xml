@@ -31,6 +31,7 @@
     <module>bundles/tls</module>
     <module>bundles/shell</module>
     <module>bundles/deployment</module>
+    <module>bundles/administration</module>
     <module>bundles/metrics</module>
     <module>crypto-providers/packet</module>
     <module>crypto-providers/jce</module>
