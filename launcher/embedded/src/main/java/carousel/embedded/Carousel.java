@@ -49,7 +49,7 @@ public final class Carousel {
      * @throws IllegalStateException when the node cannot run; the message says why
      */
     public static ClusterNode join(Path configuration) {
-        return ClusterNode.start(null, readable(configuration), new NodeHome(null), PATIENCE);
+        return ClusterNode.start(null, readable(configuration), new NodeHome(null), PATIENCE, true);
     }
 
     /**
@@ -61,7 +61,7 @@ public final class Carousel {
      * @throws IllegalStateException when the node cannot run; the message says why
      */
     public static ClusterNode join(Path configuration, String node) {
-        return ClusterNode.start(node, readable(configuration), new NodeHome(null), PATIENCE);
+        return ClusterNode.start(node, readable(configuration), new NodeHome(null), PATIENCE, true);
     }
 
     private static Path readable(Path configuration) {

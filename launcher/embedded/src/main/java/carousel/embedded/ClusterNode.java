@@ -44,14 +44,17 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /** Starts a node and returns when it is in a ring. The home is closed with it, also when it does not start. */
-    static ClusterNode start(@Nullable String name, Path configuration, NodeHome home, Duration patience) {
+    static ClusterNode start(
+            @Nullable String name, Path configuration, NodeHome home, Duration patience, boolean closeAtExit) {
         CountDownLatch inRing = new CountDownLatch(1);
         ClusterNode node = new ClusterNode(run(name, configuration, home, inRing), home, patience);
         boolean ready = false;
         try {
             node.framework.await(inRing, patience.toMillis(), "The node did not come into a ring");
             node.checkAddresses();
-            Runtime.getRuntime().addShutdownHook(node.exitHook);
+            if (closeAtExit) {
+                Runtime.getRuntime().addShutdownHook(node.exitHook);
+            }
             ready = true;
             return node;
         } catch (InterruptedException e) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node to be started, and the cluster that it belongs to; made by {@link Carousel#cluster}. All members have to agree on everything but {@link #local},
- * {@link #state} and {@link #patience}. What is not set is as in Corosync, with votequorum and a vote for each member. Not for several threads.
+ * {@link #state}, {@link #patience} and {@link #closeAtExit}. What is not set is as in Corosync, with votequorum and a vote for each member. Not for several threads.
  *
  * <pre>{@code
  * ClusterNode node = Carousel.cluster("orders")
@@ -41,6 +41,7 @@ public final class NodeBuilder {
     private byte @Nullable [] key;
     private @Nullable Path state;
     private Duration patience = Carousel.PATIENCE;
+    private boolean closeAtExit = true;
 
     NodeBuilder(String cluster) {
         set("totem.version", "2");
@@ -168,6 +169,15 @@ public final class NodeBuilder {
         return this;
     }
 
+    /**
+     * Whether the node closes itself when the JVM ends; true without it. Shutdown hooks run all at once: say false where one of them still needs the node
+     * and then closes it, as Spring's does.
+     */
+    public NodeBuilder closeAtExit(boolean closes) {
+        closeAtExit = closes;
+        return this;
+    }
+
     /** For links on which nothing is lost. */
     NodeBuilder links(Map<String, String> keys) {
         links.putAll(keys);
@@ -197,7 +207,7 @@ public final class NodeBuilder {
             home.close();
             throw new IllegalStateException("The node's folder " + home.folder() + " cannot be used: " + e + ".", e);
         }
-        return ClusterNode.start(self.member().name(), configuration, home, patience);
+        return ClusterNode.start(self.member().name(), configuration, home, patience, closeAtExit);
     }
 
     private Path write(Path folder) throws IOException {

@@ -3,7 +3,7 @@
  * carousel.embedded.ClusterNode} has the node's services.
  */
 @NullMarked
-@Version("1.0.0")
+@Version("1.1.0")
 package carousel.embedded;
 
 import org.jspecify.annotations.NullMarked;
