@@ -32,17 +32,17 @@ public final class BundleIndex {
     private static final String SIGN = "Carousel-Sign";
     private static final String SERVICE_COMPONENT = "Service-Component";
 
-    /** All that a framework asks for; native code is found by the class path. */
+    /** Most of a header's text; it constrains imports, which are left out. */
+    private static final String USES = ";uses:=\"[^\"]*\"";
+
+    /** What a bundle offers. What it needs, native code too, it finds on the class path: to resolve that would only delay the start. */
     private static final List<String> HEADERS = List.of(
             "Bundle-ManifestVersion",
             "Bundle-SymbolicName",
             "Bundle-Version",
             "Bundle-Activator",
             "Bundle-ActivationPolicy",
-            "Import-Package",
-            "DynamicImport-Package",
             "Export-Package",
-            "Require-Capability",
             "Provide-Capability",
             SERVICE_COMPONENT);
 
@@ -141,7 +141,7 @@ public final class BundleIndex {
         for (String header : HEADERS) {
             String value = all.getValue(header);
             if (value != null) {
-                kept.putValue(header, value);
+                kept.putValue(header, value.replaceAll(USES, ""));
             }
         }
         kept.putValue(START_LEVEL, levels.getProperty(symbolicName, levels.getProperty("default")));
