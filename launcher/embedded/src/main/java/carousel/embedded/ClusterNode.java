@@ -69,12 +69,14 @@ public final class ClusterNode implements AutoCloseable {
     private static NodeFramework run(@Nullable String name, Path configuration, NodeHome home, CountDownLatch inRing) {
         boolean runs = false;
         try {
+            NettyPreload preload = new NettyPreload();
             ClassPathBundles bundles = new ClassPathBundles(Carousel.class.getClassLoader());
             NodeFramework framework = NodeFramework.start(
                     new NodeFramework.Identity(name, configuration, home.folder(), NodeFramework.PACKAGES),
                     bundles.parts(),
                     bundles,
                     context -> {
+                        context.addBundleListener(preload);
                         new OsgiLog(context).open();
                         new JdkCrypto(context).open();
                         awaitReady(context, inRing);
