@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +64,51 @@ class EmbeddedIT {
         } finally {
             programs.forEach(Process::destroyForcibly);
         }
+    }
+
+    /** Spring Boot keeps each jar whole inside its own, and reads them with a class loader of its own. */
+    @Test
+    void aJarOfSpringBootGreetsAndLeavesWhenSpringClosesItsBeans() throws Exception {
+        Path log = folder.resolve("boot.log");
+        Process boot = new ProcessBuilder(
+                        JAVA,
+                        "-XX:TieredStopAtLevel=1",
+                        "-jar",
+                        System.getProperty("boot.jar"),
+                        "--cluster.members=127.42.0.1,127.42.0.2")
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        Process plain = new ProcessBuilder(
+                        JAVA, "-XX:TieredStopAtLevel=1", "-jar", SAMPLES.toString(), "127.42.0.1", "127.42.0.2")
+                .redirectError(folder.resolve("errors0").toFile())
+                .start();
+        try {
+            assertTrue(plain.waitFor(90, TimeUnit.SECONDS), Files.readString(log));
+            assertEquals(0, plain.exitValue(), errors(0));
+            List<String> greetings =
+                    plain.inputReader(StandardCharsets.UTF_8).lines().toList();
+            assertEquals(2, greetings.size());
+            Await.untilHolds(
+                    "Spring's log has the same greetings",
+                    NamespaceRing.PATIENCE,
+                    () -> assertEquals(greetings, found("hello from .*", log)));
+            boot.destroy();
+            assertTrue(boot.waitFor(90, TimeUnit.SECONDS));
+            List<String> life = List.of("runs on epoll", "The ring took the goodbye", "exiting normally");
+            assertEquals(life, found(String.join("|", life), log), Files.readString(log));
+        } finally {
+            boot.destroyForcibly();
+            plain.destroyForcibly();
+        }
+    }
+
+    private static List<String> found(String pattern, Path log) throws Exception {
+        return Pattern.compile(pattern)
+                .matcher(Files.readString(log))
+                .results()
+                .map(MatchResult::group)
+                .toList();
     }
 
     private String errors(int program) throws Exception {

@@ -1,0 +1,71 @@
+package carousel.sample.boot;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import carousel.api.cpg.CpgSession;
+import carousel.api.cpg.GroupChange;
+import carousel.api.cpg.GroupListener;
+import carousel.api.cpg.GroupMember;
+import carousel.embedded.Carousel;
+import carousel.embedded.ClusterNode;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.context.annotation.Bean;
+
+/** Greets the group when all members are there, logs what it hears, and says goodbye when it is stopped. */
+@SpringBootApplication
+public class Greeter {
+    private static final Logger LOG = LoggerFactory.getLogger(Greeter.class);
+
+    private final String[] members;
+
+    Greeter(@Value("${cluster.members}") String[] members) {
+        this.members = members;
+    }
+
+    public static void main(String[] arguments) {
+        SpringApplication.run(Greeter.class, arguments);
+    }
+
+    /** Spring closes it, after the beans that use it. */
+    @Bean
+    ClusterNode node() {
+        return Carousel.cluster("greetings").members(members).closeAtExit(false).join();
+    }
+
+    @Bean
+    CpgSession hall(ClusterNode node) {
+        CompletableFuture<Void> everybody = new CompletableFuture<>();
+        CpgSession hall = node.cpg().join("hall", new GroupListener() {
+            @Override
+            public void delivered(GroupMember sender, ByteBuffer message) {
+                LOG.info("{}", UTF_8.decode(message));
+            }
+
+            @Override
+            public void membershipChanged(GroupChange change) {
+                if (change.members().size() == members.length) {
+                    everybody.complete(null);
+                }
+            }
+        });
+        ByteBuffer greeting = UTF_8.encode("hello from " + node.name());
+        everybody.thenRun(() -> hall.multicast(greeting));
+        return hall;
+    }
+
+    @Bean
+    DisposableBean farewell(CpgSession hall) {
+        return () -> {
+            hall.multicast(UTF_8.encode("goodbye")).get(20, TimeUnit.SECONDS);
+            LOG.info("The ring took the goodbye.");
+        };
+    }
+}
