@@ -1,0 +1,103 @@
+package carousel.blocks;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ReplicatedCounterTest {
+    private static final int SEEDS = 200;
+    private static final int PATIENCE_SECONDS = 30;
+    private static final List<Set<Integer>> WHOLE = List.of(Set.of(1, 2, 3));
+    private static final List<List<Set<Integer>>> RINGS = List.of(
+            WHOLE,
+            List.of(Set.of(1), Set.of(2, 3)),
+            List.of(Set.of(2), Set.of(1, 3)),
+            List.of(Set.of(1), Set.of(2), Set.of(3)));
+
+    private static List<ReplicatedCounter> joinAll(SimulatedGroup group) {
+        List<ReplicatedCounter> counters = Stream.of(1, 2, 3)
+                .map(node -> ReplicatedCounter.join(group.cpg(node), "orders", 3))
+                .toList();
+        group.settle();
+        return counters;
+    }
+
+    private static CorosyncStatus status(ExecutionException failure) {
+        return assertInstanceOf(CorosyncException.class, failure.getCause()).status();
+    }
+
+    @Test
+    void aMemberThatIsCutOffDoesNotCountAndCatchesUp() throws Exception {
+        SimulatedGroup group = new SimulatedGroup(1, 3);
+        List<ReplicatedCounter> counters = joinAll(group);
+        group.change(List.of(Set.of(1), Set.of(2, 3)));
+        group.settle();
+        var refused = counters.get(0).add(100);
+        var raised = counters.get(1).add(7);
+        var lowered = counters.get(1).add(-2);
+        group.settle();
+        assertEquals(
+                CorosyncStatus.TRY_AGAIN,
+                status(assertThrows(ExecutionException.class, () -> refused.get(PATIENCE_SECONDS, SECONDS))));
+        assertEquals(7, raised.get(PATIENCE_SECONDS, SECONDS));
+        assertEquals(5, lowered.get(PATIENCE_SECONDS, SECONDS));
+        assertEquals(0, counters.get(0).get());
+        group.change(WHOLE);
+        group.settle();
+        assertEquals(5, counters.get(0).get());
+    }
+
+    @Test
+    void noPartitionGivesANumberTwice() throws Exception {
+        int given = 0;
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            SimulatedGroup group = new SimulatedGroup(seed, 3);
+            List<ReplicatedCounter> counters = joinAll(group);
+            Set<Long> numbers = new HashSet<>();
+            int unanswered = 0;
+            for (CompletableFuture<Long> result : countWhileRingsChange(group, counters, new Random(seed))) {
+                try {
+                    assertTrue(numbers.add(result.get(PATIENCE_SECONDS, SECONDS)), "seed " + seed);
+                } catch (ExecutionException e) {
+                    unanswered += status(e) == CorosyncStatus.INTERRUPT ? 1 : 0;
+                }
+            }
+            for (ReplicatedCounter counter : counters) {
+                assertEquals(numbers.size() + unanswered, counter.get(), "seed " + seed);
+            }
+            given += numbers.size();
+        }
+        assertTrue(given > SEEDS, "numbers that were given: " + given);
+    }
+
+    private static List<CompletableFuture<Long>> countWhileRingsChange(
+            SimulatedGroup group, List<ReplicatedCounter> counters, Random random) {
+        List<CompletableFuture<Long>> results = new ArrayList<>();
+        while (results.size() < 20) {
+            results.add(counters.get(random.nextInt(3)).add(1));
+            for (int steps = random.nextInt(40); steps > 0; steps--) {
+                group.step();
+            }
+            if (random.nextInt(4) == 0) {
+                group.change(RINGS.get(random.nextInt(RINGS.size())));
+            }
+        }
+        group.change(WHOLE);
+        group.settle();
+        return results;
+    }
+}
