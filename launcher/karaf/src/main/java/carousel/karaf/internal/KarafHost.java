@@ -1,0 +1,55 @@
+package carousel.karaf.internal;
+
+import java.util.Map;
+import java.util.function.IntConsumer;
+import org.osgi.annotation.bundle.Header;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleActivator;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleException;
+import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkUtil;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives the node its files in Karaf's folders. Where a daemon would end its process, stops the node alone: the process is Karaf's. */
+@Header(name = Constants.BUNDLE_ACTIVATOR, value = "${@class}")
+public final class KarafHost implements BundleActivator {
+    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final String ENGINE = "carousel.engine";
+
+    @Override
+    public void start(BundleContext context) {
+        setDefault(context, "carousel.conf", context.getProperty("karaf.etc") + "/corosync.conf");
+        setDefault(context, "carousel.state", context.getProperty("karaf.data") + "/carousel");
+        setDefault(context, "carousel.shell.server", "false"); // it knows nothing of Karaf's users and roles
+        // The caller is the node's loop or the engine's start, and stopping the engine waits for both.
+        IntConsumer exit = status -> new Thread(() -> stopEngine(context, status), "carousel-stop").start();
+        context.registerService(IntConsumer.class, exit, FrameworkUtil.asDictionary(Map.of("carousel.exit", true)));
+    }
+
+    /** A running framework takes no more properties, but falls back on those of the system. */
+    private static void setDefault(BundleContext context, String property, String value) {
+        if (context.getProperty(property) == null) {
+            System.setProperty(property, value);
+        }
+    }
+
+    private static void stopEngine(BundleContext context, int status) {
+        try {
+            for (Bundle bundle : context.getBundles()) {
+                if (ENGINE.equals(bundle.getSymbolicName())) {
+                    bundle.stop(Bundle.STOP_TRANSIENT);
+                }
+            }
+            LOG.warn("The node has ended with status {}; \"bundle:start {}\" starts it again.", status, ENGINE);
+        } catch (BundleException | IllegalStateException e) {
+            LOG.error("The node is to end with status {}, but {} does not stop: {}", status, ENGINE, e.getMessage());
+        }
+    }
+
+    @Override
+    public void stop(BundleContext context) {
+        // the properties stay for a node that still runs
+    }
+}
