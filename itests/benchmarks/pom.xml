@@ -26,6 +26,9 @@
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.compression.bzip2</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>${netty.platform}</classifier><scope>runtime</scope></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
+    <dependency><groupId>org.jgroups</groupId><artifactId>jgroups</artifactId></dependency>
+    <!-- run-jgroups takes it from the merged jar of the samples, as a program has it -->
+    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.embedded</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId></dependency>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.itest.doubles</artifactId><version>${project.version}</version></dependency>
