@@ -5,6 +5,8 @@
   <parent><groupId>carousel</groupId><artifactId>carousel.cnf</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../cnf</relativePath></parent>
   <!-- A node in a JVM that is not its own: what carousel.embedded and carousel.itest.support do alike. -->
   <artifactId>carousel.framework</artifactId>
+  <name>Carousel Framework</name>
+  <description>Runs the bundles of a node in the JVM of another program</description>
   <dependencies>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.framework</artifactId></dependency>
