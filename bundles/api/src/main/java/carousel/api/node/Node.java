@@ -1,6 +1,9 @@
 package carousel.api.node;
 
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
 import carousel.api.config.ClusterConfiguration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ProviderType;
@@ -32,4 +35,18 @@ public interface Node {
      *     its links are taken, too.
      */
     default void startsWith(CompletionStage<?> part) {}
+
+    /** The datagrams around the last changes of membership, the oldest first. Fails as {@link #status} does. */
+    default CompletableFuture<List<RingDatagram>> membershipDatagrams() {
+        return CompletableFuture.completedFuture(List.of());
+    }
+
+    /**
+     * Switches this node's end of a link off or on again, towards all peers that it has now, until the node starts anew. Fails as {@link #status} does, with
+     * NOT_EXIST when no peer has such a link, and with NOT_SUPPORTED in a ring without knet.
+     */
+    default CompletableFuture<Void> setLinkEnabled(int linkNumber, boolean enabled) {
+        return CompletableFuture.failedFuture(
+                new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "This node cannot switch its links."));
+    }
 }

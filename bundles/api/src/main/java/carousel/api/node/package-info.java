@@ -1,7 +1,7 @@
 /** The running node, for shells and tools. */
 @Export
 @NullMarked
-@Version("1.1.0")
+@Version("1.2.0")
 package carousel.api.node;
 
 import org.jspecify.annotations.NullMarked;

@@ -69,6 +69,7 @@ final class ClusterNode implements TotemListener, ConfigurationChanges.Node {
     private final EventLoop loop;
     private final Owner owner;
     private final ServiceTable services = new ServiceTable();
+    private final RingOverLinks ring;
     private final Knet knet;
     private final Totem totem;
     private final Synchronisation synchronisation;
@@ -103,7 +104,7 @@ final class ClusterNode implements TotemListener, ConfigurationChanges.Node {
             Owner owner) {
         this.loop = loop;
         this.owner = owner;
-        RingOverLinks ring = new RingOverLinks(configuration, loop, knetFactory, totemFactory, ringStore, this);
+        ring = new RingOverLinks(configuration, loop, knetFactory, totemFactory, ringStore, this);
         knet = ring.knet();
         totem = ring.totem();
         live = new RunningConfiguration(configuration, knet, totem, owner::log);
@@ -221,6 +222,10 @@ final class ClusterNode implements TotemListener, ConfigurationChanges.Node {
         schedulingWatch.stop();
         synchronisation.abort(); // of a ring that came while the node left
         knet.close();
+    }
+
+    RingOverLinks ring() {
+        return ring;
     }
 
     /** How the node stands. */

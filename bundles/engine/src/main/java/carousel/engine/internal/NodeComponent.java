@@ -7,9 +7,12 @@ import carousel.api.knet.KnetFactory;
 import carousel.api.loop.EventLoop;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
+import carousel.api.node.RingDatagram;
 import carousel.api.service.ClusterService;
 import carousel.api.totem.TotemFactory;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntConsumer;
@@ -128,5 +131,19 @@ public final class NodeComponent implements Node {
     @Override
     public void startsWith(CompletionStage<?> part) {
         life.startsWith(part);
+    }
+
+    @Override
+    public CompletableFuture<List<RingDatagram>> membershipDatagrams() {
+        return life.ask(node -> node.ring().trace().snapshot(Instant.now()))
+                .thenApplyAsync(MembershipTrace.Snapshot::describe);
+    }
+
+    @Override
+    public CompletableFuture<Void> setLinkEnabled(int linkNumber, boolean enabled) {
+        return life.ask(node -> {
+            node.ring().setLinkEnabled(linkNumber, enabled);
+            return null;
+        });
     }
 }

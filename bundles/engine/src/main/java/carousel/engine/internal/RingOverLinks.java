@@ -1,9 +1,12 @@
 package carousel.engine.internal;
 
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.knet.Knet;
 import carousel.api.knet.KnetFactory;
 import carousel.api.knet.KnetListener;
+import carousel.api.knet.LinkStatus;
 import carousel.api.log.Priority;
 import carousel.api.loop.EventLoop;
 import carousel.api.totem.RingStore;
@@ -12,6 +15,7 @@ import carousel.api.totem.TotemFactory;
 import carousel.api.totem.TotemListener;
 import carousel.api.totem.TotemNetwork;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +26,7 @@ final class RingOverLinks implements KnetListener, TotemNetwork {
     private final int nodeId;
     private final Knet knet;
     private final Totem totem;
+    private final MembershipTrace trace;
 
     /**
      * Opens the links and the ring, which do nothing yet.
@@ -36,6 +41,7 @@ final class RingOverLinks implements KnetListener, TotemNetwork {
             RingStore ringStore,
             TotemListener listener) {
         nodeId = configuration.local().nodeId();
+        trace = new MembershipTrace(loop);
         LOG.info(Priority.NOTICE, "Initializing transport (Kronosnet).");
         knet = knetFactory.open(configuration.knet(), loop, this);
         LOG.info("totemknet initialized");
@@ -54,17 +60,41 @@ final class RingOverLinks implements KnetListener, TotemNetwork {
         return knet;
     }
 
+    MembershipTrace trace() {
+        return trace;
+    }
+
+    /** See {@link carousel.api.node.Node#setLinkEnabled}. */
+    void setLinkEnabled(int linkNumber, boolean enabled) {
+        List<LinkStatus> links = linksToPeers(linkNumber);
+        if (links.isEmpty()) {
+            throw new CorosyncException(CorosyncStatus.NOT_EXIST, "There is no link " + linkNumber + " to any node.");
+        }
+        links.forEach(link -> knet.setLinkEnabled(link.hostId(), linkNumber, enabled));
+        if (!enabled && linksToPeers(linkNumber).stream().anyMatch(LinkStatus::enabled)) {
+            throw new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "Only links of knet can be switched off.");
+        }
+    }
+
+    private List<LinkStatus> linksToPeers(int linkNumber) {
+        return knet.links().stream()
+                .filter(link -> link.linkNumber() == linkNumber && link.hostId() != nodeId)
+                .toList();
+    }
+
     Totem totem() {
         return totem;
     }
 
     @Override
     public void broadcast(ByteBuffer datagram, boolean loopback) {
+        trace.sent(0, datagram);
         knet.broadcast(datagram, loopback);
     }
 
     @Override
     public void unicast(int targetNodeId, ByteBuffer datagram) {
+        trace.sent(targetNodeId, datagram);
         knet.unicast(targetNodeId, datagram);
     }
 
@@ -75,6 +105,9 @@ final class RingOverLinks implements KnetListener, TotemNetwork {
 
     @Override
     public void received(int sourceHostId, ByteBuffer datagram) {
+        if (sourceHostId != nodeId) {
+            trace.received(sourceHostId, datagram);
+        }
         totem.received(sourceHostId, datagram); // also while the node leaves: its last messages wait for the token
     }
 
