@@ -1,6 +1,6 @@
 package carousel.metrics.internal;
 
-import java.util.HashMap;
+import carousel.text.SettingsFile;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,18 +19,10 @@ record MetricsSettings(boolean isHttpEnabled, String httpAddress, int httpPort, 
     private static final Set<String> KEYS =
             new TreeSet<>(Set.of("http.enabled", "http.address", "http.port", "jmx.enabled"));
 
-    /** What the framework adds to the keys of the file. */
-    private static final String OF_OTHERS = "(service|component|felix|osgi)\\..*|.*\\.target";
-
-    /** In UTF-8, and as it is read by who takes each byte for a character. */
-    private static final String BYTE_ORDER_MARK = "^(\ufeff|\u00ef\u00bb\u00bf)";
-
     static MetricsSettings of(Map<String, ?> properties, Logger log) {
-        Map<String, String> texts = new HashMap<>();
-        properties.forEach((name, value) -> {
-            String key = name.replaceFirst(BYTE_ORDER_MARK, "");
-            texts.put(key, String.valueOf(value).strip());
-            if (!KEYS.contains(key) && !key.matches(OF_OTHERS)) {
+        Map<String, String> texts = SettingsFile.texts(properties);
+        texts.keySet().forEach(key -> {
+            if (!KEYS.contains(key)) {
                 log.warn(
                         "The key \"{}\" in etc/carousel.metrics.cfg is unknown, those are {}. If it looks right, save the file as UTF-8.",
                         key,
