@@ -8,51 +8,27 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node tells outside beside what {@code corosync-notifyd} tells at the same node: the same lines, and the same traps byte for byte. */
+/** What a node tells outside beside what {@code corosync-notifyd} tells at the same node: the same lines and traps, in the same order. */
 class EventsIT {
     private static final int NODE = 3;
     private static final int ORIGINAL_PORT = 162;
     private static final int OWN_PORT = 1162;
-
-    /** Prints the objects of each trap behind the time that the sender is up, by the port where it came. */
-    private static final String MANAGER = """
-            import select, socket, sys
-
-            def parts(data):
-                found = []
-                while data:
-                    length, begin = data[1], 2
-                    if length > 127:
-                        begin = 2 + (length & 127)
-                        length = int.from_bytes(data[2:begin], 'big')
-                    found.append((data[0], data[begin:begin + length]))
-                    data = data[begin + length:]
-                return found
-
-            sockets = {}
-            for port in map(int, sys.argv[1:]):
-                receiver = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-                receiver.bind(('127.0.0.1', port))
-                sockets[receiver] = port
-            print('ready', flush=True)
-            while True:
-                for receiver in select.select(list(sockets), [], [])[0]:
-                    version, community, pdu = parts(parts(receiver.recv(65535))[0][1])
-                    objects = parts(parts(pdu[1])[3][1])
-                    print(sockets[receiver], version[1].hex(), community[1].decode(), hex(pdu[0]), [o[1].hex() for o in objects[1:]], flush=True)
-            """;
 
     @TempDir
     Path folder;
 
     private Clients clients;
     private BackgroundRun manager;
+    private BackgroundRun originalManager;
     private BackgroundRun original;
     private BackgroundRun bus;
     private BackgroundRun signals;
@@ -61,9 +37,10 @@ class EventsIT {
     void start() throws Exception {
         Optional<String> missing = Clients.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
+        assumeTrue(Files.exists(Path.of("/usr/sbin/snmptrapd")), "skipped: snmptrapd is missing (.ci/run installs it)");
         clients = Clients.start(folder);
-        manager = clients.begin(NODE, "python3", "-c", MANAGER, "" + ORIGINAL_PORT, "" + OWN_PORT);
-        manager.awaitText("ready\n");
+        manager = snmptrapd(OWN_PORT);
+        originalManager = snmptrapd(ORIGINAL_PORT);
         Path socket = folder.resolve("bus");
         bus = clients.begin(
                 NODE, "dbus-daemon", "--session", "--nofork", "--print-address", "--address=unix:path=" + socket);
@@ -79,6 +56,7 @@ class EventsIT {
         Files.writeString(node.deploy().resolveSibling("etc").resolve("carousel.notify.cfg"), """
                 snmp.managers=127.0.0.1:%d
                 snmp.community=
+                stdout=true
                 dbus=unix:path=%s
                 command=%s
                 """.formatted(
@@ -87,9 +65,22 @@ class EventsIT {
         Await.until("quorum is told", NamespaceRing.PATIENCE, () -> lines().contains("node3[3] is now quorate"));
     }
 
+    private BackgroundRun snmptrapd(int port) throws Exception {
+        BackgroundRun run = clients.begin(
+                NODE,
+                "env",
+                "SNMP_PERSISTENT_DIR=" + folder,
+                "sh",
+                "-c",
+                "exec /usr/sbin/snmptrapd -f -C -X -n -m '' -On -Lo --disableAuthorization=yes -F '%P %v\\n' udp:127.0.0.1:"
+                        + port);
+        run.awaitText("NET-SNMP version");
+        return run;
+    }
+
     @AfterEach
     void stop() throws IOException, InterruptedException {
-        for (BackgroundRun run : new BackgroundRun[] {original, signals, bus, manager}) {
+        for (BackgroundRun run : new BackgroundRun[] {original, signals, bus, manager, originalManager}) {
             if (run != null) {
                 run.close();
             }
@@ -112,7 +103,7 @@ class EventsIT {
     @Test
     void sameEventsInTheSameWords() throws Exception {
         int known = lines().size();
-        int knownToOriginal = notices().size();
+        int knownToOriginal = notices(original.output()).size();
         clients.ring().cluster().run("partition", "1,2", "" + NODE);
         original.awaitText(" has lost quorum\n");
         original.awaitText("link 1 to node 2 is now disconnected\n");
@@ -120,10 +111,12 @@ class EventsIT {
         clients.ring().awaitRing(1, 2, NODE);
         Await.untilHolds("all is told", NamespaceRing.PATIENCE, () -> {
             List<String> expected =
-                    notices().stream().skip(knownToOriginal).sorted().toList();
+                    notices(original.output()).stream().skip(knownToOriginal).toList();
             assertEquals(4 + 8 + 2, expected.stream().distinct().count(), "members, links, quorum: " + expected);
-            assertEquals(expected, lines().stream().skip(known).sorted().toList());
-            assertEquals(traps(ORIGINAL_PORT), traps(OWN_PORT));
+            assertEquals(bySource(expected.stream()), bySource(lines().stream().skip(known)));
+            assertEquals(lines(), notices(clients.ring().node(NODE).log()), "standard output");
+            assertEquals(lines().size(), traps(manager).size(), manager.output());
+            assertEquals(bySource(traps(originalManager).stream()), bySource(traps(manager).stream()));
         });
         signals.awaitText("""
                 member=NodeStateChange
@@ -153,20 +146,29 @@ class EventsIT {
         return !line.endsWith(" corosync");
     }
 
-    private List<String> notices() throws IOException {
-        return original.output()
-                .lines()
+    private static List<String> notices(String output) {
+        return output.lines()
                 .filter(line -> line.startsWith("[notice] ") && isOfTheCluster(line))
                 .map(line -> line.substring("[notice] ".length()))
                 .toList();
     }
 
-    private List<String> traps(int port) throws IOException {
+    /** Version, community, and the objects with their types; without the time that the sender is up. */
+    private static List<String> traps(BackgroundRun manager) throws IOException {
         return manager.output()
                 .lines()
-                .filter(line -> line.startsWith(port + " "))
-                .map(line -> line.substring(line.indexOf(' ')))
-                .sorted()
+                .filter(line -> line.startsWith("TRAP"))
+                .map(line -> line.replaceFirst("Timeticks: [^\t]*", ""))
                 .toList();
+    }
+
+    /** The original hears of members, quorum and links on connections of their own, so only within each is there an order. */
+    private static Map<String, List<String>> bySource(Stream<String> events) {
+        return events.collect(Collectors.groupingBy(event -> {
+            if (event.contains("quor")) {
+                return "quorum";
+            }
+            return event.matches(".*(joined|left).*") ? "members" : event.replaceAll("operational|disconnected", "");
+        }));
     }
 }

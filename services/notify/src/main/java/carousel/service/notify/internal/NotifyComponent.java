@@ -57,6 +57,9 @@ public final class NotifyComponent {
         if (settings.isLogged()) {
             outboxes.add(new Outbox("log", new LogReceiver()));
         }
+        if (settings.isPrinted()) {
+            outboxes.add(new Outbox("stdout", new OutputReceiver()));
+        }
         if (settings.hasTraps()) {
             settings.managers().forEach(manager -> addManager(local, manager));
         }

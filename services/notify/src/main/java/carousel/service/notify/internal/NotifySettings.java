@@ -1,12 +1,12 @@
 package carousel.service.notify.internal;
 
+import carousel.text.SettingsFile;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * {@code etc/carousel.notify.cfg}, as people save it: with a byte-order mark, and with blanks behind values.
  *
  * @param isLogged whether the node's log has each event
+ * @param isPrinted whether standard output has each event
  * @param managers who is sent traps: a host, or host and port
  * @param community what traps of version 2c begin with
  * @param user for traps of version 3; null for version 2c
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 record NotifySettings(
         boolean isLogged,
+        boolean isPrinted,
         List<Manager> managers,
         String community,
         @Nullable SnmpUser user,
@@ -43,6 +45,7 @@ record NotifySettings(
 
     private static final Set<String> KEYS = new TreeSet<>(Set.of(
             "log",
+            "stdout",
             "snmp.managers",
             "snmp.community",
             "snmp.user",
@@ -54,12 +57,6 @@ record NotifySettings(
             "webhook.secret",
             "command"));
 
-    /** What the framework adds to the keys of the file. */
-    private static final String OF_OTHERS = "(service|component|felix|osgi)\\..*|.*\\.target";
-
-    /** In UTF-8, and as it is read by who takes each byte for a character. */
-    private static final String BYTE_ORDER_MARK = "^(\ufeff|\u00ef\u00bb\u00bf)";
-
     /** Where traps go. */
     record Manager(String host, int port) {}
 
@@ -68,17 +65,15 @@ record NotifySettings(
 
     static NotifySettings of(Map<String, ?> properties) {
         List<String> problems = new ArrayList<>();
-        Map<String, String> texts = new TreeMap<>();
-        properties.forEach((name, value) -> {
-            String key = name.replaceFirst(BYTE_ORDER_MARK, "");
-            if (KEYS.contains(key)) {
-                texts.put(key, String.valueOf(value).strip());
-            } else if (!key.matches(OF_OTHERS)) {
+        Map<String, String> texts = SettingsFile.texts(properties);
+        texts.keySet().forEach(key -> {
+            if (!KEYS.contains(key)) {
                 problems.add("the key \"" + key + "\" is unknown, those are " + String.join(", ", KEYS));
             }
         });
         return new NotifySettings(
                 isYes(texts, "log", true, problems),
+                isYes(texts, "stdout", false, problems),
                 managers(texts.getOrDefault("snmp.managers", ""), problems),
                 texts.getOrDefault("snmp.community", "public"),
                 user(texts, problems),

@@ -1,0 +1,19 @@
+package carousel.service.notify.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+
+/** The process's standard output, with the lines of {@code corosync-notifyd -o}. */
+final class OutputReceiver implements Receiver {
+    /** Not {@code System.out}, which hides a failure to write. */
+    private final OutputStream out = new FileOutputStream(FileDescriptor.out);
+
+    @Override
+    public void tell(ClusterEvent event) throws IOException {
+        out.write(("[notice] " + event.line().replaceAll("\\p{Cc}", "?") + "\n").getBytes(UTF_8));
+    }
+}
