@@ -1,0 +1,70 @@
+package carousel.console.internal;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/** Hands the newest view to the open pages. It becomes bytes once for all of them; a slow page misses views and holds up nobody. */
+final class Feed {
+    static final int MAX_PAGES = 32;
+    private static final int TOO_MANY_REQUESTS = 429;
+    private static final long MAX_SILENCE_SECONDS = 5;
+
+    private final Set<BlockingQueue<byte[]>> pages = new HashSet<>();
+
+    /** Writes a line for each view, while the page is there and is wanted. Ends when views do not come, which the page then shows. */
+    void stream(OutputStream page, BooleanSupplier wanted, Runnable opened) throws IOException, InterruptedException {
+        BlockingQueue<byte[]> views = open();
+        try {
+            opened.run();
+            byte[] view;
+            while ((view = views.poll(MAX_SILENCE_SECONDS, TimeUnit.SECONDS)) != null
+                    && view.length > 0
+                    && wanted.getAsBoolean()) {
+                page.write(view);
+                page.flush();
+            }
+        } finally {
+            synchronized (this) {
+                pages.remove(views);
+            }
+        }
+    }
+
+    private synchronized BlockingQueue<byte[]> open() {
+        if (pages.size() == MAX_PAGES) {
+            throw new Refusal(TOO_MANY_REQUESTS, "This node serves " + MAX_PAGES + " pages already; close one.");
+        }
+        BlockingQueue<byte[]> views = new ArrayBlockingQueue<>(1);
+        pages.add(views);
+        return views;
+    }
+
+    synchronized boolean isWatched() {
+        return !pages.isEmpty();
+    }
+
+    void publish(ClusterView view) {
+        byte[] json = JsonBytes.of(view);
+        byte[] line = Arrays.copyOf(json, json.length + 1);
+        line[json.length] = '\n';
+        hand(line);
+    }
+
+    void endStreams() {
+        hand(new byte[0]);
+    }
+
+    private synchronized void hand(byte[] line) {
+        for (BlockingQueue<byte[]> views : pages) {
+            views.clear();
+            views.add(line);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package carousel.console.internal;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whom a request comes from. A session is a token that the page puts into a header, and no cookie: a browser would add that to requests of other sites, and
+ * hand it to every other port of the same host, where any local user may listen.
+ */
+final class Gate {
+    private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
+    private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127(\\.\\d{1,3}){3}|\\[[0:]+1])(:\\d+)?");
+    private static final String BEARER = "Bearer ";
+    private static final Logins.User ANONYMOUS = new Logins.User("", false);
+
+    /** A ticket, or a name and a password. */
+    record Credentials(
+            @Nullable String ticket,
+            @Nullable String name,
+            @Nullable String password) {}
+
+    private final ConsoleSettings settings;
+    private final Logins logins;
+    private final InstantSource clock;
+    private final AtomicLong warnedSecond = new AtomicLong();
+
+    Gate(ConsoleSettings settings, Logins logins, InstantSource clock) {
+        this.settings = settings;
+        this.logins = logins;
+        this.clock = clock;
+    }
+
+    /** Another site can have its own name resolve to the loopback address; with TLS the certificate gives that away. */
+    void requireOwnSite(HttpServletRequest request) {
+        String host = String.valueOf(request.getHeader("Host"));
+        if (!request.isSecure() && !LOOPBACK.matcher(host).matches()) {
+            throw new Refusal(
+                    HttpServletResponse.SC_FORBIDDEN,
+                    "Without TLS the console is called localhost, or by its loopback address.");
+        }
+        String origin = request.getHeader("Origin");
+        String site = request.getHeader("Sec-Fetch-Site");
+        boolean foreignCall = site != null
+                && site.endsWith("-site")
+                && request.getRequestURI().startsWith("/api/");
+        if (foreignCall || (origin != null && !origin.equalsIgnoreCase(request.getScheme() + "://" + host))) {
+            throw new Refusal(HttpServletResponse.SC_FORBIDDEN, "Requests of other sites are refused.");
+        }
+    }
+
+    /** Answers the session's token. */
+    String logIn(HttpServletRequest request, Credentials given) {
+        Optional<Logins.User> user = given.ticket() != null
+                ? logins.byTicket(given.ticket())
+                : logins.byPassword(
+                        Objects.toString(given.name(), "").strip(),
+                        Objects.toString(given.password(), "").strip());
+        if (user.isEmpty()) {
+            warn("A login from " + request.getRemoteAddr() + " is refused");
+            throw new Refusal(
+                    HttpServletResponse.SC_UNAUTHORIZED,
+                    given.ticket() != null
+                            ? "This link was used already, or is too old."
+                            : "The name or the password is wrong.");
+        }
+        LOG.info("Login of {}", who(user.get(), request));
+        return logins.logIn(user.get());
+    }
+
+    void logOut(HttpServletRequest request) {
+        logins.logOut(token(request));
+    }
+
+    Logins.User viewer(HttpServletRequest request) {
+        String token = token(request);
+        if (token.isEmpty() && settings.anonymous()) {
+            return ANONYMOUS;
+        }
+        return logins.byToken(token)
+                .orElseThrow(() -> new Refusal(HttpServletResponse.SC_UNAUTHORIZED, "Log in first."));
+    }
+
+    /** Whether the viewer of a request may still look. */
+    BooleanSupplier lasting(HttpServletRequest request) {
+        return viewer(request).equals(ANONYMOUS) ? () -> true : logins.lasting(token(request));
+    }
+
+    /** Answers who it is and from where, for the log. */
+    String operator(HttpServletRequest request) {
+        Logins.User user = viewer(request);
+        if (!user.operator()) {
+            warn(who(user, request) + " is no operator: " + request.getRequestURI() + " is refused");
+            throw new Refusal(
+                    HttpServletResponse.SC_FORBIDDEN, "You may only look. This needs the login of an operator.");
+        }
+        return who(user, request);
+    }
+
+    private static String who(Logins.User user, HttpServletRequest request) {
+        return (user.equals(ANONYMOUS) ? "somebody" : user.name()) + " from " + request.getRemoteAddr();
+    }
+
+    private static String token(HttpServletRequest request) {
+        String header = request.getHeader("Authorization");
+        return header != null && header.startsWith(BEARER) ? header.substring(BEARER.length()) : "";
+    }
+
+    /** Once a second at most, or strangers could push everything else out of the log. */
+    private void warn(String line) {
+        long second = clock.instant().getEpochSecond();
+        if (warnedSecond.getAndSet(second) != second) {
+            LOG.warn("{}", line);
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package carousel.console.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who may look and who may act. Passwords are made here, of 144 random bits: nobody guesses one or finds it from its hash, so neither a slow hash nor a lockout is
+ * needed, both of which strangers could turn against the node.
+ */
+final class Logins {
+    static final Duration TICKET_LIFE = Duration.ofMinutes(5);
+    static final Duration SESSION_LIFE = Duration.ofHours(12);
+    static final int MAX_GRANTS_OF_A_USER = 32;
+    private static final int SECRET_BYTES = 18;
+
+    record Account(boolean operator, String passwordHash) {}
+
+    record User(String name, boolean operator) {}
+
+    private record Grant(User user, Instant end) {}
+
+    private final Map<String, Account> accounts;
+    private final InstantSource clock;
+    // By the hashes of their secrets, so that the time of a lookup tells nothing.
+    private final Map<String, Grant> tickets = new LinkedHashMap<>();
+    private final Map<String, Grant> sessions = new LinkedHashMap<>();
+
+    Logins(Map<String, Account> accounts, InstantSource clock) {
+        this.accounts = accounts;
+        this.clock = clock;
+    }
+
+    static String newSecret() {
+        byte[] bytes = new byte[SECRET_BYTES];
+        new SecureRandom().nextBytes(bytes);
+        return Base64.getUrlEncoder().encodeToString(bytes);
+    }
+
+    static String hash(String secret) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(secret.getBytes(UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** Good for one login, since it stays in the histories of terminal and browser. */
+    synchronized String ticket(User user) {
+        return grant(tickets, user, TICKET_LIFE);
+    }
+
+    synchronized Optional<User> byTicket(String ticket) {
+        return valid(tickets.remove(hash(ticket)));
+    }
+
+    Optional<User> byPassword(String name, String password) {
+        byte[] given = hash(password).getBytes(UTF_8);
+        return Optional.ofNullable(accounts.get(name))
+                .filter(account ->
+                        MessageDigest.isEqual(given, account.passwordHash().getBytes(UTF_8)))
+                .map(account -> new User(name, account.operator()));
+    }
+
+    /** Begins a session, and answers its token. */
+    synchronized String logIn(User user) {
+        return grant(sessions, user, SESSION_LIFE);
+    }
+
+    synchronized Optional<User> byToken(String token) {
+        return valid(sessions.get(hash(token)));
+    }
+
+    /** Tells whether a session still lasts; cheap enough for each view. */
+    BooleanSupplier lasting(String token) {
+        String key = hash(token);
+        return () -> {
+            synchronized (this) {
+                return valid(sessions.get(key)).isPresent();
+            }
+        };
+    }
+
+    synchronized void logOut(String token) {
+        sessions.remove(hash(token));
+    }
+
+    private Optional<User> valid(@Nullable Grant grant) {
+        return grant != null && clock.instant().isBefore(grant.end()) ? Optional.of(grant.user()) : Optional.empty();
+    }
+
+    private String grant(Map<String, Grant> grants, User user, Duration life) {
+        grants.values().removeIf(grant -> valid(grant).isEmpty());
+        List<Grant> own = grants.values().stream()
+                .filter(grant -> grant.user().equals(user))
+                .toList();
+        if (own.size() == MAX_GRANTS_OF_A_USER) {
+            grants.values().remove(own.get(0));
+        }
+        String secret = newSecret();
+        grants.put(hash(secret), new Grant(user, clock.instant().plus(life)));
+        return secret;
+    }
+}

@@ -1,0 +1,170 @@
+package carousel.console.internal;
+
+import carousel.api.node.RingDatagram;
+import carousel.api.node.RingDatagram.Kind;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One change of membership, put together from what the nodes recorded.
+ *
+ * @param epochMicros of its first join message
+ */
+record RingChange(long epochMicros, List<Row> rows) {
+    static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS 'UTC'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
+    private static final int MAX_CHANGES = 5;
+    /** Joins follow each other sooner, and the nodes' clocks are taken to be closer. */
+    private static final long GAP_MICROS = 500_000;
+
+    /**
+     * A datagram with its repetitions, or an event.
+     *
+     * @param node the sender, or where it happened
+     * @param kind null for an event
+     * @param target 0 for all, and where the sender has no record
+     * @param receivers those whom it is known to have reached
+     */
+    record Row(
+            long epochMicros,
+            int node,
+            @Nullable Kind kind,
+            String text,
+            int target,
+            Set<Integer> receivers,
+            int times) {}
+
+    /** One node's record of one thing. */
+    private record Sighting(int witness, Row row) {
+        long epochMicros() {
+            return row.epochMicros();
+        }
+    }
+
+    private record Subject(int node, String text) {}
+
+    /** The last ones, the newest first. */
+    static List<RingChange> find(
+            Map<Integer, List<RingDatagram>> datagrams, Map<Integer, List<Timeline.Event>> events) {
+        List<Sighting> all = sightings(datagrams, events);
+        long[] forming = all.stream()
+                .filter(one -> one.row().kind() == Kind.JOIN || one.row().kind() == Kind.COMMIT)
+                .mapToLong(Sighting::epochMicros)
+                .toArray();
+        List<RingChange> changes = new ArrayList<>();
+        int last = forming.length - 1;
+        while (last >= 0 && changes.size() < MAX_CHANGES) {
+            int first = last;
+            while (first > 0 && forming[first] - forming[first - 1] <= GAP_MICROS) {
+                first--;
+            }
+            long from = first == 0 ? Long.MIN_VALUE : forming[first - 1] + GAP_MICROS;
+            long to = forming[last] + GAP_MICROS;
+            changes.add(new RingChange(
+                    forming[first],
+                    fold(all.stream().filter(one -> one.epochMicros() > from && one.epochMicros() <= to))));
+            last = first - 1;
+        }
+        return changes;
+    }
+
+    private static List<Sighting> sightings(
+            Map<Integer, List<RingDatagram>> datagrams, Map<Integer, List<Timeline.Event>> events) {
+        List<Sighting> all = new ArrayList<>();
+        datagrams.forEach((node, recorded) ->
+                recorded.forEach(datagram -> all.add(new Sighting(node, row(node, datagram)))));
+        events.forEach((node, told) -> told.forEach(event -> all.add(new Sighting(node, row(node, event)))));
+        all.sort(Comparator.comparingLong(Sighting::epochMicros));
+        return all;
+    }
+
+    private static Row row(int witness, RingDatagram datagram) {
+        return datagram.sent()
+                ? new Row(
+                        datagram.epochMicros(),
+                        witness,
+                        datagram.kind(),
+                        datagram.text(),
+                        datagram.peerNodeId(),
+                        Set.of(),
+                        1)
+                : new Row(
+                        datagram.epochMicros(),
+                        datagram.peerNodeId(),
+                        datagram.kind(),
+                        datagram.text(),
+                        0,
+                        Set.of(witness),
+                        1);
+    }
+
+    /** At the end of its millisecond, so that it stands behind what caused it. */
+    private static Row row(int witness, Timeline.Event event) {
+        return new Row(event.epochMillis() * 1000 + 999, witness, null, event.text(), 0, Set.of(), 1);
+    }
+
+    /** Begins with the first datagram: earlier events are in the time line. */
+    private static List<Row> fold(Stream<Sighting> sightings) {
+        Map<Subject, List<Sighting>> same = sightings
+                .dropWhile(one -> one.row().kind() == null)
+                .collect(Collectors.groupingBy(
+                        one -> new Subject(one.row().node(), one.row().text()),
+                        LinkedHashMap::new,
+                        Collectors.toList()));
+        List<Row> rows = same.values().stream().map(RingChange::merge).toList();
+        inferArrivals(rows);
+        return rows;
+    }
+
+    /** A token has reached who sends the next one, also when that is a daemon or kept no record. */
+    private static void inferArrivals(List<Row> rows) {
+        List<Row> tokens = rows.stream()
+                .filter(row -> row.kind() == Kind.TOKEN || row.kind() == Kind.COMMIT)
+                .toList();
+        for (int i = 1; i < tokens.size(); i++) {
+            Row token = tokens.get(i - 1);
+            Row next = tokens.get(i);
+            if (next.kind() == token.kind() && next.node() == token.target() && next.node() != token.node()) {
+                token.receivers().add(next.node());
+            }
+        }
+    }
+
+    private static Row merge(List<Sighting> same) {
+        Set<Integer> receivers = new TreeSet<>();
+        Map<Integer, Integer> timesByWitness = new HashMap<>();
+        int target = 0;
+        for (Sighting one : same) {
+            receivers.addAll(one.row().receivers());
+            timesByWitness.merge(one.witness(), 1, Integer::sum);
+            target = target == 0 ? one.row().target() : target;
+        }
+        Row first = same.get(0).row();
+        return new Row(
+                first.epochMicros(),
+                first.node(),
+                first.kind(),
+                first.text(),
+                target,
+                receivers,
+                Collections.max(timesByWitness.values()));
+    }
+
+    String title() {
+        return "Change of membership at " + TIME.format(Instant.ofEpochMilli(epochMicros / 1000));
+    }
+}

@@ -1,0 +1,87 @@
+package carousel.console.internal;
+
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.knet.LinkStatus;
+import carousel.api.node.NodeStatus;
+import carousel.console.internal.NodeReport.Traffic;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Makes rates and events of a node's counters. Runs while nobody looks, too: a page is opened after something has happened. */
+final class Sampler {
+    private static final int KEPT_SAMPLES = 300;
+    private static final int REPORTED_SAMPLES = 3;
+
+    private record LinkId(int peer, int number) {}
+
+    private record Totals(long epochMillis, long messages, long bytes) {}
+
+    private final Timeline timeline;
+    private final Deque<Traffic> traffic = new ArrayDeque<>();
+    private Map<LinkId, LinkHistory> histories = Map.of();
+    private List<NodeReport.Link> links = List.of();
+    private @Nullable Totals totals;
+
+    Sampler(Timeline timeline) {
+        this.timeline = timeline;
+    }
+
+    synchronized void sample(NodeStatus status, long epochMillis) {
+        Map<LinkId, LinkHistory> present = new HashMap<>();
+        links = new ArrayList<>();
+        long bytes = 0;
+        for (LinkStatus link : status.links()) {
+            if (link.hostId() != status.nodeId()) {
+                LinkId id = new LinkId(link.hostId(), link.linkNumber());
+                LinkHistory history = Objects.requireNonNullElseGet(histories.get(id), LinkHistory::new);
+                present.put(id, history);
+                links.add(history.sample(link, timeline));
+                bytes += link.statistics().data().txBytes();
+            }
+        }
+        histories = present;
+        addTraffic(new Totals(epochMillis, status.ring().messagesSent(), bytes));
+    }
+
+    private void addTraffic(Totals now) {
+        Totals before = Objects.requireNonNullElse(totals, now);
+        totals = now;
+        long millis = now.epochMillis() - before.epochMillis();
+        traffic.add(new Traffic(
+                now.epochMillis(),
+                perSecond(now.messages() - before.messages(), millis),
+                perSecond(now.bytes() - before.bytes(), millis)));
+        if (traffic.size() > KEPT_SAMPLES) {
+            traffic.removeFirst();
+        }
+    }
+
+    /** Counters can be cleared, and clocks set back. */
+    private static long perSecond(long count, long millis) {
+        return count <= 0 || millis <= 0 ? 0 : Math.round(count * 1000.0 / millis);
+    }
+
+    /** By the last sample. */
+    synchronized NodeReport report(ClusterConfiguration configuration) {
+        return new NodeReport(
+                configuration.local().nodeId(),
+                Objects.toString(configuration.map().get("logging.debug"), "off"),
+                links,
+                traffic().subList(Math.max(0, traffic.size() - REPORTED_SAMPLES), traffic.size()),
+                timeline.revision());
+    }
+
+    synchronized List<Traffic> traffic() {
+        return List.copyOf(traffic);
+    }
+
+    long revision() {
+        return timeline.revision();
+    }
+}

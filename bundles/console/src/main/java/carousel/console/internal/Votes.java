@@ -1,0 +1,160 @@
+package carousel.console.internal;
+
+import carousel.api.config.QuorumConfiguration;
+import carousel.api.quorum.NodeVotes;
+import carousel.api.quorum.Quorum;
+import carousel.api.quorum.Votequorum;
+import carousel.api.quorum.VotequorumInfo;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Future;
+
+/**
+ * Quorum as a node sees it, and what would become of it.
+ *
+ * @param members votes by node id
+ * @param device votes that a quorum device casts
+ * @param tieBreaker the node whose half goes on, 0 for none
+ * @param downscale whether a node that leaves in order may lower what is expected
+ */
+record Votes(
+        Basis basis,
+        boolean quorate,
+        Map<Integer, Long> members,
+        long device,
+        long needed,
+        long expected,
+        int tieBreaker,
+        boolean downscale) {
+    /** What quorum rests on. */
+    enum Basis {
+        VOTES,
+        /** Every node may go on. */
+        NO_PROVIDER,
+        /** YKD, or the quorum bundle does not run. */
+        UNCOUNTED
+    }
+
+    /** @param danger whether quorum is, or may be, missing afterwards */
+    record Outcome(boolean danger, String sentence) {}
+
+    static Votes of(NodeServices services, QuorumConfiguration rules) {
+        if (rules.provider() == QuorumConfiguration.Provider.NONE) {
+            return withoutVotes(Basis.NO_PROVIDER, true);
+        }
+        try {
+            return rules.provider() == QuorumConfiguration.Provider.YKD
+                    ? withoutVotes(
+                            Basis.UNCOUNTED,
+                            services.use(Quorum.class, Quorum::state).quorate())
+                    : services.use(Votequorum.class, votequorum -> counted(votequorum, rules));
+        } catch (Refusal stopped) {
+            return withoutVotes(Basis.UNCOUNTED, false);
+        }
+    }
+
+    static Votes withoutVotes(Basis basis, boolean quorate) {
+        return new Votes(basis, quorate, Map.of(), 0, 0, 0, 0, false);
+    }
+
+    private static Votes counted(Votequorum votequorum, QuorumConfiguration rules) {
+        Future<List<NodeVotes>> nodes = votequorum.nodes();
+        VotequorumInfo info = Waiting.result(votequorum.info(0));
+        NavigableMap<Integer, Long> members = new TreeMap<>();
+        for (NodeVotes node : Waiting.result(nodes)) {
+            if (node.state() == NodeVotes.State.MEMBER) {
+                members.put(node.nodeId(), node.votes());
+            }
+        }
+        boolean breaksTies = info.flags().contains(VotequorumInfo.Flag.AUTO_TIE_BREAKER) && !members.isEmpty();
+        return new Votes(
+                Basis.VOTES,
+                info.flags().contains(VotequorumInfo.Flag.QUORATE),
+                members,
+                info.node().device().castsVote() ? info.deviceVotes() : 0,
+                info.quorum(),
+                info.highestExpected(),
+                breaksTies ? tieBreakerAmong(members, rules.tieBreakerNode()) : 0,
+                rules.allowDownscale());
+    }
+
+    private static int tieBreakerAmong(NavigableMap<Integer, Long> members, QuorumConfiguration.TieBreakerNode rule) {
+        return switch (rule.choice()) {
+            case LOWEST -> members.firstKey();
+            case HIGHEST -> members.lastKey();
+            case LIST ->
+                rule.nodeIds().stream().filter(members::containsKey).findFirst().orElse(0);
+        };
+    }
+
+    long present() {
+        return device + members.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    Outcome unchanged() {
+        return new Outcome(
+                false, "Quorum is not touched" + (basis == Basis.VOTES ? ": " + tally(present(), needed) : "") + ".");
+    }
+
+    /** What the others are left with when a member goes. */
+    Outcome without(int nodeId) {
+        if (basis != Basis.VOTES) {
+            return withoutCount();
+        }
+        long left = present() - members.getOrDefault(nodeId, 0L);
+        String tally = tally(left, needed);
+        if (members.keySet().equals(Set.of(nodeId))) {
+            return new Outcome(true, "No node would be left.");
+        }
+        if (!quorate) {
+            return new Outcome(true, "Still no quorum: " + tally + ".");
+        }
+        if (left >= needed) {
+            return new Outcome(
+                    false,
+                    "Quorum would hold" + (left - device < needed ? " while the quorum device votes" : "") + ": "
+                            + tally + ".");
+        }
+        if (tieBreaker != 0 && tieBreaker != nodeId && left == expected / 2) {
+            return new Outcome(false, "Quorum would hold by the tie breaker, node " + tieBreaker + ": " + tally + ".");
+        }
+        return new Outcome(
+                true,
+                "Quorum would be lost" + (downscale ? ", unless allow_downscale lowers it" : "") + ": " + tally + ".");
+    }
+
+    /** What the present members have under other rules. */
+    Outcome under(QuorumConfiguration next) {
+        if (basis != Basis.VOTES) {
+            return withoutCount();
+        }
+        long here = members.keySet().stream()
+                .mapToLong(id -> next.nodeVotes().getOrDefault(id, 0L))
+                .sum();
+        if (next.device() != null || next.expectedVotes() != null || next.expectedVotesTracking() || downscale) {
+            return new Outcome(
+                    true,
+                    "Quorum may change: the file has other votes or rules, and what is needed does not follow from its nodelist alone. Votes of the members by the file: "
+                            + here + ".");
+        }
+        long all = next.nodeVotes().values().stream().mapToLong(Long::longValue).sum();
+        long majority = next.twoNode() && next.nodeVotes().size() <= 2 ? 1 : all / 2 + 1;
+        return new Outcome(
+                here < majority,
+                "By the file the members have " + (here < majority ? "too few" : "enough") + " for quorum: "
+                        + tally(here, majority) + ".");
+    }
+
+    private Outcome withoutCount() {
+        return basis == Basis.NO_PROVIDER
+                ? new Outcome(false, "There is no quorum provider: every node goes on.")
+                : new Outcome(true, "Quorum cannot be foretold: this node counts no votes.");
+    }
+
+    private static String tally(long votes, long needed) {
+        return votes + (votes == 1 ? " vote, " : " votes, ") + needed + " needed";
+    }
+}

@@ -1,0 +1,113 @@
+package carousel.console.internal;
+
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.apache.felix.service.command.Descriptor;
+import org.osgi.annotation.bundle.Requirement;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.cm.ManagedServiceFactory;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Serves the page as {@code etc/carousel.console.cfg} says. A change of the file is followed, and ends all sessions. */
+@Component(
+        service = WebConsole.class,
+        immediate = true,
+        configurationPid = "carousel.console",
+        property = {"osgi.command.scope=carousel", "osgi.command.function=console"})
+@Requirement(namespace = "osgi.implementation", name = "osgi.http", version = "2.0")
+public final class WebConsole {
+    private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
+    private static final long START_SECONDS = 60;
+    private static final String USAGE = """
+            console                              where the page is
+            console login [NAME]                 a link that logs in as an operator, once; the log names NAME
+            console user NAME viewer|operator    a new password, and its line for etc/carousel.console.cfg""";
+
+    private record Serving(WebServer server, Logins logins) {}
+
+    private final ClusterConsole console;
+    private final CompletableFuture<Serving> serving;
+
+    /** Called by DS. Jetty takes a second to start, which nothing else is to wait for. */
+    @Activate
+    public WebConsole(
+            BundleContext context,
+            Map<String, Object> properties,
+            @Reference ClusterConsole console,
+            @Reference(target = "(service.pid=org.apache.felix.http)") ManagedServiceFactory servers) {
+        this.console = console;
+        serving = CompletableFuture.supplyAsync(
+                () -> serve(context, properties, servers),
+                task -> Waiting.threads("start").newThread(task).start());
+    }
+
+    /** A page is not worth a node: what is wrong is told, and the rest goes on. */
+    private Serving serve(BundleContext context, Map<String, Object> properties, ManagedServiceFactory servers) {
+        Level level = Level.WARN;
+        try {
+            ConsoleSettings settings =
+                    ConsoleSettings.of(properties, Path.of(Objects.toString(context.getProperty("carousel.etc"), "")));
+            if (!settings.enabled()) {
+                level = Level.INFO;
+                throw new Refusal("http.enabled is false in " + ConsoleSettings.FILE + ".");
+            }
+            Logins logins = new Logins(settings.accounts(), InstantSource.system());
+            WebServer server = new WebServer(
+                    context,
+                    servers,
+                    settings,
+                    new ConsoleServlet(console, new Gate(settings, logins, InstantSource.system())));
+            LOG.info("The console is at {}", server.url());
+            return new Serving(server, logins);
+        } catch (RuntimeException e) {
+            String sentence = "This node serves no page: " + Refusal.sentence(e);
+            LOG.atLevel(level).log("{}", sentence);
+            throw new Refusal(sentence);
+        }
+    }
+
+    @Deactivate
+    void deactivate() {
+        Serving started = serving.exceptionally(told -> null).join();
+        if (started != null) {
+            console.endStreams();
+            started.server().close();
+        }
+    }
+
+    /** The command {@code carousel:console}. Who has the shell may do everything already. */
+    @Descriptor(USAGE)
+    public String console(String[] words) {
+        String line = String.join(" ", words);
+        if (line.isEmpty()) {
+            return started().server().url();
+        }
+        if (line.matches("login( " + ConsoleSettings.USER_NAME + ")?")) {
+            String name = words.length > 1 ? words[1] : System.getProperty("user.name");
+            return started().server().url() + "#ticket="
+                    + started().logins().ticket(new Logins.User(name + " (shell)", true));
+        }
+        if (words.length == 3 && line.matches("user " + ConsoleSettings.USER_NAME + " (viewer|operator)")) {
+            String password = Logins.newSecret();
+            return "Password: " + password + "\nAdd this line to " + ConsoleSettings.FILE + ":\nuser." + words[1]
+                    + " = " + words[2] + ":" + Logins.hash(password);
+        }
+        if (line.matches("-h|--help")) {
+            return USAGE;
+        }
+        throw new Refusal("Expected one of these, with a NAME of letters, digits and _.@-\n" + USAGE);
+    }
+
+    private Serving started() {
+        return Waiting.result(serving, START_SECONDS, "The web server");
+    }
+}

@@ -1,0 +1,141 @@
+package carousel.console.internal;
+
+import carousel.api.config.AddressText;
+import carousel.api.os.FileErrors;
+import jakarta.servlet.Servlet;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.felix.http.jetty.ConnectorFactory;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.cm.ConfigurationException;
+import org.osgi.service.cm.ManagedServiceFactory;
+
+/**
+ * A server of Felix HTTP with one servlet on its whiteboard. Its factory is called directly: Configuration Admin would store the keystore's password, and after a crash
+ * open the port by settings that no longer hold.
+ */
+final class WebServer implements AutoCloseable {
+    private static final String NAME = "carousel.console";
+    private static final String OWN_SERVER = "(" + NAME + "=true)";
+    private static final String HTTP = "org.apache.felix.http.";
+    private static final String HTTPS = "org.apache.felix.https.";
+    /** Each open page has a thread; these are for all other requests. */
+    private static final int SPARE_THREADS = 16;
+
+    private static final int IDLE_MILLIS = 30_000;
+
+    private final ManagedServiceFactory servers;
+    private final ServiceRegistration<Servlet> registration;
+    private final ServiceRegistration<ConnectorFactory> bound;
+    private final String url;
+
+    /** @throws Refusal when it cannot listen */
+    WebServer(BundleContext context, ManagedServiceFactory servers, ConsoleSettings settings, Servlet servlet) {
+        this.servers = servers;
+        int port = freePort(settings);
+        Map<String, Object> properties = properties(settings, port);
+        url = (settings.keystore() == null ? "http://" : "https://") + host(settings.address()) + ":" + port + "/";
+        registration = context.registerService(
+                Servlet.class,
+                servlet,
+                FrameworkUtil.asDictionary(Map.of(
+                        "osgi.http.whiteboard.servlet.pattern", "/*", "osgi.http.whiteboard.target", OWN_SERVER)));
+        try {
+            servers.updated(NAME, FrameworkUtil.asDictionary(properties));
+            if (context.getAllServiceReferences(null, OWN_SERVER) == null) {
+                throw new Refusal("the log says why.");
+            }
+        } catch (ConfigurationException | InvalidSyntaxException | RuntimeException e) {
+            stop();
+            throw new Refusal("Jetty does not listen at " + url + ": " + e.getMessage());
+        }
+        // Only now: Felix HTTP takes a server with any connector for one that listens.
+        bound = context.registerService(ConnectorFactory.class, new ConnectionBound(port), null);
+    }
+
+    /** Tried first: of several nodes on a machine all but one find the port taken, and need not load Jetty to learn it. */
+    private static int freePort(ConsoleSettings settings) {
+        try (ServerSocket probe = new ServerSocket(settings.port(), 1, settings.address())) {
+            return probe.getLocalPort();
+        } catch (IOException e) {
+            throw new Refusal("cannot listen at " + host(settings.address()) + ":" + settings.port()
+                    + " (http.address and http.port in " + ConsoleSettings.FILE + "): " + e.getMessage()
+                    + ". The pages of other nodes show this one, too.");
+        }
+    }
+
+    private static String host(InetAddress address) {
+        if (address.isAnyLocalAddress()) {
+            return "localhost";
+        }
+        return address instanceof Inet6Address ? "[" + AddressText.of(address) + "]" : address.getHostAddress();
+    }
+
+    private static Map<String, Object> properties(ConsoleSettings settings, int port) {
+        Path keystore = settings.keystore();
+        Map<String, Object> properties = new HashMap<>();
+        properties.put(HTTP + "name", NAME);
+        properties.put(HTTP + "runtime.init." + NAME, "true");
+        properties.put(HTTP + "host", settings.address().getHostAddress());
+        properties.put(HTTP + "context_path", "/");
+        properties.put(HTTP + "timeout", IDLE_MILLIS);
+        properties.put(HTTP + "jetty.threadpool.max", Feed.MAX_PAGES + SPARE_THREADS);
+        properties.put(HTTP + "jetty.acceptors", 1);
+        properties.put(HTTP + "jetty.selectors", 1);
+        properties.put(HTTP + "enable", keystore == null);
+        properties.put(HTTPS + "enable", keystore != null);
+        if (keystore == null) {
+            properties.put("org.osgi.service.http.port", port);
+        } else {
+            requireKey(keystore, settings.keystorePassword());
+            properties.put("org.osgi.service.http.port.secure", port);
+            properties.put(HTTPS + "keystore", keystore.toString());
+            properties.put(HTTPS + "keystore.password", settings.keystorePassword());
+        }
+        return properties;
+    }
+
+    private static void requireKey(Path keystore, String password) {
+        try (InputStream file = Files.newInputStream(keystore)) {
+            KeyStore store = KeyStore.getInstance("PKCS12");
+            store.load(file, password.toCharArray());
+            for (String alias : Collections.list(store.aliases())) {
+                if (store.isKeyEntry(alias)) {
+                    return;
+                }
+            }
+        } catch (IOException | GeneralSecurityException e) {
+            throw ConsoleSettings.wrong(
+                    "tls.keystore " + keystore + " cannot be read as PKCS #12: " + FileErrors.reason(e));
+        }
+        throw ConsoleSettings.wrong("tls.keystore " + keystore + " has no private key");
+    }
+
+    String url() {
+        return url;
+    }
+
+    @Override
+    public void close() {
+        bound.unregister();
+        stop();
+    }
+
+    private void stop() {
+        registration.unregister();
+        servers.deleted(NAME);
+    }
+}

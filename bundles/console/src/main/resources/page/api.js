@@ -1,0 +1,55 @@
+// Calls of the node that serves the page.
+
+const SILENCE_MILLIS = 4000;
+
+/** A GET, or with a body a POST. Throws the node's sentence, with its status. */
+export async function call(path, body, signal) {
+  const token = sessionStorage.getItem('token');
+  const response = await fetch(`api/${path}`, {
+    signal,
+    method: body === undefined ? 'GET' : 'POST',
+    headers: { 'Content-Type': 'application/json', ...(token && { Authorization: `Bearer ${token}` }) },
+    body: JSON.stringify(body),
+  }).catch(() => { throw new Error('The node that serves this page does not answer.'); });
+  if (response.ok) return response;
+  const { error } = await response.json().catch(() => ({ error: `The node answers with status ${response.status}.` }));
+  throw Object.assign(new Error(error), { status: response.status });
+}
+
+export const ask = async (path, body, signal) => (await call(path, body, signal)).json();
+
+export async function logIn(credentials) {
+  sessionStorage.setItem('token', (await ask('login', credentials)).token);
+}
+
+/** Who is looking; null when a login is needed first. */
+export async function whoAmI() {
+  try {
+    return await ask('user', undefined, AbortSignal.timeout(SILENCE_MILLIS));
+  } catch (failure) {
+    if (failure.status !== 401) throw failure;
+    if (!sessionStorage.getItem('token')) return null;
+    sessionStorage.removeItem('token');
+    return whoAmI();
+  }
+}
+
+/** Hands on each view until the stream ends, is aborted, or falls silent, as when the node's machine dies. */
+export async function follow(controller, receive) {
+  const watch = () => setTimeout(() => controller.abort(), SILENCE_MILLIS);
+  let watchdog = watch();
+  try {
+    const reader = (await call('views', undefined, controller.signal)).body.pipeThrough(new TextDecoderStream()).getReader();
+    let rest = '';
+    for (let piece = await reader.read(); !piece.done; piece = await reader.read()) {
+      clearTimeout(watchdog);
+      watchdog = watch();
+      const lines = (rest + piece.value).split('\n');
+      rest = lines.pop();
+      lines.forEach(line => receive(JSON.parse(line)));
+    }
+  } finally {
+    clearTimeout(watchdog);
+    controller.abort();
+  }
+}

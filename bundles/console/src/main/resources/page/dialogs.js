@@ -1,0 +1,86 @@
+// Questions to the user: whether to go on with an act, and who is there.
+import { ask, call, logIn } from './api.js';
+import { h, render } from './dom.js';
+import { badge, button } from './parts.js';
+
+const NOTICE_MILLIS = 6000;
+const dialog = document.querySelector('dialog');
+const notice = document.querySelector('#notice');
+let noticeTimer;
+let isWaiting = false;
+
+function open(title, ...content) {
+  dialog.close();
+  dialog.replaceChildren();
+  render(dialog, h('h2', { id: 'question' }, title), content);
+  dialog.showModal();
+}
+
+const close = () => dialog.close();
+const buttons = (...all) => h('div.tools', {}, all);
+
+export function refused(title, failure) {
+  open(title, h('p', {}, badge('bad', failure.message)), buttons(button('Close', close)));
+}
+
+function tell(content) {
+  clearTimeout(noticeTimer);
+  render(notice, content);
+}
+
+/** One at a time: a second question must not take the place of the one that is being read. */
+async function waitFor(words, work) {
+  if (isWaiting) return;
+  isWaiting = true;
+  tell(words);
+  try {
+    await work();
+  } catch (failure) {
+    tell();
+    refused('That did not work', failure);
+  } finally {
+    isWaiting = false;
+  }
+}
+
+/** Says what an act will do, and asks once. Cancel has the focus, so that a second Enter does no harm. */
+export const propose = (kind, node, subject = '') => waitFor('Asking the node…', async () => {
+  const act = { kind, node, subject: String(subject) };
+  const forecast = await ask('forecast', act);
+  const { danger, sentence } = forecast.quorum;
+  const tone = danger ? 'bad' : 'good';
+  tell();
+  open(`${forecast.title}?`,
+    h('p', {}, forecast.effect),
+    h(`p.banner.${tone}`, {}, badge(tone, sentence)),
+    buttons(
+      button('Cancel', close, { autofocus: true }),
+      button(danger ? 'Do it anyway' : 'Do it', () => perform(act, forecast), { class: `main ${tone}` })));
+});
+
+const perform = (act, forecast) => waitFor(`${forecast.title}…`, async () => {
+  close();
+  await call('act', { act, forecast });
+  tell(badge('good', `Done: ${forecast.title}`));
+  noticeTimer = setTimeout(tell, NOTICE_MILLIS);
+});
+
+export function askForLogin(loggedIn) {
+  async function onsubmit(event) {
+    event.preventDefault();
+    try {
+      await logIn(Object.fromEntries(new FormData(event.target)));
+      close();
+      dialog.replaceChildren();
+      loggedIn();
+    } catch (failure) {
+      render(dialog.querySelector('[role=alert]'), badge('bad', failure.message));
+    }
+  }
+  open('Log in', h('form', { onsubmit },
+    h('label', {}, 'Name', h('input', { name: 'name', autocomplete: 'username', autocapitalize: 'none', required: true })),
+    h('label', {}, 'Password', h('input', { name: 'password', type: 'password', autocomplete: 'current-password', required: true })),
+    h('p', { role: 'alert' }),
+    h('p.muted', {}, 'No password? ', h('code', {}, 'console login'), " in the node's shell prints a link."),
+    buttons(button('Cancel', close), h('button.main.good', {}, 'Log in'))));
+}

@@ -1,0 +1,45 @@
+// Describes elements, and makes the document follow. Strings become text and nothing else.
+
+const SVG = new Set(['svg', 'g', 'circle', 'path', 'text']);
+
+/** An element: h('p.muted', {title: '…'}, children). Attributes and children that are false or null are left out. */
+export function h(selector, attributes = {}, ...children) {
+  const [tag, ...classes] = selector.split('.');
+  return { tag, attributes: classes.length ? { class: classes.join(' '), ...attributes } : attributes, children };
+}
+
+const isThere = value => value !== false && value !== null && value !== undefined;
+
+/** Changes only what differs, so that focus, selection and scrolling outlive each update. */
+export function render(parent, ...children) {
+  const wanted = children.flat(Infinity).filter(isThere);
+  wanted.forEach((child, index) => {
+    const old = parent.childNodes[index];
+    const node = child.tag ? element(old, child) : text(old, String(child));
+    if (!old) parent.append(node);
+    else if (old !== node) old.replaceWith(node);
+  });
+  while (parent.childNodes.length > wanted.length) parent.lastChild.remove();
+}
+
+function text(old, words) {
+  if (!(old instanceof Text)) return new Text(words);
+  if (old.data !== words) old.data = words;
+  return old;
+}
+
+function element(old, { tag, attributes, children }) {
+  const node = old?.localName === tag ? old : create(tag);
+  for (const name of Object.keys({ ...node.given, ...attributes })) {
+    const value = attributes[name];
+    if (name.startsWith('on')) node[name] = value ?? null;
+    else if (value === node.given?.[name]) continue;
+    else if (isThere(value)) node.setAttribute(name, value);
+    else node.removeAttribute(name);
+  }
+  node.given = attributes;
+  render(node, children);
+  return node;
+}
+
+const create = tag => SVG.has(tag) ? document.createElementNS('http://www.w3.org/2000/svg', tag) : document.createElement(tag);

@@ -1,0 +1,47 @@
+// The page that collects an incident and shows its charts.
+import { ask, call } from './api.js';
+import { refused } from './dialogs.js';
+import { h } from './dom.js';
+import { amount, badge, button, card } from './parts.js';
+import { change, mayAct, state } from './state.js';
+
+export function forgetIncident() {
+  if (state.incident) [state.incident, ...state.incident.charts].forEach(({ url }) => URL.revokeObjectURL(url));
+  state.incident = null;
+}
+
+async function collect() {
+  if (state.isCollecting) return;
+  change({ isCollecting: true });
+  try {
+    const summary = await ask('incident', {});
+    const archive = await (await call('incident')).blob();
+    forgetIncident();
+    state.incident = {
+      ...summary,
+      name: `incident-${new Date().toISOString().replace(/[-:]|\.\d+/g, '')}.zip`,
+      sizeBytes: archive.size,
+      url: URL.createObjectURL(archive),
+      charts: summary.charts.map(({ title, svg }) => ({ title, url: URL.createObjectURL(new Blob([svg], { type: 'image/svg+xml' })) })),
+    };
+  } catch (failure) {
+    refused('Nothing is collected', failure);
+  }
+  change({ isCollecting: false });
+}
+
+export const incident = () => [
+  card('The picture of a failure', mayAct() && button(state.isCollecting ? 'Collecting…' : 'Collect', collect, { class: 'main good' }),
+    h('p', {}, 'One archive with flight data, log, counters and configuration (without keys) of all nodes, and charts of the last changes of membership.'),
+    !mayAct() && h('p.muted', {}, 'Log in as an operator to collect it, or run ', h('code', {}, 'incident'), " in a node's shell."),
+    h('div', { role: 'status' }, state.incident && contents(state.incident))),
+  state.incident?.charts.map(({ title, url }, index) => h('details.card', { open: index === 0 },
+    h('summary', {}, title),
+    h('div.chart', { tabindex: 0, role: 'group', 'aria-label': title },
+      h('img', { src: url, alt: 'Sequence chart; the archive has the same as text, in datagrams.json and timeline.txt' })))),
+];
+
+const contents = ({ name, url, sizeBytes, nodes, missing }) => [
+  h('p', {}, badge('good', [h('a', { href: url, download: name }, `Download ${name}`), ` (${amount(sizeBytes, 'B')}) of ${nodes.join(', ')}`])),
+  missing.map(sentence => h('p', {}, badge('warn', sentence))),
+];

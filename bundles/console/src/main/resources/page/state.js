@@ -1,0 +1,60 @@
+// All that the page knows. Nothing in it grows with time.
+import { ask } from './api.js';
+
+export const CURVE_SECONDS = 300;
+
+export const state = {
+  /** Undefined until the node has told, null when a login is needed. */
+  user: undefined,
+  view: null,
+  /** Why the view is out of date. */
+  offline: null,
+  /** Bundles, events and traffic by node id; kept when the node leaves the ring. */
+  details: new Map(),
+};
+
+export function change(values) {
+  Object.assign(state, values);
+  dispatchEvent(new Event('statechange'));
+}
+
+export function receive(view) {
+  state.details = new Map(view.nodes.map(({ id }) => [id, state.details.get(id) ?? { bundles: [], events: [], traffic: [] }]));
+  for (const { id, report } of view.nodes.filter(node => node.report)) {
+    const details = state.details.get(id);
+    details.clockAheadMillis = report.traffic.at(-1).epochMillis - view.epochMillis;
+    const older = details.traffic.filter(sample => sample.epochMillis < report.traffic[0].epochMillis);
+    details.traffic = [...older, ...report.traffic].slice(-CURVE_SECONDS);
+    if (details.revision !== report.revision && !details.isComing) fetchDetails(id, details, report.revision);
+  }
+  change({ view, offline: null });
+}
+
+/** What fails is tried again with the next view. */
+async function fetchDetails(id, details, revision) {
+  details.isComing = true;
+  const fetched = await ask('details', id).catch(() => null);
+  Object.assign(details, fetched && { ...fetched, revision }, { isComing: false });
+  change();
+}
+
+/** After a pause, for the curves of the time between. */
+export function outdateDetails() {
+  state.details.forEach(details => delete details.revision);
+}
+
+export const nameOf = id => state.view.nodes.find(node => node.id === id)?.name ?? `node ${id >>> 0}`;
+export const mayAct = () => Boolean(state.user?.operator) && !state.offline;
+
+/** Each link once, by the worse of what its two ends say. */
+export function linksOf(view) {
+  const links = new Map();
+  for (const node of view.nodes) {
+    for (const link of node.report?.links ?? []) {
+      const ends = [node.id, link.peer].sort((a, b) => a - b);
+      const key = `${ends} ${link.number}`;
+      if (links.get(key)?.isUp !== false) links.set(key, { ends, number: link.number, isUp: link.state === 'up' });
+    }
+  }
+  return [...links.values()];
+}

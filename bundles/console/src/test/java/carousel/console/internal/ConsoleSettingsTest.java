@@ -1,0 +1,48 @@
+package carousel.console.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ConsoleSettingsTest {
+    private static ConsoleSettings read(Map<String, String> keys) {
+        return ConsoleSettings.of(keys, Path.of("etc"));
+    }
+
+    @Test
+    void fileAsPeopleSaveIt() {
+        assertEquals(
+                read(Map.of("http.port", "80", "anonymous", "false")),
+                read(Map.of("\ufeffhttp.port", "80 \r", "anonymous", "False\t", "service.pid", "carousel.console")));
+        assertEquals(read(Map.of()), read(Map.of("\u00ef\u00bb\u00bf#", "a comment")));
+    }
+
+    @Test
+    void networkNeedsALogin() {
+        assertFalse(
+                read(Map.of("http.address", "0.0.0.0", "tls.keystore", "a.p12")).anonymous());
+        assertThrows(
+                Refusal.class,
+                () -> read(Map.of("http.address", "0.0.0.0", "tls.keystore", "a.p12", "anonymous", "true")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http.address, 0.0.0.0",
+        "http.port, 70000",
+        "anonymous, no",
+        "Anonymous, false",
+        "user.admin, operator:word"
+    })
+    void mistakeIsNamed(String key, String value) {
+        String sentence = Refusal.sentence(assertThrows(Refusal.class, () -> read(Map.of(key, value))));
+        assertTrue(sentence.contains(key), sentence);
+    }
+}
