@@ -37,6 +37,9 @@ public final class ShellServerComponent {
     /** Framework property: the node's state folder. */
     static final String STATE_PROPERTY = "carousel.state";
 
+    /** Framework property: false where the framework has a shell of its own. */
+    private static final String SERVER_PROPERTY = "carousel.shell.server";
+
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final int STATUS_TIMEOUT_MILLIS = 1000;
 
@@ -66,8 +69,11 @@ public final class ShellServerComponent {
     public ShellServerComponent(BundleContext context, @Reference CommandProcessor processor) throws IOException {
         product = "carousel " + context.getBundle().getVersion();
         String state = context.getProperty(STATE_PROPERTY);
-        if (state == null || state.isBlank()) {
-            LOG.debug("There is no shell server: the framework property {} is not set", STATE_PROPERTY);
+        if (state == null || state.isBlank() || "false".equals(context.getProperty(SERVER_PROPERTY))) {
+            LOG.debug(
+                    "There is no shell server: the framework property {} is not set, or {} is false",
+                    STATE_PROPERTY,
+                    SERVER_PROPERTY);
             server = null;
             return;
         }
