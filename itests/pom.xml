@@ -45,6 +45,10 @@
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>carousel.sample</groupId><artifactId>carousel.sample.java</artifactId><version>${project.version}</version><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+    <dependency><groupId>carousel.sample</groupId><artifactId>carousel.sample.boot</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.karaf</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.embedded</artifactId><version>${project.version}</version><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version><scope>test</scope></dependency>
@@ -122,6 +126,9 @@
             <notify.jar>${project.basedir}/../services/notify/target/carousel.service.notify-${project.version}.jar</notify.jar>
             <map.jar>${project.basedir}/samples/map/target/carousel.sample.map-${project.version}.jar</map.jar>
             <samples.jar>${project.basedir}/samples/java/target/samples.jar</samples.jar>
+            <boot.jar>${project.basedir}/samples/spring-boot/target/greeter.jar</boot.jar>
+            <karaf.dir>${project.basedir}/../launcher/karaf/target</karaf.dir>
+            <karaf.features>mvn:carousel/carousel.karaf/${project.version}/xml/features</karaf.features>
             <docs.dir>${project.basedir}/../docs</docs.dir>
             <native.dir>${project.basedir}/native</native.dir>
             <carousel.soak.seconds>${carousel.soak.seconds}</carousel.soak.seconds>

@@ -4,5 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>carousel</groupId><artifactId>carousel.cnf</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../cnf</relativePath></parent>
   <artifactId>carousel.api</artifactId>
+  <name>Carousel API</name>
+  <description>What applications and providers of a cluster node are written against</description>
   <properties><baseline.skip>false</baseline.skip><maven.javadoc.skip>false</maven.javadoc.skip></properties>
 </project>

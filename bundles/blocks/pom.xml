@@ -4,6 +4,8 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>carousel</groupId><artifactId>carousel.cnf</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../cnf</relativePath></parent>
   <artifactId>carousel.blocks</artifactId>
+  <name>Carousel Blocks</name>
+  <description>A replicated map, a counter, a lock and requests on process groups</description>
   <properties><maven.javadoc.skip>false</maven.javadoc.skip></properties>
   <dependencies>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>

@@ -117,6 +117,7 @@ Measures on this machine, beside the real thing where it is installed. Needs roo
 
   cluster   three nodes beside three real Corosync daemons: throughput, latency, failover, start, memory
   ipc       a program in C on libcpg, at a Carousel node and at a real daemon: messages, calls, times (--nodes 1 or 3)
+  jgroups   three programs with a node of their own beside three on JGroups: first message, throughput, latency, memory
   knet      two link managers beside two of libknet: messages a second, CPU per message
   maglev    the balancer in the kernel beside nftables and HAProxy: processor time of a packet and of a connection
   sam       how fast a killed application works again, beside libsam; what watching costs
@@ -130,10 +131,10 @@ bench() {
     kind=${1:-}
     [ $# -eq 0 ] || shift
     case $kind in
-        cluster | knet | maglev | sam | satellites) exec "$root/itests/benchmarks/run-$kind" "$@" ;;
+        cluster | jgroups | knet | maglev | sam | satellites) exec "$root/itests/benchmarks/run-$kind" "$@" ;;
         ipc) exec "$root/itests/benchmarks/run-cluster" ipc "$@" ;;
         --help | -h) help_bench ;;
-        "") misuse "bench needs to know what: cluster, ipc, knet, maglev, sam or satellites" ;;
+        "") misuse "bench needs to know what: cluster, ipc, jgroups, knet, maglev, sam or satellites" ;;
         *) misuse "bench does not know \"$kind\"" ;;
     esac
 }
