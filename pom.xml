@@ -33,6 +33,7 @@
     <module>bundles/deployment</module>
     <module>bundles/administration</module>
     <module>bundles/metrics</module>
+    <module>bundles/console</module>
     <module>crypto-providers/packet</module>
     <module>crypto-providers/jce</module>
     <module>crypto-providers/bouncycastle</module>
@@ -140,6 +141,11 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId><version>${jsr305.version}</version></dependency>
       <dependency><groupId>org.snmp4j</groupId><artifactId>snmp4j</artifactId><version>3.9.4</version></dependency>
+      <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.http.jetty12</artifactId><version>2.0.8</version></dependency>
+      <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.http.servlet-api</artifactId><version>6.1.0</version></dependency>
+      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.15.0</version></dependency>
+      <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><version>4.53.0</version></dependency>
+      <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><version>4.10.1</version></dependency>
       <dependency><groupId>com.github.hypfvieh</groupId><artifactId>dbus-java-core</artifactId><version>${dbus.version}</version></dependency>
       <dependency><groupId>com.github.hypfvieh</groupId><artifactId>dbus-java-transport-native-unixsocket</artifactId><version>${dbus.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>

@@ -68,6 +68,9 @@
     <dependency><groupId>org.ops4j.pax.exam</groupId><artifactId>pax-exam-junit4</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.ops4j.pax.exam</groupId><artifactId>pax-exam-link-assembly</artifactId><scope>test</scope></dependency>
     <dependency><groupId>jakarta.inject</groupId><artifactId>jakarta.inject-api</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><scope>test</scope></dependency>
+    <!-- for its axe.min.js -->
+    <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.vintage</groupId><artifactId>junit-vintage-engine</artifactId><scope>test</scope></dependency>
@@ -130,6 +133,7 @@
             <karaf.dir>${project.basedir}/../launcher/karaf/target</karaf.dir>
             <karaf.features>mvn:carousel/carousel.karaf/${project.version}/xml/features</karaf.features>
             <docs.dir>${project.basedir}/../docs</docs.dir>
+            <screenshots.dir>${project.build.directory}/screenshots</screenshots.dir>
             <native.dir>${project.basedir}/native</native.dir>
             <carousel.soak.seconds>${carousel.soak.seconds}</carousel.soak.seconds>
             <carousel.matrix>${carousel.matrix}</carousel.matrix>

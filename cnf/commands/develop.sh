@@ -122,6 +122,7 @@ Measures on this machine, beside the real thing where it is installed. Needs roo
   maglev    the balancer in the kernel beside nftables and HAProxy: processor time of a packet and of a connection
   sam       how fast a killed application works again, beside libsam; what watching costs
   satellites  a thousand satellites around three nodes: deliveries, lateness, a dead parent, memory
+  console   what ten open pages of the console cost a node: processor time and latency
 
 "./carousel bench KIND --help" tells more. Exit status: 0 measured, 1 something failed, 2 wrong use.
 END
@@ -131,10 +132,10 @@ bench() {
     kind=${1:-}
     [ $# -eq 0 ] || shift
     case $kind in
-        cluster | jgroups | knet | maglev | sam | satellites) exec "$root/itests/benchmarks/run-$kind" "$@" ;;
+        cluster | console | jgroups | knet | maglev | sam | satellites) exec "$root/itests/benchmarks/run-$kind" "$@" ;;
         ipc) exec "$root/itests/benchmarks/run-cluster" ipc "$@" ;;
         --help | -h) help_bench ;;
-        "") misuse "bench needs to know what: cluster, ipc, jgroups, knet, maglev, sam or satellites" ;;
+        "") misuse "bench needs to know what: cluster, console, ipc, jgroups, knet, maglev, sam or satellites" ;;
         *) misuse "bench does not know \"$kind\"" ;;
     esac
 }

@@ -45,6 +45,7 @@
       <dependency><groupId>carousel</groupId><artifactId>carousel.service.maglev.xdp</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.service.mon</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.service.notify</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>carousel</groupId><artifactId>carousel.console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.service.nozzle</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.service.quorum</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>carousel</groupId><artifactId>carousel.service.sam</artifactId><version>${project.version}</version></dependency>

@@ -12,6 +12,8 @@ final class NodeLogger extends AbstractLogger {
     @Serial
     private static final long serialVersionUID = 1;
 
+    private static final String WEB_SERVER = "JETTY";
+
     private final transient NodeLog log;
     private final String subsystem;
     private volatile LogPriority lowest = LogPriority.INFO;
@@ -27,6 +29,9 @@ final class NodeLogger extends AbstractLogger {
         if (loggerName.startsWith("io.netty.")) {
             return "NETTY";
         }
+        if (loggerName.startsWith("org.eclipse.jetty.") || loggerName.startsWith("org.apache.felix.http")) {
+            return WEB_SERVER;
+        }
         return loggerName.substring(loggerName.lastIndexOf('.') + 1);
     }
 
@@ -41,7 +46,9 @@ final class NodeLogger extends AbstractLogger {
 
     /** Lets through everything down to a priority. */
     void lowest(LogPriority priority) {
-        lowest = priority;
+        // Jetty's lines for debugging hold whole requests, with their passwords and tokens.
+        boolean isMuted = subsystem.equals(WEB_SERVER) && !priority.isAtLeast(LogPriority.WARNING);
+        lowest = isMuted ? LogPriority.WARNING : priority;
     }
 
     private boolean isEnabled(Level level, @Nullable Marker marker) {

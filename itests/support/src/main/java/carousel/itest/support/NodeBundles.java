@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Left out are {@code carousel.api}, which the test and all nodes share; hot deployment, which would watch a folder that all nodes
  * share; and what several nodes of one process or one machine cannot have at once: log targets (lines go to the test's SLF4J
- * instead), the sockets of Corosync's client programs, the shell's and the metrics' ports.
+ * instead), the sockets of Corosync's client programs, the shell's, the console's and the metrics' ports.
  */
 final class NodeBundles {
     private static final Set<String> LEFT_OUT = Set.of(
@@ -34,6 +34,8 @@ final class NodeBundles {
             "carousel.ipc",
             "carousel.shell",
             "carousel.metrics",
+            "carousel.console",
+            "org.apache.felix.http.jetty12",
             "carousel.deployment",
             "carousel.logging",
             "org.apache.felix.fileinstall");
