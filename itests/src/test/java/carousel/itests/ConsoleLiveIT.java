@@ -14,12 +14,16 @@ class ConsoleLiveIT {
 
     @Test
     void failuresAreSeenWithinTwoSeconds(@TempDir Path folder) throws Exception {
-        // A young link is given up to ten times its timeout.
         ConsoleRing console = ConsoleRing.start(
-                folder, 0, "--set", "interface.1.knet_ping_interval=50", "--set", "interface.1.knet_ping_timeout=100");
+                folder, 0, "--set", "interface.1.knet_ping_interval=100", "--set", "interface.1.knet_ping_timeout=400");
         NamespaceRing ring = console.ring();
         Browser page = console.browser();
         try {
+            // A younger link is given up to ten times its timeout. Nodes take a sample each second.
+            Await.until("the links are ten seconds old", NamespaceRing.PATIENCE, () -> (Boolean) page.run("""
+                    return import('./state.js').then(({state}) => [2, 3].every(id => state.details.get(id).traffic.length > 10))
+                    """));
+            page.awaitText("\u2713 Quorate");
             ring.cluster().run("partition", "2", "3", "--link", "1"); // the page's own node has to be told
             assertSeenSoon(page, "1 link down between members");
             ring.kill(3);
