@@ -43,7 +43,6 @@ final class FanOut implements RelayListener {
     private final Map<Integer, Connection> connections;
     private final Set<Connection> unflushed = new LinkedHashSet<>();
     private final LoopTimer rest;
-    private long nextFlushNanos;
     private @Nullable Batch batch;
     private boolean flushScheduled;
 
@@ -56,7 +55,6 @@ final class FanOut implements RelayListener {
         this.loop = loop;
         this.connections = connections;
         rest = loop.newTimer(this::flushIfDue);
-        nextFlushNanos = loop.nanoTime();
     }
 
     @Override
@@ -106,16 +104,14 @@ final class FanOut implements RelayListener {
     private void flushIfDue() {
         flushScheduled = false;
         writeBatch();
-        long nowNanos = loop.nanoTime();
-        if (nowNanos - nextFlushNanos >= 0) {
+        if (!rest.isRunning()) {
             List<Connection> longestWaiting =
                     unflushed.stream().limit(FLUSHED_AT_ONCE).toList();
             longestWaiting.forEach(unflushed::remove);
-            nextFlushNanos = nowNanos + (longestWaiting.size() - 1) * FLUSH_NANOS;
+            if (longestWaiting.size() > 1) {
+                rest.start((longestWaiting.size() - 1) * FLUSH_NANOS);
+            }
             longestWaiting.forEach(Connection::flush);
-        }
-        if (!unflushed.isEmpty()) {
-            rest.start(Math.max(0, nextFlushNanos - loop.nanoTime()));
         }
     }
 
