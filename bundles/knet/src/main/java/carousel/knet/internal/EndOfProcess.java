@@ -11,6 +11,12 @@ final class EndOfProcess {
     /** Packets that come so soon after the answer may be older than the end of the process: one heartbeat that has begun, one whole. */
     private static final int HEARTBEATS_OF_LATE_PACKETS = 2;
 
+    /** A dying process may still accept a connection: then its link is down before the next attempt, some 100 ms later, is refused. */
+    private static final int HEARTBEATS_OF_LATE_ANSWERS = 3;
+
+    /** Heartbeats for which an answer still explains why the last link went down. */
+    private int heartbeatsForAnswer;
+
     /** Heartbeats since the port was said to be closed, counted from 1; 0 when it was not, or the peer lives. */
     private int heartbeatsSinceClosed;
 
@@ -24,15 +30,25 @@ final class EndOfProcess {
         heartbeatsSinceClosed = 1;
     }
 
+    /** Notes the same answer at a link that is down. */
+    void portClosedLate() {
+        if (heartbeatsForAnswer > 0) {
+            heartbeatsForAnswer = 0;
+            heartbeatsLeft = HEARTBEATS_OF_SILENCE + 1; // one has begun
+        }
+    }
+
     /** Notes that the last link of the peer went down, or the first came up. */
     void reachabilityChanged(boolean isReachable) {
         heartbeatsLeft = !isReachable && heartbeatsSinceClosed > 0 ? HEARTBEATS_OF_SILENCE : 0;
+        heartbeatsForAnswer = !isReachable && heartbeatsLeft == 0 ? HEARTBEATS_OF_LATE_ANSWERS : 0;
     }
 
     /** Notes that some packet of the peer came. */
     void heard() {
         isHeardSinceHeartbeat = true;
         heartbeatsLeft = 0;
+        heartbeatsForAnswer = 0;
     }
 
     /** Counts a heartbeat; returns true once, when the end of the process has become certain. */
@@ -42,6 +58,7 @@ final class EndOfProcess {
             heartbeatsSinceClosed = isOutlived ? 0 : heartbeatsSinceClosed + 1;
         }
         isHeardSinceHeartbeat = false;
+        heartbeatsForAnswer = Math.max(0, heartbeatsForAnswer - 1);
         return heartbeatsLeft > 0 && --heartbeatsLeft == 0;
     }
 }

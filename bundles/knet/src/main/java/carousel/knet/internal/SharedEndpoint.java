@@ -194,6 +194,8 @@ final class SharedEndpoint implements TransportListener {
         Link link = find(transportLink);
         if (link != null && link.isConnected()) {
             link.host.endOfProcess.portClosed();
+        } else if (link != null) {
+            link.host.endOfProcess.portClosedLate();
         }
         unreachable(transportLink, reason);
     }
