@@ -22,11 +22,6 @@ class ReplicatedCounterTest {
     private static final int SEEDS = 200;
     private static final int PATIENCE_SECONDS = 30;
     private static final List<Set<Integer>> WHOLE = List.of(Set.of(1, 2, 3));
-    private static final List<List<Set<Integer>>> RINGS = List.of(
-            WHOLE,
-            List.of(Set.of(1), Set.of(2, 3)),
-            List.of(Set.of(2), Set.of(1, 3)),
-            List.of(Set.of(1), Set.of(2), Set.of(3)));
 
     private static List<ReplicatedCounter> joinAll(SimulatedGroup group) {
         List<ReplicatedCounter> counters = Stream.of(1, 2, 3)
@@ -89,12 +84,7 @@ class ReplicatedCounterTest {
         List<CompletableFuture<Long>> results = new ArrayList<>();
         while (results.size() < 20) {
             results.add(counters.get(random.nextInt(3)).add(1));
-            for (int steps = random.nextInt(40); steps > 0; steps--) {
-                group.step();
-            }
-            if (random.nextInt(4) == 0) {
-                group.change(RINGS.get(random.nextInt(RINGS.size())));
-            }
+            group.stir(random);
         }
         group.change(WHOLE);
         group.settle();

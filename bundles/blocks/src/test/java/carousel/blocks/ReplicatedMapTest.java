@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -15,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ReplicatedMapTest {
-    private final SimulatedGroup group = new SimulatedGroup(1, 3);
+    private SimulatedGroup group = new SimulatedGroup(1, 3);
     private final List<ReplicatedMap> maps = new ArrayList<>();
     private final List<String> told = new ArrayList<>();
 
@@ -69,6 +71,38 @@ class ReplicatedMapTest {
         group.settle();
         assertEquals(List.of("a=2", "b=-"), told);
         assertEquals(Map.of("a", "2"), maps.get(2).snapshot());
+    }
+
+    @Test
+    void membersAndListenersAgreeBehindAnyPartitions() {
+        int changes = 0;
+        for (long seed = 1; seed <= 200; seed++) {
+            group = new SimulatedGroup(seed, 3);
+            maps.clear();
+            told.clear();
+            join();
+            changeWhileRingsChange(new Random(seed));
+
+            Map<String, String> heard = new HashMap<>();
+            told.forEach(line -> heard.put(line.substring(0, 1), line.substring(2)));
+            heard.values().removeIf("-"::equals);
+            for (ReplicatedMap map : maps) {
+                assertEquals(heard, map.snapshot(), "seed " + seed);
+            }
+            changes += told.size();
+        }
+        assertTrue(changes > 1000, "changes that were told: " + changes);
+    }
+
+    private void changeWhileRingsChange(Random random) {
+        for (int i = 0; i < 30; i++) {
+            ReplicatedMap map = maps.get(random.nextInt(3));
+            String key = Character.toString('a' + random.nextInt(4));
+            var unused = random.nextInt(4) == 0 ? map.remove(key) : map.put(key, Integer.toString(i));
+            group.stir(random);
+        }
+        group.change(List.of(Set.of(1, 2, 3)));
+        group.settle();
     }
 
     @Test

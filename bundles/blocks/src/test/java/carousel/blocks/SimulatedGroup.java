@@ -161,6 +161,21 @@ final class SimulatedGroup {
         sessions.forEach(session -> session.enter(ring(session.node)));
     }
 
+    /** Takes some steps, and now and then parts or heals a group of three nodes. */
+    void stir(Random chance) {
+        List<List<Set<Integer>>> partings = List.of(
+                List.of(Set.of(1, 2, 3)),
+                List.of(Set.of(1), Set.of(2, 3)),
+                List.of(Set.of(2), Set.of(1, 3)),
+                List.of(Set.of(1), Set.of(2), Set.of(3)));
+        for (int steps = chance.nextInt(40); steps > 0; steps--) {
+            step();
+        }
+        if (chance.nextInt(4) == 0) {
+            change(partings.get(chance.nextInt(partings.size())));
+        }
+    }
+
     /** Those who stay together hear the same of the old ring. */
     private void finish(Ring old, Set<Integer> together) {
         List<Session> staying = sessions.stream()
