@@ -17,14 +17,16 @@ class SocketFilesIT {
     private static final int DAEMON = 1;
     private static final int NODE = 2;
 
-    /** Gives the place an /etc with the switch, and a /tmp of its own in which only the test's folder is the same. */
+    /** Gives the place an /etc with the switch, and a /tmp of its own in which only the test's folder and the distribution are the same. */
     private static final String SWITCH = """
             set -e
-            mkdir -p /run/kept /run/etc
+            mkdir -p /run/kept /run/home /run/etc
             mount --bind "$0" /run/kept
+            mount --bind "$1" /run/home
             mount -t tmpfs -o mode=1777 tmpfs /tmp
-            mkdir -p "$0"
+            mkdir -p "$0" "$1"
             mount --bind /run/kept "$0"
+            mount --bind /run/home "$1"
             cp -a /etc/. /run/etc
             mkdir -p /run/etc/libqb
             touch /run/etc/libqb/force-filesystem-sockets
@@ -54,8 +56,9 @@ class SocketFilesIT {
                 folder,
                 1,
                 1,
-                (places, id) ->
-                        assertEquals(new ProgramRun(0, "", ""), run(places, id, "sh", "-c", SWITCH, folder.toString())),
+                (places, id) -> assertEquals(
+                        new ProgramRun(0, "", ""),
+                        run(places, id, "sh", "-c", SWITCH, folder.toString(), System.getProperty("standard.dir"))),
                 "--sched-rr",
                 "no");
         try {
