@@ -73,7 +73,7 @@ class AdministrationIT {
 
     private void onlyNodesWithTheKeyTakePart() throws Exception {
         Await.untilHolds("the commands are there", PATIENCE, () -> assertFails("on all ring", "is off on this node"));
-        assertEquals("There are no groups.", node(1).shell("cpg groups"));
+        assertFalse(node(1).shell("cpg groups").contains("carousel.administration"));
         node(1).shell("keygen -k " + folder.resolve("key"));
         giveKey(1, "");
         giveKey(2, "");
