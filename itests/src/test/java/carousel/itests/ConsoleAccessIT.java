@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -92,6 +93,20 @@ class ConsoleAccessIT {
 
     private static void assertHas(String expected, String text) {
         assertTrue(text.contains(expected), text);
+    }
+
+    /** Felix HTTP would open a port to the whole network of its own accord. */
+    @Test
+    void nodeListensOnLoopbackAlone() throws Exception {
+        assumeTrue(Files.exists(Path.of("/usr/bin/ss")), "skipped: ss (iproute2) is missing");
+        configure("http.port = 0\nanonymous = true\nhttp.enabled = true\n");
+        List<String> sockets = ProgramRun.of(folder, List.of("ss", "-Hltnp"))
+                .output()
+                .lines()
+                .filter(line -> line.contains("pid=" + node.pid() + ","))
+                .toList();
+        assertFalse(sockets.isEmpty());
+        sockets.forEach(socket -> assertHas("127.0.0.1", socket));
     }
 
     @Test

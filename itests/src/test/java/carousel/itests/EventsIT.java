@@ -10,6 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -115,6 +116,7 @@ class EventsIT {
             assertEquals(4 + 8 + 2, expected.stream().distinct().count(), "members, links, quorum: " + expected);
             assertEquals(bySource(expected.stream()), bySource(lines().stream().skip(known)));
             assertEquals(lines(), notices(clients.ring().node(NODE).log()), "standard output");
+            assertEquals(lines().stream().map(EventsIT::state).toList(), signalledStates(), "D-Bus");
             assertEquals(lines().size(), traps(manager).size(), manager.output());
             assertEquals(bySource(traps(originalManager).stream()), bySource(traps(manager).stream()));
         });
@@ -139,6 +141,20 @@ class EventsIT {
                    uint32 1
                    string "operational"
                 """);
+    }
+
+    private static String state(String line) {
+        return line.endsWith("has lost quorum") ? "not quorate" : line.substring(line.lastIndexOf(' ') + 1);
+    }
+
+    /** The state of each signal about the cluster, in their order. */
+    private List<String> signalledStates() throws IOException {
+        return Pattern.compile(
+                        "(?s)member=(?:Node|Quorum|Link)StateChange.*?\"(joined|left|quorate|not quorate|operational|disconnected)\"")
+                .matcher(signals.output())
+                .results()
+                .map(signal -> signal.group(1))
+                .toList();
     }
 
     /** Programs come and go by themselves. */
