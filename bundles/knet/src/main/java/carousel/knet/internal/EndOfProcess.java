@@ -17,6 +17,9 @@ final class EndOfProcess {
     /** Heartbeats for which an answer still explains why the last link went down. */
     private int heartbeatsForAnswer;
 
+    /** The link that went down last. */
+    private int lastLinkNumber;
+
     /** Heartbeats since the port was said to be closed, counted from 1; 0 when it was not, or the peer lives. */
     private int heartbeatsSinceClosed;
 
@@ -30,9 +33,13 @@ final class EndOfProcess {
         heartbeatsSinceClosed = 1;
     }
 
-    /** Notes the same answer at a link that is down. */
-    void portClosedLate() {
-        if (heartbeatsForAnswer > 0) {
+    void linkWentDown(int linkNumber) {
+        lastLinkNumber = linkNumber;
+    }
+
+    /** Notes that answer at a link that is down. Only the one that went last counts: the peer may have left others and lived on. */
+    void portClosedLate(int linkNumber) {
+        if (heartbeatsForAnswer > 0 && linkNumber == lastLinkNumber) {
             heartbeatsForAnswer = 0;
             heartbeatsLeft = HEARTBEATS_OF_SILENCE + 1; // one has begun
         }

@@ -53,6 +53,7 @@ final class LinkStates {
         link.pathMtu.abort();
         if (link.wentDown(loop.nanoTime())) {
             LOG.info("link: host: {} link: {} is down", link.host.id, link.number);
+            link.host.endOfProcess.linkWentDown(link.number);
             usableLinksChanged(link.host);
             link.forgetPeer();
             listener.linkChanged(link.host.id, link.number, false);

@@ -195,7 +195,7 @@ final class SharedEndpoint implements TransportListener {
         if (link != null && link.isConnected()) {
             link.host.endOfProcess.portClosed();
         } else if (link != null) {
-            link.host.endOfProcess.portClosedLate();
+            link.host.endOfProcess.portClosedLate(link.number);
         }
         unreachable(transportLink, reason);
     }

@@ -14,7 +14,7 @@ class EndOfProcessTest {
     private List<Integer> verdicts() {
         return IntStream.rangeClosed(1, 10)
                 .filter(heartbeat -> {
-                    end.portClosedLate();
+                    end.portClosedLate(0);
                     return end.countHeartbeat();
                 })
                 .boxed()
@@ -23,6 +23,7 @@ class EndOfProcessTest {
 
     @Test
     void refusalRightBehindTheLinkCountsOnce() {
+        end.linkWentDown(0);
         end.reachabilityChanged(false);
         end.countHeartbeat();
         assertEquals(List.of(3), verdicts());
@@ -30,6 +31,7 @@ class EndOfProcessTest {
 
     @Test
     void refusalMuchLaterDoesNot() {
+        end.linkWentDown(0);
         end.reachabilityChanged(false);
         IntStream.range(0, 3).forEach(heartbeat -> end.countHeartbeat());
         assertEquals(List.of(), verdicts());
@@ -37,6 +39,7 @@ class EndOfProcessTest {
 
     @Test
     void peerThatWasHeardSinceLives() {
+        end.linkWentDown(0);
         end.reachabilityChanged(false);
         end.heard();
         assertEquals(List.of(), verdicts());
