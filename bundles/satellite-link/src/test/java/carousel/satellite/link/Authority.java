@@ -37,8 +37,9 @@ final class Authority {
     }
 
     private void make(String holder, String options) throws IOException, InterruptedException {
-        String command = OPENSSL + " req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 1 -subj /CN="
-                + holder + " -keyout " + holder + ".key -out " + holder + ".pem" + options;
+        String command =
+                OPENSSL + " req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -noenc -days 1 -subj /CN="
+                        + holder + " -keyout " + holder + ".key -out " + holder + ".pem" + options;
         Process openssl = new ProcessBuilder(command.split(" ", -1))
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
