@@ -7,7 +7,6 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -103,7 +102,7 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
         this.epoll = epoll;
         this.ownNanos = ownNanos;
         IoHandlerFactory handlers = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        group = new MultiThreadIoEventLoopGroup(1, NodeEventLoop::newThread, handlers);
+        group = new LoopGroup(NodeEventLoop::newThread, handlers);
         netty = group.next();
         pulse = new Pulse(netty, ownNanos);
         group.terminationFuture().addListener(ended -> {
