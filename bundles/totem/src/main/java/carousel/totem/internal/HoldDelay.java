@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * How long after the last message a representative waits before it holds the token of an idle ring, beyond the visits that T-3 asks
  * for. A fast ring has made those within a few milliseconds: messages that come a hundred times a second would each find the token
- * held, and wait until it is let go. So once somebody asks for the token soon after it was held, it goes round longer after
+ * held, and wait until it is let go. So once another member asks for the token soon after it was held, it goes round longer after
  * each message, until a pause shows that this is of no use.
  */
 final class HoldDelay {
@@ -15,7 +15,7 @@ final class HoldDelay {
     private long trafficNanos;
     private long delayNanos;
 
-    /** Begins with a new ring. */
+    /** Begins without a delay. */
     void reset() {
         delayNanos = 0;
     }
@@ -30,7 +30,7 @@ final class HoldDelay {
         return nowNanos - trafficNanos >= delayNanos;
     }
 
-    /** Notes that somebody asks for the held token. */
+    /** Notes that another member asks for the held token. */
     void requested(long nowNanos) {
         delayNanos = nowNanos - trafficNanos <= DELAY_NANOS ? DELAY_NANOS : 0;
     }

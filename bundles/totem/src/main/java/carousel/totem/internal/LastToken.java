@@ -12,6 +12,7 @@ final class LastToken {
     private ByteBuffer bytes = allocate(OrfToken.MAX_LENGTH);
     private int length;
     private int target;
+    private boolean isSent;
 
     LastToken(TotemNetwork network) {
         this.network = network;
@@ -52,11 +53,18 @@ final class LastToken {
     void finish(int tokenLength, int nodeId, int targetNodeId) {
         length = tokenLength;
         target = targetNodeId;
+        isSent = false;
         Header.nodeId(bytes, 0, nodeId);
         Header.target(bytes, 0, targetNodeId);
     }
 
+    /** Whether it has left: from then on it may only be repeated as it is. */
+    boolean isSent() {
+        return isSent;
+    }
+
     void send() {
+        isSent = true;
         network.unicast(target, bytes.limit(length).position(0));
         bytes.clear();
     }

@@ -77,7 +77,7 @@ final class TokenHold {
         if (!isHeld || states.is(RingState.GATHER) || states.is(RingState.COMMIT)) {
             return;
         }
-        noteRequest();
+        delay.reset(); // a representative loses nothing by holding the token that it wants itself
         isHeld = false;
         HoldCancel.put(holdCancel, 0, context.nodeId, context.ringId);
         context.statistics.count(RingCounter.TOKEN_HOLD_CANCEL_TX);
@@ -86,13 +86,9 @@ final class TokenHold {
 
     /** Notes that somebody asks for the token: it makes many rounds before it is held again. */
     void tokenRequested() {
-        noteRequest();
-        seqUnchanged = 0;
-    }
-
-    private void noteRequest() {
         if (isHeldHere()) {
             delay.requested(context.loop.nanoTime());
         }
+        seqUnchanged = 0;
     }
 }

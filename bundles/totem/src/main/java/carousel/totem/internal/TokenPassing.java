@@ -47,6 +47,8 @@ final class TokenPassing {
     private int thisSeqno;
     /** When unused memory was given back. */
     private long trimmedNanos;
+    /** Whether the token is held behind a visit that sent nothing, in a ring that all members have installed. */
+    private boolean isResumable;
 
     TokenPassing(
             RingContext context,
@@ -85,6 +87,7 @@ final class TokenPassing {
         pace.reset();
         heartbeat.cancel();
         hold.end();
+        isResumable = false;
     }
 
     /** Begins to watch the commit token (K-2.6). */
@@ -136,7 +139,9 @@ final class TokenPassing {
         retransmitList.request(token, window); // T-9
         int sent = send(token, window, allowed - retransmitted); // T-10
         flowControl.account(token, waiting, sent + retransmitted);
-        updateAru(token, window, previousAru); // T-11
+        updateAru(token, window); // T-11
+        boolean stands = OrfToken.aru(token, 0) == previousAru && OrfToken.aruAddr(token, 0) != 0;
+        aruCount = stands ? aruCount + 1 : 0;
         if (hasFailedToReceive(token)) { // T-12
             RingContext.LOG.error("FAILED TO RECEIVE");
             states.gathering().giveUpReceiving();
@@ -146,6 +151,7 @@ final class TokenPassing {
         if (sent > 0 || (isRepairing && context.settings.cancelTokenHoldOnRetransmit())) { // T-13
             hold.end();
         }
+        isResumable = hold.isHeldHere() && !recovering && retransmitted == 0;
         pass(token, recovering, nowNanos);
     }
 
@@ -254,7 +260,7 @@ final class TokenPassing {
     }
 
     /** Writes into the token up to where everybody has everything, as far as this node knows (T-11). */
-    private void updateAru(ByteBuffer token, MessageWindow window, int previousAru) {
+    private void updateAru(ByteBuffer token, MessageWindow window) {
         int aruAddr = OrfToken.aruAddr(token, 0);
         if (SequenceNumber.precedes(window.aru(), OrfToken.aru(token, 0))
                 || aruAddr == context.nodeId
@@ -262,8 +268,6 @@ final class TokenPassing {
             OrfToken.aru(token, 0, window.aru());
             OrfToken.aruAddr(token, 0, window.aru() == OrfToken.seq(token, 0) ? 0 : context.nodeId);
         }
-        boolean stands = OrfToken.aru(token, 0) == previousAru && OrfToken.aruAddr(token, 0) != 0;
-        aruCount = stands ? aruCount + 1 : 0;
     }
 
     /** Whether this node alone keeps the ring back, and for too many visits (T-12). */
@@ -277,8 +281,30 @@ final class TokenPassing {
         if (context.isRepresentative() && !states.is(RingState.GATHER)) {
             timers.stopHold();
             restTimer.cancel();
-            context.lastToken.send();
+            if (isResumable && !context.lastToken.isSent()) {
+                resumeVisit();
+            } else {
+                context.lastToken.send();
+            }
         }
+    }
+
+    /**
+     * Sends what has come for the ring since the token is held here, and passes it on: the messages need not wait for a whole rotation.
+     * To the others it is one long visit (H-4).
+     */
+    private void resumeVisit() {
+        ByteBuffer token = context.lastToken.bytes();
+        streams.inUse().flush();
+        int waiting = streams.inUse().size();
+        int sent = send(token, context.ringWindow, flowControl.allowed(token, waiting));
+        if (sent > 0) {
+            flowControl.account(token, waiting, sent);
+            updateAru(token, context.ringWindow);
+            hold.end();
+        }
+        context.lastToken.send();
+        delivery.deliverContiguous(context.ringWindow);
     }
 
     /** Gives back memory that was not needed since the last time. */

@@ -44,25 +44,67 @@ class TokenRulesTest {
         assertEquals(RingState.OPERATIONAL, members.first().totem.status().state());
     }
 
+    /** Has the second member send with pauses, and counts the messages behind which the token still goes round after 18 ms. */
+    private static int longRounds(TwoMembers members, int messages, int pauseMillis) {
+        int count = 0;
+        for (int i = 0; i < messages; i++) {
+            send(members.second());
+            members.runMillis(16);
+            int tokens = members.first().sent(MessageType.ORF_TOKEN);
+            members.runMillis(2);
+            count += members.first().sent(MessageType.ORF_TOKEN) > tokens ? 1 : 0;
+            members.runMillis(pauseMillis - 18);
+        }
+        return count;
+    }
+
     @Test
     void T3_tokenGoesRoundLongerOnceItWasWantedSoonAfterItWasKept() {
         TwoMembers members = ring("seqnoUnchangedConst", 3); // four visits are 8 ms here
         TwoMembers.Member representative = members.first();
-        int cancels = representative.sent(MessageType.HOLD_CANCEL);
-        for (int i = 0; i < 20; i++) {
-            send(representative);
-            members.runMillis(15);
-        }
-        assertEquals(2, representative.sent(MessageType.HOLD_CANCEL) - cancels, "of a long hold, of a short");
+        assertEquals(19, longRounds(members, 20, 18), "all but the first, which came behind a long hold");
         int tokens = representative.sent(MessageType.ORF_TOKEN);
         members.runMillis(1000);
         assertEquals(10, representative.sent(MessageType.ORF_TOKEN) - tokens, 5, "an idle ring holds it all the same");
-        cancels = representative.sent(MessageType.HOLD_CANCEL);
-        for (int i = 0; i < 5; i++) {
+        assertEquals(0, longRounds(members, 5, 100), "pauses are not waited for");
+    }
+
+    @Test
+    void H4_theRepresentativeSendsWithTheTokenThatItHolds() {
+        TwoMembers members = ring("seqnoUnchangedConst", 3);
+        TwoMembers.Member representative = members.first();
+        int cancels = representative.sent(MessageType.HOLD_CANCEL);
+        for (int i = 1; i <= 20; i++) {
+            int tokens = representative.sent(MessageType.ORF_TOKEN);
+            int delivered = members.second().delivered;
             send(representative);
-            members.runMillis(100);
+            members.runMillis(1);
+            assertEquals(delivered + 1, members.second().delivered, "before the token has gone round");
+            assertEquals(members.second().delivered, representative.delivered);
+            assertEquals(tokens + 1, representative.sent(MessageType.ORF_TOKEN));
+            members.runMillis(14);
+            assertEquals(cancels + i, representative.sent(MessageType.HOLD_CANCEL), "it is held without delay");
         }
-        assertEquals(5, representative.sent(MessageType.HOLD_CANCEL) - cancels, "pauses are not waited for");
+    }
+
+    /** The next member may have it, and others may have sent with it. */
+    @Test
+    void H4_aHeldTokenThatHasLeftIsOnlyRepeated() {
+        TwoMembers members = ring("seqnoUnchangedConst", 3);
+        TwoMembers.Member representative = members.first();
+        int tokens = representative.sent(MessageType.ORF_TOKEN);
+        while (representative.sent(MessageType.ORF_TOKEN) == tokens) {
+            representative.loop.advanceMillis(1);
+        }
+        int messages = representative.sent(MessageType.MCAST);
+        int delivered = representative.delivered;
+        send(representative);
+        representative.deliverArrived();
+        assertEquals(messages, representative.sent(MessageType.MCAST));
+        send(members.second());
+        members.runMillis(10);
+        assertEquals(delivered + 2, representative.delivered);
+        assertEquals(delivered + 2, members.second().delivered);
     }
 
     @Test
