@@ -18,10 +18,16 @@ final class RealTimeSetup {
 
     private final ProcessControl process;
     private final EventLoop loop;
+    private final int processors;
 
     RealTimeSetup(ProcessControl process, EventLoop loop) {
+        this(process, loop, Runtime.getRuntime().availableProcessors());
+    }
+
+    RealTimeSetup(ProcessControl process, EventLoop loop, int processors) {
         this.process = process;
         this.loop = loop;
+        this.processors = processors;
     }
 
     /** Does it on the loop: that is the thread which handles the token. */
@@ -38,6 +44,13 @@ final class RealTimeSetup {
     private void schedule(SystemConfiguration settings) {
         if (!settings.roundRobinScheduling()) {
             setNice(nice(settings.priority()));
+            return;
+        }
+        if (processors == 1) {
+            // The loop spins while a compiler replaces the code that it calls.
+            // In real time it would keep that compiler from the only processor, and the token with it.
+            LOG.info("With one processor the node runs at priority {}, not with SCHED_RR", MOST_URGENT_NICE);
+            setNice(MOST_URGENT_NICE);
             return;
         }
         try {

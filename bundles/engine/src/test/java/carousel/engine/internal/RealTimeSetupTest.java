@@ -25,6 +25,8 @@ class RealTimeSetupTest {
     /** How often real-time scheduling is refused. */
     private int refusals;
 
+    private int processors = 2;
+
     /** Writes down what it is asked for. */
     private final class FakeProcess implements ProcessControl {
         @Override
@@ -56,7 +58,7 @@ class RealTimeSetupTest {
     }
 
     private void apply(boolean roundRobin, int priority, MoveToRootCgroup move) {
-        new RealTimeSetup(new FakeProcess(), loop)
+        new RealTimeSetup(new FakeProcess(), loop, processors)
                 .apply(new SystemConfiguration(IpcType.NATIVE, roundRobin, priority, move, false));
     }
 
@@ -64,6 +66,13 @@ class RealTimeSetupTest {
     void realTimeIsAskedForByDefault() {
         apply(true, SystemConfiguration.MAX_PRIORITY, MoveToRootCgroup.AUTO);
         assertEquals(List.of("real time", "lock"), asked);
+    }
+
+    @Test
+    void theOnlyProcessorIsNotTakenInRealTime() {
+        processors = 1;
+        apply(true, 5, MoveToRootCgroup.AUTO);
+        assertEquals(List.of("nice -20", "lock"), asked);
     }
 
     @Test
