@@ -38,16 +38,11 @@ final class CpgService implements ClusterService {
     /** Real process ids are below this (the kernel's limit on 64 bits), so its multiples make new ones. */
     private static final int PROCESS_ID_STEP = 1 << 22;
 
-    /** Messages that wait at once only when their sender does not wait for each. */
-    private static final int BRISK_MESSAGES = 4;
-
-    /** Less than a rotation of the token, which they wait for anyway. */
-    private static final long LINGER_NANOS = 100_000;
-
     private final Executor results;
     private final Backlog backlog;
     private final GroupTable groups = new GroupTable();
     private final Sender sender = new Sender(this);
+    private final Briskness briskness = new Briskness();
     private final Delivery delivery;
     private final Relay relay = new Relay(this, groups, sender);
     private final MembershipSync sync = new MembershipSync(this, groups, relay);
@@ -347,7 +342,8 @@ final class CpgService implements ClusterService {
         pumpScheduled.set(false);
         ServiceContext attached = context;
         if (attached != null && attached.isSynchronised()) {
-            if (sender.pump(attached, sessions) >= BRISK_MESSAGES) {
+            int messages = sender.pump(attached, sessions);
+            if (briskness.found(messages, attached.loop().nanoTime())) {
                 linger(attached);
             }
             for (Session session : sessions) {
@@ -365,7 +361,7 @@ final class CpgService implements ClusterService {
             lingering = timer;
         }
         if (pumpScheduled.compareAndSet(false, true)) {
-            timer.start(LINGER_NANOS);
+            timer.start(Briskness.LINGER_NANOS);
         }
     }
 
