@@ -31,4 +31,9 @@ public interface TotemNetwork {
 
     /** Sends to one node, this one included (then in a later turn of the loop). */
     void unicast(int nodeId, ByteBuffer datagram);
+
+    /** The longest datagram that is sent at the least cost: messages are packed into none longer. Longer ones are sent all the same. Never changes. */
+    default int preferredDatagramBytes() {
+        return Integer.MAX_VALUE;
+    }
 }

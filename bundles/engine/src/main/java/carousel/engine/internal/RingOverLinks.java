@@ -23,6 +23,12 @@ import org.slf4j.LoggerFactory;
 final class RingOverLinks implements KnetListener, TotemNetwork {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
+    /**
+     * What fills 44 packets at an MTU of 1500 with the most that sealing adds. They go through the kernel as one, which takes no more than 64 KiB; the
+     * last packets of a longer datagram would cost every node a second system call.
+     */
+    private static final int PREFERRED_DATAGRAM_BYTES = 58 << 10;
+
     private final int nodeId;
     private final Knet knet;
     private final Totem totem;
@@ -96,6 +102,11 @@ final class RingOverLinks implements KnetListener, TotemNetwork {
     public void unicast(int targetNodeId, ByteBuffer datagram) {
         trace.sent(targetNodeId, datagram);
         knet.unicast(targetNodeId, datagram);
+    }
+
+    @Override
+    public int preferredDatagramBytes() {
+        return PREFERRED_DATAGRAM_BYTES;
     }
 
     @Override

@@ -16,8 +16,9 @@ final class SendStreams {
 
     SendStreams(RingContext context) {
         this.context = context;
-        normal = new MessagePacker(context.pool, context.settings.netMtuBytes());
-        transitional = new MessagePacker(context.pool, context.settings.netMtuBytes());
+        int datagramBytes = Math.min(context.settings.netMtuBytes(), context.network.preferredDatagramBytes());
+        normal = new MessagePacker(context.pool, datagramBytes);
+        transitional = new MessagePacker(context.pool, datagramBytes);
     }
 
     /** Returns how many messages were added since the last call, and counts anew. */

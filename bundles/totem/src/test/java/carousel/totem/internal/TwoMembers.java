@@ -21,8 +21,14 @@ import org.jspecify.annotations.Nullable;
 /** Two members on loops whose time the test moves together, and a network that takes a millisecond. */
 final class TwoMembers {
     private final List<Member> members = new ArrayList<>();
+    private final int preferredDatagramBytes;
 
     TwoMembers(TotemSettings first, TotemSettings second) {
+        this(first, second, Integer.MAX_VALUE);
+    }
+
+    TwoMembers(TotemSettings first, TotemSettings second, int preferredDatagramBytes) {
+        this.preferredDatagramBytes = preferredDatagramBytes;
         members.add(new Member(first));
         members.add(new Member(second));
     }
@@ -83,6 +89,7 @@ final class TwoMembers {
         boolean synchronises = true;
         int views;
         int delivered;
+        int longestDatagramBytes;
 
         Member(TotemSettings settings) {
             nodeId = settings.nodeId();
@@ -108,6 +115,7 @@ final class TwoMembers {
             ByteBuffer copy = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
             MessageType type = Header.type(copy, 0);
             sent.merge(type, 1, Integer::sum);
+            longestDatagramBytes = Math.max(longestDatagramBytes, bytes.length);
             if (type == MessageType.JOIN) {
                 lastJoin = Join.describe(copy, 0);
             }
@@ -127,6 +135,11 @@ final class TwoMembers {
         @Override
         public void unicast(int nodeId, ByteBuffer datagram) {
             send(datagram, true, nodeId);
+        }
+
+        @Override
+        public int preferredDatagramBytes() {
+            return preferredDatagramBytes;
         }
 
         @Override
