@@ -35,6 +35,23 @@ public interface PacketCrypto extends AutoCloseable {
     void seal(ByteBuffer plain, ByteBuffer sealed);
 
     /**
+     * Seals packets that stand back to back, as {@link #seal} would one after the other. A model that can do several at once overrides it.
+     *
+     * @param packetBytes length of each, above 0; the last may be shorter
+     */
+    default void sealAll(ByteBuffer plain, int packetBytes, ByteBuffer sealed) {
+        int position = plain.position();
+        int limit = plain.limit();
+        try {
+            for (int at = position; at < limit; at += packetBytes) {
+                seal(plain.limit(Math.min(at + packetBytes, limit)).position(at), sealed);
+            }
+        } finally {
+            plain.limit(limit).position(position);
+        }
+    }
+
+    /**
      * Opens what is between the sealed buffer's position and limit; writes to the plain buffer at its position and moves it.
      * The sealed buffer is left as it was. Never throws, whatever the bytes are.
      *

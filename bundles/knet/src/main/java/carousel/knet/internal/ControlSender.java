@@ -99,7 +99,7 @@ final class ControlSender {
         ByteBuffer outgoing = packet;
         if (crypto.isTransmitSealed()) {
             sealTarget.clear();
-            if (!crypto.seal(packet, sealTarget)) {
+            if (!crypto.seal(packet, packet.remaining(), sealTarget)) {
                 counters.drop(DropReason.NO_CRYPTO);
                 return;
             }

@@ -39,13 +39,13 @@ final class CryptoSlot {
         return overhead;
     }
 
-    boolean seal(ByteBuffer plain, ByteBuffer sealed) {
+    boolean seal(ByteBuffer plain, int packetBytes, ByteBuffer sealed) {
         PacketCrypto crypto = packetCrypto;
         if (crypto == null) {
             return false;
         }
         try {
-            crypto.seal(plain, sealed);
+            crypto.sealAll(plain, packetBytes, sealed);
             return true;
         } catch (RuntimeException e) {
             if (!isFailureLogged) {

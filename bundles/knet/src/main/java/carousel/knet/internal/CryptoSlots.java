@@ -92,13 +92,14 @@ final class CryptoSlots {
     }
 
     /**
-     * Seals a packet into the target at its position.
+     * Seals packets that stand back to back into the target at its position.
      *
+     * @param packetBytes length of each but perhaps the last
      * @return false when no provider could; nothing may be sent then
      */
-    boolean seal(ByteBuffer plain, ByteBuffer sealed) {
+    boolean seal(ByteBuffer plain, int packetBytes, ByteBuffer sealed) {
         CryptoSlot slot = slots[transmitSlot];
-        return slot != null && slot.seal(plain, sealed);
+        return slot != null && slot.seal(plain, packetBytes, sealed);
     }
 
     /** Opens a packet into the target at its position, by the transmit slot first, then by the others. */

@@ -41,24 +41,22 @@ final class FragmentWriter {
         int plainSize = Data.HEADER_BYTES + Math.min(length, dataMtuBytes);
         packetCount = count;
         packetSizeBytes = isSealed ? crypto.overhead().sealedBytes(plainSize) : plainSize;
-        reserve(count * packetSizeBytes, isSealed ? plainSize : 0);
-        packets.clear();
+        reserve(count * packetSizeBytes, isSealed ? count * plainSize : 0);
+        ByteBuffer target = (isSealed ? plain : packets).clear().order(ByteOrder.BIG_ENDIAN);
         for (int i = 0; i < count; i++) {
             int start = i * dataMtuBytes;
             int size = Math.min(dataMtuBytes, length - start);
-            ByteBuffer target = isSealed ? plain.clear() : packets;
-            int at = target.order(ByteOrder.BIG_ENDIAN).position();
-            int end = at + Data.HEADER_BYTES + size;
+            int at = i * plainSize;
             Data.put(target, at, nodeId, sequence, compressModel, broadcast, count, count == 1 ? 0 : i + 1, channel);
             target.put(at + Data.HEADER_BYTES, payload, payload.position() + start, size);
-            if (!isSealed) {
-                target.position(end);
-            } else if (!crypto.seal(target.limit(end), packets)) {
-                return false;
-            }
         }
+        target.limit(count * Data.HEADER_BYTES + length);
+        if (!isSealed) {
+            return true;
+        }
+        boolean isDone = crypto.seal(plain, plainSize, packets.clear());
         packets.flip();
-        return true;
+        return isDone;
     }
 
     /** The packets of the last message, between position and limit. */

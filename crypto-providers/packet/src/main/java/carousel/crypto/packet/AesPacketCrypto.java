@@ -47,21 +47,39 @@ public final class AesPacketCrypto implements PacketCrypto {
 
     @Override
     public void seal(ByteBuffer plain, ByteBuffer sealed) {
+        seal(plain, plain.position(), plain.remaining(), 1, sealed);
+    }
+
+    @Override
+    public void sealAll(ByteBuffer plain, int packetBytes, ByteBuffer sealed) {
+        int restBytes = plain.remaining() % packetBytes;
+        seal(plain, plain.position(), packetBytes, plain.remaining() / packetBytes, sealed);
+        if (restBytes > 0) {
+            seal(plain, plain.limit() - restBytes, restBytes, 1, sealed);
+        }
+    }
+
+    /** Seals packets of one length. In the arrays they stand as they will on the wire. */
+    private void seal(ByteBuffer plain, int firstAt, int plainBytes, int packets, ByteBuffer sealed) {
         if (closed) {
             throw new IllegalStateException("This crypto configuration is closed.");
         }
-        int plainBytes = plain.remaining();
         int sealedBytes = sealedBytes(plainBytes);
         int signedBytes = sealedBytes - authenticator.hashBytes();
-        byte[] in = clear.ofAtLeast(signedBytes);
-        byte[] out = wire.ofAtLeast(sealedBytes);
-        salts.next(in);
-        plain.get(plain.position(), in, SaltSource.SALT_BYTES, plainBytes);
         int padding = signedBytes - SaltSource.SALT_BYTES - plainBytes;
-        Arrays.fill(in, signedBytes - padding, signedBytes, (byte) padding);
-        chain.encrypt(in, out, signedBytes);
-        authenticator.append(out, signedBytes);
-        sealed.put(out, 0, sealedBytes);
+        byte[] in = clear.ofAtLeast(packets * sealedBytes);
+        byte[] out = wire.ofAtLeast(packets * sealedBytes);
+        for (int i = 0; i < packets; i++) {
+            int at = i * sealedBytes;
+            salts.next(in, at);
+            plain.get(firstAt + i * plainBytes, in, at + SaltSource.SALT_BYTES, plainBytes);
+            Arrays.fill(in, at + signedBytes - padding, at + signedBytes, (byte) padding);
+        }
+        chain.encrypt(in, out, signedBytes, sealedBytes, packets);
+        for (int i = 0; i < packets; i++) {
+            authenticator.append(out, i * sealedBytes, signedBytes);
+        }
+        sealed.put(out, 0, packets * sealedBytes);
     }
 
     @Override

@@ -19,14 +19,14 @@ final class Authenticator {
         return computed.length;
     }
 
-    /** Writes the HMAC of the first bytes behind them. */
-    void append(byte[] packet, int lengthBytes) {
-        hmac.compute(packet, lengthBytes, packet, lengthBytes);
+    /** Writes the HMAC of some bytes behind them. */
+    void append(byte[] packet, int offset, int lengthBytes) {
+        hmac.compute(packet, offset, lengthBytes, packet, offset + lengthBytes);
     }
 
     /** Whether the HMAC of the first bytes stands behind them; takes the same time wherever it differs. */
     boolean verify(byte[] packet, int lengthBytes) {
-        hmac.compute(packet, lengthBytes, computed, 0);
+        hmac.compute(packet, 0, lengthBytes, computed, 0);
         System.arraycopy(packet, lengthBytes, claimed, 0, claimed.length);
         return MessageDigest.isEqual(computed, claimed);
     }

@@ -5,8 +5,12 @@ public interface BlockChain {
     /** Length of a block. */
     int BLOCK_BYTES = 16;
 
-    /** Encrypts with an initialisation vector of zeros. */
-    void encrypt(byte[] clear, byte[] wire, int lengthBytes);
+    /**
+     * Encrypts packets of one length, each with an initialisation vector of zeros.
+     *
+     * @param strideBytes from the beginning of one to that of the next, in both arrays
+     */
+    void encrypt(byte[] clear, byte[] wire, int lengthBytes, int strideBytes, int packets);
 
     /** Decrypts with any initialisation vector: what becomes of the first block is of no use. */
     void decrypt(byte[] wire, byte[] clear, int lengthBytes);

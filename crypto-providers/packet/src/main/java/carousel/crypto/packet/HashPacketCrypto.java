@@ -37,7 +37,7 @@ public final class HashPacketCrypto implements PacketCrypto {
         int plainBytes = plain.remaining();
         byte[] packet = work.ofAtLeast(plainBytes + authenticator.hashBytes());
         plain.get(plain.position(), packet, 0, plainBytes);
-        authenticator.append(packet, plainBytes);
+        authenticator.append(packet, 0, plainBytes);
         sealed.put(packet, 0, plainBytes + authenticator.hashBytes());
     }
 

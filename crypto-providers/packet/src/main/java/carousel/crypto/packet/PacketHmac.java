@@ -5,8 +5,8 @@ public interface PacketHmac {
     /** Length of the result. */
     int hashBytes();
 
-    /** Writes the HMAC of a packet's first bytes; the target may be the packet itself. */
-    void compute(byte[] packet, int lengthBytes, byte[] target, int targetOffset);
+    /** Writes the HMAC of some bytes; the target may be the array that has them. */
+    void compute(byte[] packet, int offset, int lengthBytes, byte[] target, int targetOffset);
 
     /** Wipes what can be wiped of the key. */
     void wipe();

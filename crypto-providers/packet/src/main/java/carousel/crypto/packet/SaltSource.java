@@ -21,9 +21,9 @@ public final class SaltSource {
     }
 
     /** Writes 16 bytes that this source has not given before. */
-    void next(byte[] target) {
+    void next(byte[] target, int offset) {
         block.putLong(Long.BYTES, count++);
-        System.arraycopy(block.array(), 0, target, 0, SALT_BYTES);
+        System.arraycopy(block.array(), 0, target, offset, SALT_BYTES);
     }
 
     void wipe() {

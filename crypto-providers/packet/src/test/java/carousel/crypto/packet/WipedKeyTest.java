@@ -53,12 +53,12 @@ class WipedKeyTest {
         SaltSource salts = new SaltSource(new SecureRandom());
         byte[] first = new byte[16];
         byte[] second = new byte[16];
-        salts.next(first);
-        salts.next(second);
+        salts.next(first, 0);
+        salts.next(second, 0);
         assertArrayEquals(Arrays.copyOf(first, 8), Arrays.copyOf(second, 8));
         assertTrue(ByteBuffer.wrap(second).getLong(8) == ByteBuffer.wrap(first).getLong(8) + 1);
         salts.wipe();
-        salts.next(first);
+        salts.next(first, 0);
         assertZero(first);
     }
 
@@ -90,8 +90,8 @@ class WipedKeyTest {
         private boolean isWiped;
 
         @Override
-        public void encrypt(byte[] clear, byte[] wire, int lengthBytes) {
-            copy(clear, wire, lengthBytes);
+        public void encrypt(byte[] clear, byte[] wire, int lengthBytes, int strideBytes, int packets) {
+            copy(clear, wire, packets * strideBytes);
         }
 
         @Override
@@ -122,10 +122,10 @@ class WipedKeyTest {
         }
 
         @Override
-        public void compute(byte[] packet, int lengthBytes, byte[] target, int targetOffset) {
+        public void compute(byte[] packet, int offset, int lengthBytes, byte[] target, int targetOffset) {
             byte sum = 0;
             for (int index = 0; index < lengthBytes; index++) {
-                sum += packet[index];
+                sum += packet[offset + index];
             }
             target[targetOffset] = sum;
             seen.add(packet);

@@ -119,6 +119,37 @@ public abstract class CryptoProviderContract {
     }
 
     @ParameterizedTest
+    @MethodSource("pairs")
+    void theReferenceOpensEachOfPacketsThatAreSealedTogether(CryptoSettings settings) throws GeneralSecurityException {
+        ReferenceCrypto reference = new ReferenceCrypto(settings);
+        Random random = new Random(4);
+        Set<String> salts = new HashSet<>();
+        try (PacketCrypto crypto = provider.newPacketCrypto(settings)) {
+            for (int packets : new int[] {1, 2, 15, 16, 17, 44, 255, 33, 3}) {
+                int packetBytes = random.nextBoolean() ? 16 * (1 + random.nextInt(90)) : 1 + random.nextInt(1500);
+                int lastBytes = random.nextBoolean() ? packetBytes : 1 + random.nextInt(packetBytes);
+                byte[] bytes = new byte[5 + (packets - 1) * packetBytes + lastBytes];
+                random.nextBytes(bytes);
+                ByteBuffer plain = ByteBuffer.wrap(bytes).position(5);
+                ByteBuffer sealed = ByteBuffer.allocateDirect(3 + packets * crypto.sealedBytes(packetBytes));
+                crypto.sealAll(plain, packetBytes, sealed.position(3));
+                assertEquals(List.of(5, bytes.length), List.of(plain.position(), plain.limit()));
+                sealed.flip().position(3);
+                while (plain.hasRemaining()) {
+                    byte[] packet = new byte[Math.min(packetBytes, plain.remaining())];
+                    byte[] wire = new byte[crypto.sealedBytes(packet.length)];
+                    plain.get(packet);
+                    sealed.get(wire);
+                    assertArrayEquals(packet, reference.open(wire), packets + " packets of " + packetBytes + " bytes");
+                    assertTrue(!reference.isEncrypting()
+                            || salts.add(HexFormat.of().formatHex(wire, 0, 16)));
+                }
+                assertEquals(0, sealed.remaining());
+            }
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {128, 129, 160, 255, 256, 1024, 4095, 4096})
     void keysOfEveryLengthAreTakenInFull(int keyBytes) throws GeneralSecurityException {
         for (String hash : HASHES) {

@@ -27,9 +27,11 @@ final class BouncyCastleBlockChain implements BlockChain {
     }
 
     @Override
-    public void encrypt(byte[] clear, byte[] wire, int lengthBytes) {
-        encryption.reset();
-        encryption.processBlocks(clear, 0, lengthBytes / BLOCK_BYTES, wire, 0);
+    public void encrypt(byte[] clear, byte[] wire, int lengthBytes, int strideBytes, int packets) {
+        for (int at = 0; at < packets * strideBytes; at += strideBytes) {
+            encryption.reset();
+            encryption.processBlocks(clear, at, lengthBytes / BLOCK_BYTES, wire, at);
+        }
     }
 
     @Override

@@ -40,9 +40,9 @@ final class BouncyCastleHmac implements PacketHmac {
     }
 
     @Override
-    public void compute(byte[] packet, int lengthBytes, byte[] target, int targetOffset) {
+    public void compute(byte[] packet, int offset, int lengthBytes, byte[] target, int targetOffset) {
         start(afterInnerPad, pads.inner());
-        digest.update(packet, 0, lengthBytes);
+        digest.update(packet, offset, lengthBytes);
         digest.doFinal(inner, 0);
         start(afterOuterPad, pads.outer());
         digest.update(inner, 0, inner.length);

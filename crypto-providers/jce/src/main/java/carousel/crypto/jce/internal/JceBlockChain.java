@@ -11,6 +11,10 @@ import javax.crypto.spec.SecretKeySpec;
  * end of a packet brings them back to their initialisation vector.
  */
 final class JceBlockChain implements BlockChain {
+    /** With fewer, a processor without vector instructions for AES gains nothing by encrypting them side by side. */
+    private static final int PACKETS_ABREAST = 16;
+
+    private final ChainsAbreast abreast;
     private final Cipher encryption;
     private final Cipher decryption;
 
@@ -22,30 +26,43 @@ final class JceBlockChain implements BlockChain {
      */
     JceBlockChain(byte[] key, int aesKeyBytes) throws GeneralSecurityException {
         SecretKeySpec aesKey = new SecretKeySpec(key, 0, aesKeyBytes, "AES");
+        abreast = new ChainsAbreast(aesKey);
         encryption = newCipher(Cipher.ENCRYPT_MODE, aesKey);
         decryption = newCipher(Cipher.DECRYPT_MODE, aesKey);
     }
 
     @Override
-    public void encrypt(byte[] clear, byte[] wire, int lengthBytes) {
-        process(encryption, clear, wire, lengthBytes);
+    public void encrypt(byte[] clear, byte[] wire, int lengthBytes, int strideBytes, int packets) {
+        try {
+            if (packets >= PACKETS_ABREAST) {
+                abreast.encrypt(clear, wire, lengthBytes, strideBytes, packets);
+                return;
+            }
+            for (int at = 0; at < packets * strideBytes; at += strideBytes) {
+                encryption.doFinal(clear, at, lengthBytes, wire, at);
+            }
+        } catch (GeneralSecurityException e) {
+            throw refusal(e);
+        }
     }
 
     @Override
     public void decrypt(byte[] wire, byte[] clear, int lengthBytes) {
-        process(decryption, wire, clear, lengthBytes);
+        try {
+            decryption.doFinal(wire, 0, lengthBytes, clear, 0);
+        } catch (GeneralSecurityException e) {
+            throw refusal(e);
+        }
     }
 
     /** The JDK's ciphers cannot be wiped; they end with this object. */
     @Override
-    public void wipe() {}
+    public void wipe() {
+        abreast.wipe();
+    }
 
-    private static void process(Cipher cipher, byte[] from, byte[] to, int lengthBytes) {
-        try {
-            cipher.doFinal(from, 0, lengthBytes, to, 0);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("AES refuses whole blocks.", e);
-        }
+    private static IllegalStateException refusal(GeneralSecurityException cause) {
+        return new IllegalStateException("AES refuses whole blocks.", cause);
     }
 
     private static Cipher newCipher(int mode, SecretKeySpec key) throws GeneralSecurityException {

@@ -34,10 +34,10 @@ final class JceHmac implements PacketHmac {
     }
 
     @Override
-    public void compute(byte[] packet, int lengthBytes, byte[] target, int targetOffset) {
+    public void compute(byte[] packet, int offset, int lengthBytes, byte[] target, int targetOffset) {
         try {
             digest.update(pads.inner());
-            digest.update(packet, 0, lengthBytes);
+            digest.update(packet, offset, lengthBytes);
             digest.digest(inner, 0, inner.length);
             digest.update(pads.outer());
             digest.update(inner);
