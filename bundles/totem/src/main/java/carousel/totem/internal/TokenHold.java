@@ -1,5 +1,6 @@
 package carousel.totem.internal;
 
+import carousel.api.loop.LoopTimer;
 import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingState;
 import carousel.totem.internal.wire.HoldCancel;
@@ -14,6 +15,7 @@ final class TokenHold {
     private final RingContext context;
     private final RingStates states;
     private final TokenTimers timers;
+    private final LoopTimer ownRequest;
     private final HoldDelay delay = new HoldDelay();
     private final ByteBuffer holdCancel =
             ByteBuffer.allocateDirect(HoldCancel.LENGTH).order(ByteOrder.LITTLE_ENDIAN);
@@ -24,10 +26,12 @@ final class TokenHold {
 
     private boolean isHeld;
 
-    TokenHold(RingContext context, RingStates states, TokenTimers timers) {
+    /** @param letGo what a hold cancel brings about */
+    TokenHold(RingContext context, RingStates states, TokenTimers timers, Runnable letGo) {
         this.context = context;
         this.states = states;
         this.timers = timers;
+        ownRequest = context.newTimer(letGo);
     }
 
     /** Begins with a new ring. */
@@ -77,8 +81,12 @@ final class TokenHold {
         if (!isHeld || states.is(RingState.GATHER) || states.is(RingState.COMMIT)) {
             return;
         }
-        delay.reset(); // a representative loses nothing by holding the token that it wants itself
         isHeld = false;
+        if (context.isRepresentative()) { // H-4
+            delay.reset(); // it loses nothing by holding the token that it wants itself
+            ownRequest.start(0); // the messages of this turn of the loop go together
+            return;
+        }
         HoldCancel.put(holdCancel, 0, context.nodeId, context.ringId);
         context.statistics.count(RingCounter.TOKEN_HOLD_CANCEL_TX);
         context.network.broadcast(holdCancel, true);

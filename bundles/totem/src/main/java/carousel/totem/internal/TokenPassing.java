@@ -69,7 +69,7 @@ final class TokenPassing {
         retransmitList = new RetransmitList(context);
         timers = new TokenTimers(context, states);
         heartbeat = new Heartbeat(context, states);
-        hold = new TokenHold(context, states, timers);
+        hold = new TokenHold(context, states, timers, this::holdCancelReceived);
     }
 
     TokenTimers timers() {

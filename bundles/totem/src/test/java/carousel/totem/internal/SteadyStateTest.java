@@ -140,6 +140,7 @@ class SteadyStateTest {
     /** The token goes round, and is not held before it has done so many times. */
     private void turn() {
         multicast(1);
+        loop.advanceMillis(0); // the representative lets it go
         for (int i = 0; i < 3 * MEMBERS; i++) {
             assertTrue(step());
         }

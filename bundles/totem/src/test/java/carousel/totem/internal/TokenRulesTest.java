@@ -83,8 +83,8 @@ class TokenRulesTest {
             assertEquals(members.second().delivered, representative.delivered);
             assertEquals(tokens + 1, representative.sent(MessageType.ORF_TOKEN));
             members.runMillis(14);
-            assertEquals(cancels + i, representative.sent(MessageType.HOLD_CANCEL), "it is held without delay");
         }
+        assertEquals(cancels, representative.sent(MessageType.HOLD_CANCEL), "it has nobody to ask");
     }
 
     /** The next member may have it, and others may have sent with it. */
@@ -99,7 +99,8 @@ class TokenRulesTest {
         int messages = representative.sent(MessageType.MCAST);
         int delivered = representative.delivered;
         send(representative);
-        representative.deliverArrived();
+        representative.loop.advanceMillis(0);
+        assertEquals(tokens + 2, representative.sent(MessageType.ORF_TOKEN));
         assertEquals(messages, representative.sent(MessageType.MCAST));
         send(members.second());
         members.runMillis(10);
