@@ -44,11 +44,11 @@ class TokenRulesTest {
         assertEquals(RingState.OPERATIONAL, members.first().totem.status().state());
     }
 
-    /** Has the second member send with pauses, and counts the messages behind which the token still goes round after 18 ms. */
-    private static int longRounds(TwoMembers members, int messages, int pauseMillis) {
+    /** Has a member send with pauses, and counts the messages behind which the token still goes round after 18 ms. */
+    private static int longRounds(TwoMembers members, TwoMembers.Member sender, int messages, int pauseMillis) {
         int count = 0;
         for (int i = 0; i < messages; i++) {
-            send(members.second());
+            send(sender);
             members.runMillis(16);
             int tokens = members.first().sent(MessageType.ORF_TOKEN);
             members.runMillis(2);
@@ -62,11 +62,12 @@ class TokenRulesTest {
     void T3_tokenGoesRoundLongerOnceItWasWantedSoonAfterItWasKept() {
         TwoMembers members = ring("seqnoUnchangedConst", 3); // four visits are 8 ms here
         TwoMembers.Member representative = members.first();
-        assertEquals(19, longRounds(members, 20, 18), "all but the first, which came behind a long hold");
+        assertEquals(
+                19, longRounds(members, members.second(), 20, 18), "all but the first, which came behind a long hold");
         int tokens = representative.sent(MessageType.ORF_TOKEN);
         members.runMillis(1000);
         assertEquals(10, representative.sent(MessageType.ORF_TOKEN) - tokens, 5, "an idle ring holds it all the same");
-        assertEquals(0, longRounds(members, 5, 100), "pauses are not waited for");
+        assertEquals(0, longRounds(members, members.second(), 5, 100), "pauses are not waited for");
     }
 
     @Test
@@ -85,6 +86,14 @@ class TokenRulesTest {
             members.runMillis(14);
         }
         assertEquals(cancels, representative.sent(MessageType.HOLD_CANCEL), "it has nobody to ask");
+    }
+
+    @Test
+    void H4_tokenDoesNotGoRoundLongerForTheRepresentativeAlone() {
+        TwoMembers members = ring("seqnoUnchangedConst", 3);
+        assertEquals(2, longRounds(members, members.second(), 3, 18));
+        members.runMillis(100);
+        assertEquals(0, longRounds(members, members.first(), 20, 18));
     }
 
     /** The next member may have it, and others may have sent with it. */
