@@ -85,6 +85,14 @@ class ClusterNodeTest {
         assertEquals(List.of("totem start"), log, "A-3");
     }
 
+    /** At an MTU of 1500 a packet has 1472 bytes, of which AES with sha512 leaves the fewest for data (knet-wire 5.2). */
+    @Test
+    void packetsOfAFrameGoThroughTheKernelAsOne() {
+        node.start();
+        long packets = (totem.preferredDatagramBytes + 1364L) / 1365;
+        assertEquals(65_507 / 1472, packets, "as many as the longest datagram of UDP holds");
+    }
+
     @Test
     void ringWaitsUntilTheNodeIsWhole() {
         node.start();

@@ -27,6 +27,7 @@ final class FakeTotem implements Totem, TotemFactory {
     private @Nullable TotemListener listener;
     private @Nullable RingStore store;
 
+    int preferredDatagramBytes;
     boolean full;
     boolean stepsWanted;
     boolean leavesAtOnce = true;
@@ -54,6 +55,7 @@ final class FakeTotem implements Totem, TotemFactory {
         }
         listener = totemListener;
         store = ringStore;
+        preferredDatagramBytes = network.preferredDatagramBytes();
         return this;
     }
 
