@@ -67,9 +67,11 @@ class PacemakerIT {
         return ProgramRun.of(folder, command);
     }
 
-    private void done(int node, String... words) throws IOException, InterruptedException {
+    /** Runs a program that must succeed, and returns what it printed. */
+    private String done(int node, String... words) throws IOException, InterruptedException {
         ProgramRun run = run(node, words);
         assertEquals(0, run.status(), () -> List.of(words) + ": " + run);
+        return run.output();
     }
 
     private void startPacemaker(int node) throws IOException, InterruptedException {
@@ -84,6 +86,31 @@ class PacemakerIT {
                         .redirectErrorStream(true)
                         .redirectOutput(folder.resolve("pacemakerd" + node).toFile())
                         .start());
+    }
+
+    /**
+     * Signals pacemakerd alone, as systemd does: it ends its children in their order. One that a signal ends out of turn can make another
+     * fail, and then Pacemaker shuts the node down.
+     */
+    private void stopPacemaker(int node) throws IOException, InterruptedException {
+        assertTrue(isInGroups(node), "Pacemaker of node " + node + " is in no group");
+        Process daemon = daemons.get(node);
+        daemon.destroy();
+        boolean ended = daemon.waitFor(60, TimeUnit.SECONDS);
+        String log = Files.readString(folder.resolve("pacemaker" + node + ".log"));
+        assertTrue(ended, () -> "Pacemaker of node " + node + " does not end: " + log);
+        assertEquals(0, daemon.exitValue(), log);
+        assertTrue(log.contains("Shutdown complete"), log);
+        assertEquals(
+                List.of(),
+                log.lines()
+                        .filter(line -> line.contains("(pcmk_child_exit)") && !line.endsWith("status 0 (OK)"))
+                        .toList());
+        Await.until("its groups are empty", PATIENCE, () -> !isInGroups(node));
+    }
+
+    private boolean isInGroups(int node) throws IOException, InterruptedException {
+        return done(node, "corosync-cpgtool").matches("(?s).*\\s" + node + " \\(.*");
     }
 
     private void await(int node, String what, String... wanted) throws InterruptedException {
@@ -130,20 +157,10 @@ class PacemakerIT {
         assertNotEquals(lost, next);
 
         int last = 6 - lost - next;
-        for (int node : new int[] {next, last}) {
-            Process daemon = daemons.get(node);
-            daemon.children().forEach(ProcessHandle::destroy);
-            daemon.destroy();
-            assertTrue(daemon.waitFor(60, TimeUnit.SECONDS), "Pacemaker of node " + node + " does not end");
-            String log = Files.readString(folder.resolve("pacemaker" + node + ".log"));
-            assertTrue(log.contains("Shutdown complete"), log);
-            Await.until(
-                    "its groups are empty",
-                    PATIENCE,
-                    () -> !run(node, "corosync-cpgtool").output().matches("(?s).*\\s" + node + " \\(.*"));
-        }
-        ProgramRun agreed = run(last, "corosync-cfgtool", "-H");
-        assertEquals("Shutting down corosync\n", agreed.output());
+        stopPacemaker(next);
+        await(last, "the resource moves again", "Current DC: node" + last, "Started node" + last);
+        stopPacemaker(last);
+        assertEquals(new ProgramRun(0, "Shutting down corosync\n", ""), run(last, "corosync-cfgtool", "-H"));
         assertEquals(0, ring.node(last).awaitExit());
     }
 }
