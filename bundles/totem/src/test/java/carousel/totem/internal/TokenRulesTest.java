@@ -17,10 +17,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TokenRulesTest {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
-    private static TwoMembers ring(Object... changes) {
-        TwoMembers members = new TwoMembers(
+    private static TwoMembers unstarted(Object... changes) {
+        return new TwoMembers(
                 ChangedSettings.of(TotemSettings.defaults(1, 1000), changes),
                 ChangedSettings.of(TotemSettings.defaults(2, 1000), changes));
+    }
+
+    private static TwoMembers ring(Object... changes) {
+        TwoMembers members = unstarted(changes);
         members.formRing();
         return members;
     }
@@ -94,6 +98,55 @@ class TokenRulesTest {
         assertEquals(2, longRounds(members, members.second(), 3, 18));
         members.runMillis(100);
         assertEquals(0, longRounds(members, members.first(), 20, 18));
+    }
+
+    /** With so few visits before the hold, the representative holds the token with which it has installed the ring. */
+    @Test
+    void H4_nothingIsSentWithTheTokenOfARecovery() {
+        TwoMembers members = unstarted("seqnoUnchangedConst", 1);
+        TwoMembers.Member representative = members.first();
+        representative.totem.start();
+        members.second().totem.start();
+        for (int millis = 0; !isOperational(representative) || !isOperational(members.second()); millis++) {
+            assertTrue(millis < 5000, "they form a ring");
+            members.runMillis(1);
+        }
+        assertSendsAtTheNextVisit(members);
+    }
+
+    private static void assertSendsAtTheNextVisit(TwoMembers members) {
+        TwoMembers.Member representative = members.first();
+        int tokens = representative.sent(MessageType.ORF_TOKEN);
+        int messages = representative.sent(MessageType.MCAST);
+        int delivered = representative.delivered;
+        send(representative);
+        representative.loop.advanceMillis(0);
+        assertEquals(tokens + 1, representative.sent(MessageType.ORF_TOKEN), "it held the token");
+        assertEquals(messages, representative.sent(MessageType.MCAST));
+        members.runMillis(10);
+        assertEquals(delivered + 1, representative.delivered);
+        assertEquals(delivered + 1, members.second().delivered);
+    }
+
+    private static boolean isOperational(TwoMembers.Member member) {
+        return member.totem.status().state() == RingState.OPERATIONAL;
+    }
+
+    /** The retransmission has used a part of the visit's allowance. */
+    @Test
+    void H4_nothingIsSentBehindARetransmission() {
+        TwoMembers members = ring("seqnoUnchangedConst", 1);
+        TwoMembers.Member representative = members.first();
+        representative.loses = MessageType.MCAST;
+        send(representative);
+        members.runMillis(1);
+        representative.loses = null;
+        int messages = representative.sent(MessageType.MCAST);
+        for (int millis = 0; representative.sent(MessageType.MCAST) == messages; millis++) {
+            assertTrue(millis < 5000, "it is retransmitted");
+            members.runMillis(1);
+        }
+        assertSendsAtTheNextVisit(members);
     }
 
     /** The next member may have it, and others may have sent with it. */
