@@ -48,13 +48,19 @@ class PacemakerIT {
         return NamespaceRing.missing(0);
     }
 
+    /** Kills pacemakerd and its children. It stands still meanwhile, or it would start new ones, which would outlive the test. */
+    static void kill(Process daemon) throws IOException, InterruptedException {
+        if (daemon.isAlive()) {
+            new ProcessBuilder("kill", "-STOP", "" + daemon.pid()).start().waitFor();
+            daemon.descendants().toList().forEach(ProcessHandle::destroyForcibly);
+            daemon.destroyForcibly().waitFor();
+        }
+    }
+
     @AfterEach
     void stop() throws IOException, InterruptedException {
         for (Process daemon : daemons.values()) {
-            // Its children first: one that outlived it would go on in a namespace that nobody knows.
-            List<ProcessHandle> family = daemon.descendants().toList();
-            family.forEach(ProcessHandle::destroyForcibly);
-            daemon.destroyForcibly();
+            kill(daemon);
         }
         if (ring != null) {
             ring.close();

@@ -240,9 +240,7 @@ class SatelliteIT {
                 assertTrue(said.matches("(?s).*Quorum retained \\| membership=\\d+ members=3.*"), said);
             });
         } finally {
-            List<ProcessHandle> family = pacemaker.descendants().toList();
-            family.forEach(ProcessHandle::destroyForcibly);
-            pacemaker.destroyForcibly().onExit().join();
+            PacemakerIT.kill(pacemaker);
         }
     }
 
