@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Essential
 class PacemakerIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
+    /** Of pacemakerd: based, fenced, execd, attrd, schedulerd and controld. */
+    private static final int CHILDREN = 6;
+
     private static final String DUMMY = "<primitive id=\"dummy\" class=\"ocf\" provider=\"pacemaker\" type=\"Dummy\">"
             + "<operations><op id=\"dummy-monitor\" name=\"monitor\" interval=\"10s\" timeout=\"20s\"/></operations></primitive>";
     /** Pacemaker keeps its files in places of its own, for each node others. */
@@ -107,11 +111,11 @@ class PacemakerIT {
         assertTrue(ended, () -> "Pacemaker of node " + node + " does not end: " + log);
         assertEquals(0, daemon.exitValue(), log);
         assertTrue(log.contains("Shutdown complete"), log);
-        assertEquals(
-                List.of(),
-                log.lines()
-                        .filter(line -> line.contains("(pcmk_child_exit)") && !line.endsWith("status 0 (OK)"))
-                        .toList());
+        List<String> ends = log.lines()
+                .filter(line -> line.contains("(pcmk_child_exit)"))
+                .map(line -> line.substring(line.lastIndexOf("] ") + 2))
+                .toList();
+        assertEquals(Collections.nCopies(CHILDREN, "exited with status 0 (OK)"), ends, log);
         Await.until("its groups are empty", PATIENCE, () -> !isInGroups(node));
     }
 
