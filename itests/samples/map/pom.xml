@@ -5,10 +5,10 @@
   <!-- A workspace of its own, as "./carousel new-provider" writes it: no parent, and of Carousel nothing but carousel.api. -->
   <groupId>carousel.sample</groupId>
   <artifactId>carousel.sample.map</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.3.0</version>
 
   <properties>
-    <carousel.version>0.1.0-SNAPSHOT</carousel.version>
+    <carousel.version>0.3.0</carousel.version>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
