@@ -99,7 +99,7 @@
     <bnd.version>7.3.0</bnd.version>
     <bnd.export.version>7.1.0</bnd.export.version>
     <felix.version>7.0.5</felix.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <!-- the machine that builds and tests -->
     <netty.platform>linux-x86_64</netty.platform>
     <junit.version>6.1.3</junit.version>
@@ -111,15 +111,15 @@
     <pax.exam.version>4.14.0</pax.exam.version>
     <picocli.version>4.7.7</picocli.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <prometheus.version>1.9.0</prometheus.version>
-    <dbus.version>5.1.1</dbus.version>
-    <jline.version>3.30.6</jline.version>
+    <prometheus.version>1.10.0</prometheus.version>
+    <dbus.version>5.2.2</dbus.version>
+    <jline.version>4.6.0</jline.version>
     <bouncycastle.lts.version>2.73.12.1</bouncycastle.lts.version>
     <jmh.version>1.37</jmh.version>
     <jna.version>5.19.1</jna.version>
     <jsr305.version>3.0.2</jsr305.version>
-    <zstd.version>1.5.7-28</zstd.version>
-    <lz4.version>1.13.0</lz4.version>
+    <zstd.version>1.6.0-1</zstd.version>
+    <lz4.version>1.14.1</lz4.version>
     <xz.version>1.12</xz.version>
     <scr.version>2.2.18</scr.version>
     <karaf.version>4.4.10</karaf.version>
@@ -141,7 +141,7 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exporter-httpserver</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId><version>${jsr305.version}</version></dependency>
-      <dependency><groupId>org.snmp4j</groupId><artifactId>snmp4j</artifactId><version>3.9.4</version></dependency>
+      <dependency><groupId>org.snmp4j</groupId><artifactId>snmp4j</artifactId><version>3.13.2</version></dependency>
       <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.http.jetty12</artifactId><version>2.0.8</version></dependency>
       <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.http.servlet-api</artifactId><version>6.1.0</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.15.0</version></dependency>
