@@ -1,6 +1,8 @@
 package carousel.api.config;
 
 import carousel.api.cmap.CmapValue;
+import carousel.api.crypto.ClusterSecret;
+import carousel.api.crypto.CryptoSettings;
 import carousel.api.knet.KnetSettings;
 import carousel.api.totem.TotemSettings;
 import java.nio.file.Path;
@@ -28,6 +30,8 @@ import java.util.SortedMap;
  * @param quorum the section {@code quorum}
  * @param access the sections {@code uidgid}
  * @param warnings sentences worth a log line
+ * @param key the cluster key, also if the ring's traffic is unencrypted; always the key of {@code knet.crypto()} if that
+ *     is set
  */
 public record ClusterConfiguration(
         Path file,
@@ -44,7 +48,78 @@ public record ClusterConfiguration(
         LoggingConfiguration logging,
         QuorumConfiguration quorum,
         AccessRules access,
-        List<String> warnings) {
+        List<String> warnings,
+        ClusterSecret key) {
+
+    /** Takes the key from the crypto settings if there are any. */
+    public ClusterConfiguration {
+        CryptoSettings crypto = knet.crypto();
+        if (crypto != null) {
+            key = ClusterSecret.of(crypto.key());
+        }
+    }
+
+    /** Creates a configuration that has a key only if the ring's traffic is encrypted. */
+    public ClusterConfiguration(
+            Path file,
+            NavigableMap<String, String> keys,
+            NavigableMap<String, CmapValue> map,
+            String clusterName,
+            TotemSettings totem,
+            KnetSettings knet,
+            SortedMap<Integer, InterfaceConfiguration> interfaces,
+            List<NodeConfiguration> nodes,
+            int localPosition,
+            Path stateDirectory,
+            SystemConfiguration system,
+            LoggingConfiguration logging,
+            QuorumConfiguration quorum,
+            AccessRules access,
+            List<String> warnings) {
+        this(
+                file,
+                keys,
+                map,
+                clusterName,
+                totem,
+                knet,
+                interfaces,
+                nodes,
+                localPosition,
+                stateDirectory,
+                system,
+                logging,
+                quorum,
+                access,
+                warnings,
+                ClusterSecret.NONE);
+    }
+
+    /** Returns whether a link authenticates its peers with the cluster key, which it needs even without knet's crypto. */
+    public boolean hasTlsLink() {
+        return interfaces.values().stream().anyMatch(link -> link.transport().equals("tls"));
+    }
+
+    /** Returns a copy with another cluster key. The key of the crypto settings takes precedence. */
+    public ClusterConfiguration withKey(ClusterSecret other) {
+        return new ClusterConfiguration(
+                file,
+                keys,
+                map,
+                clusterName,
+                totem,
+                knet,
+                interfaces,
+                nodes,
+                localPosition,
+                stateDirectory,
+                system,
+                logging,
+                quorum,
+                access,
+                warnings,
+                other);
+    }
 
     /** This node. */
     public NodeConfiguration local() {
@@ -68,6 +143,7 @@ public record ClusterConfiguration(
                 logging,
                 quorum,
                 access,
-                warnings);
+                warnings,
+                key);
     }
 }

@@ -60,12 +60,20 @@ public record ReloadPlan(
 
     /** Whether nothing at all is different. */
     public boolean isEmpty() {
-        return keys.isEmpty() && !cryptoChanged() && links.isEmpty();
+        return keys.isEmpty() && !cryptoChanged() && !keyChanged() && links.isEmpty();
     }
 
-    /** Whether cipher, hash, model or key are new, which takes three phases (config reference 9.4). */
+    /**
+     * Returns whether cipher, hash, model or key are new, which takes three phases (config reference 9.4). In an
+     * unencrypted ring, a new key takes these phases if a link over TLS uses the old one.
+     */
     public boolean cryptoChanged() {
-        return !Objects.equals(running.knet().crypto(), next.knet().crypto());
+        return !Objects.equals(running.knet().crypto(), next.knet().crypto()) || (running.hasTlsLink() && keyChanged());
+    }
+
+    /** Returns whether the cluster key is new, whether or not the ring's traffic is encrypted. */
+    public boolean keyChanged() {
+        return !running.key().equals(next.key());
     }
 
     /** Whether the compression of outgoing messages is new. */

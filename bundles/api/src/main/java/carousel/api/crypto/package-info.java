@@ -1,7 +1,7 @@
 /** SPI for crypto models. */
 @Export
 @NullMarked
-@Version("1.1.0")
+@Version("1.2.0")
 package carousel.api.crypto;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,7 @@
 package carousel.config.internal;
 
 import carousel.api.config.ConfigurationException;
+import carousel.api.crypto.ClusterSecret;
 import carousel.api.crypto.CryptoSettings;
 import carousel.config.internal.check.CryptoConfiguration;
 import carousel.config.internal.grammar.ConfigurationKeys;
@@ -19,6 +20,7 @@ final class ParsedFile {
     private final boolean structureIntact;
     private final Problems cryptoProblems;
     private final @Nullable CryptoSettings crypto;
+    private final ClusterSecret key;
 
     /**
      * @param problems what was found while its lines were read
@@ -32,6 +34,12 @@ final class ParsedFile {
         this.structureIntact = structureIntact;
         cryptoProblems = new Problems(file.toString());
         crypto = structureIntact ? CryptoConfiguration.read(keys, authkey, cryptoProblems) : null;
+        key = crypto == null ? CryptoConfiguration.optionalKey(keys, authkey) : ClusterSecret.of(crypto.key());
+    }
+
+    /** Returns the cluster key, which is also read for an unencrypted ring. */
+    ClusterSecret key() {
+        return key;
     }
 
     Path file() {

@@ -1,5 +1,6 @@
 package carousel.config.internal.check;
 
+import carousel.api.crypto.ClusterSecret;
 import carousel.api.crypto.CryptoSettings;
 import carousel.api.os.FileErrors;
 import carousel.config.internal.grammar.ConfigurationKeys;
@@ -12,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** {@code crypto_model}, {@code crypto_cipher}, {@code crypto_hash}, {@code secauth}, {@code keyfile} and {@code key}. */
@@ -47,7 +49,7 @@ public final class CryptoConfiguration {
         if (hash.equals(NONE)) {
             return null;
         }
-        byte[] key = key(keys, authkey, problems);
+        byte[] key = key(keys, authkey, problems::plain);
         if (key == null) {
             return null;
         }
@@ -58,13 +60,29 @@ public final class CryptoConfiguration {
         }
     }
 
-    private static byte @Nullable [] key(ConfigurationKeys keys, Path authkey, Problems problems) {
+    /**
+     * Reads the key of an unencrypted ring. Only TLS links and satellites need it, so they report a missing key.
+     *
+     * @param authkey the key file if the configuration names none
+     */
+    public static ClusterSecret optionalKey(ConfigurationKeys keys, Path authkey) {
+        StringBuilder problem = new StringBuilder();
+        byte[] key = key(keys, authkey, problem::append);
+        if (key != null) {
+            return ClusterSecret.of(key);
+        }
+        String end = problem.toString().endsWith(".") ? "" : ".";
+        return ClusterSecret.missing(problem + end + " Give all nodes the same key in totem.keyfile or totem.key;"
+                + " corosync-keygen creates one.");
+    }
+
+    private static byte @Nullable [] key(ConfigurationKeys keys, Path authkey, Consumer<String> problems) {
         String keyFile = keys.text("totem.keyfile");
         String keyText = keys.text(ConfigurationKeys.PRIVATE_KEY);
         if (keyFile != null || keyText == null) {
             Path file = keyFile == null ? authkey : FileNames.path(keyFile);
             if (file == null) {
-                problems.plain("Could not open " + keyFile + ": No such file or directory");
+                problems.accept("Could not open " + keyFile + ": No such file or directory");
                 return null;
             }
             return keyFromFile(file, problems);
@@ -73,30 +91,30 @@ public final class CryptoConfiguration {
         byte[] text = keyText.getBytes(StandardCharsets.ISO_8859_1);
         byte[] key = Arrays.copyOf(text, text.length + 1);
         if (key.length < CryptoSettings.MIN_KEY_BYTES) {
-            problems.plain("key is too short");
+            problems.accept("key is too short");
             return null;
         }
         if (key.length > CryptoSettings.MAX_KEY_BYTES) {
-            problems.plain("key is too long");
+            problems.accept("key is too long");
             return null;
         }
         return key;
     }
 
-    private static byte @Nullable [] keyFromFile(Path file, Problems problems) {
+    private static byte @Nullable [] keyFromFile(Path file, Consumer<String> problems) {
         if (Files.isDirectory(file)) {
-            problems.plain("Could not read " + file + ": Is a directory");
+            problems.accept("Could not read " + file + ": Is a directory");
             return null;
         }
         byte[] key;
         try (InputStream in = Files.newInputStream(file)) {
             key = in.readNBytes(CryptoSettings.MAX_KEY_BYTES);
         } catch (IOException e) {
-            problems.plain("Could not open " + file + ": " + FileErrors.reason(e));
+            problems.accept("Could not open " + file + ": " + FileErrors.reason(e));
             return null;
         }
         if (key.length < CryptoSettings.MIN_KEY_BYTES) {
-            problems.plain("Could only read " + key.length * 8 + " bits of minimum " + CryptoSettings.MIN_KEY_BYTES * 8
+            problems.accept("Could only read " + key.length * 8 + " bits of minimum " + CryptoSettings.MIN_KEY_BYTES * 8
                     + " bits from " + file + ".");
             return null;
         }

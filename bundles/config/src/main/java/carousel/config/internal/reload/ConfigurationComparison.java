@@ -70,7 +70,8 @@ public final class ConfigurationComparison {
                 read.logging(),
                 read.quorum(),
                 read.access(),
-                List.copyOf(warnings));
+                List.copyOf(warnings),
+                read.key());
     }
 
     private static SortedMap<Integer, NodeConfiguration> byId(ClusterConfiguration configuration) {
@@ -85,6 +86,9 @@ public final class ConfigurationComparison {
         if (next.local().nodeId() != runningId) {
             problems.plain("This node runs with nodeid " + runningId + ", which cannot be changed to "
                     + next.local().nodeId() + " at run-time");
+        }
+        if (running.key().isPresent() && !next.key().isPresent() && next.hasTlsLink()) {
+            problems.plain("Links over tls need the cluster key: " + next.key().problem());
         }
         boolean interfaceChanged = false;
         for (int link : running.interfaces().keySet()) {

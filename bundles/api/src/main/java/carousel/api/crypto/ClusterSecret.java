@@ -1,0 +1,76 @@
+package carousel.api.crypto;
+
+import java.io.IOException;
+import java.security.MessageDigest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster key as it was when the configuration was read, or the reason why there is none. It comes from
+ * {@code totem.keyfile}, {@code totem.key} or {@code /etc/corosync/authkey}, in that order. Immutable.
+ */
+public final class ClusterSecret {
+    /** Stands for a configuration that has no source for a key. */
+    public static final ClusterSecret NONE = missing("The configuration has no cluster key.");
+
+    private final byte @Nullable [] key;
+    private final String problem;
+
+    private ClusterSecret(byte @Nullable [] key, String problem) {
+        this.key = key;
+        this.problem = problem;
+    }
+
+    /** Wraps a copy of the key. */
+    public static ClusterSecret of(byte[] key) {
+        return new ClusterSecret(key.clone(), "");
+    }
+
+    /**
+     * Stands for a key that could not be read.
+     *
+     * @param problem an error message that names the cause and the remedy
+     */
+    public static ClusterSecret missing(String problem) {
+        return new ClusterSecret(null, problem);
+    }
+
+    /** Returns whether there is a key. */
+    public boolean isPresent() {
+        return key != null;
+    }
+
+    /** Returns why there is no key, or an empty string if there is one. */
+    public String problem() {
+        return problem;
+    }
+
+    /**
+     * Returns a copy of the key. Does no I/O.
+     *
+     * @throws IOException if the key could not be read; the message is {@link #problem}
+     */
+    public byte[] bytes() throws IOException {
+        if (key == null) {
+            throw new IOException(problem);
+        }
+        return key.clone();
+    }
+
+    /** Compares the keys. Missing keys are equal, whatever the reasons. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof ClusterSecret that && MessageDigest.isEqual(key, that.key);
+    }
+
+    /** Does not depend on the content of the key, because hash codes can appear in output. */
+    @Override
+    public int hashCode() {
+        return key == null ? 0 : key.length;
+    }
+
+    /** Never includes the key. */
+    @Override
+    public String toString() {
+        return key == null ? "no key" : "key of " + key.length + " bytes";
+    }
+}
