@@ -1,7 +1,7 @@
 /** SPI for cluster services: what is dispatched by service id and takes part in the synchronisation. */
 @Export
 @NullMarked
-@Version("1.1.0")
+@Version("1.2.0")
 package carousel.api.service;
 
 import org.jspecify.annotations.NullMarked;

@@ -165,7 +165,9 @@ final class ClusterNode implements TotemListener, ConfigurationChanges.Node {
         if (service instanceof GroupService reader) {
             reader.openGroup(message -> mayMulticast() && totem.multicast(reader.group(), message, NOTHING));
         }
-        return services.attach(service, port);
+        boolean attached = services.attach(service, port);
+        services.reportIdConflicts(live.get());
+        return attached;
     }
 
     /**
@@ -179,7 +181,7 @@ final class ClusterNode implements TotemListener, ConfigurationChanges.Node {
         }
         synchronisation.forget(service);
         boolean unsaid = isUnsaid;
-        ClusterService next = services.takeWaiting(service.id());
+        ClusterService next = services.takeWaiting(ServiceTable.slot(service));
         boolean replaced = next != null && admit(next);
         if (started && (unsaid || replaced)) {
             totem.gather();
@@ -204,7 +206,7 @@ final class ClusterNode implements TotemListener, ConfigurationChanges.Node {
 
     /** While the last round is still complete: services may multicast. */
     private void detachServices() {
-        List.copyOf(services.byId().values()).forEach(synchronisation::forget);
+        List.copyOf(services.bySlot().values()).forEach(synchronisation::forget);
         services.detachAll();
         synchronisation.abort();
     }
@@ -233,8 +235,6 @@ final class ClusterNode implements TotemListener, ConfigurationChanges.Node {
         ClusterConfiguration configuration = live.get();
         TreeMap<Integer, String> nodeNames = new TreeMap<>();
         configuration.nodes().forEach(node -> nodeNames.put(node.nodeId(), node.name()));
-        TreeMap<Integer, String> serviceNames = new TreeMap<>();
-        services.byId().forEach((id, service) -> serviceNames.put(id, service.name()));
         CompressionSettings compression = configuration.knet().compression();
         CryptoSettings crypto = configuration.knet().crypto();
         return new NodeStatus(
@@ -244,7 +244,7 @@ final class ClusterNode implements TotemListener, ConfigurationChanges.Node {
                 nodeNames,
                 totem.status(),
                 synchronisation.isComplete(),
-                serviceNames,
+                services.names(),
                 knet.links(),
                 knet.statistics(),
                 knet.dataMtuBytes(),
@@ -274,7 +274,7 @@ final class ClusterNode implements TotemListener, ConfigurationChanges.Node {
                         .toList();
                 outdated = false;
                 membershipLog.formed(change.members(), transitional);
-                synchronisation.start(change.ring(), change.members(), transitional, services.byId());
+                synchronisation.start(change.ring(), change.members(), transitional, services.bySlot());
             }
         }
     }
@@ -390,6 +390,7 @@ final class ClusterNode implements TotemListener, ConfigurationChanges.Node {
     @Override
     public void changed(ReloadPlan change, BiConsumer<ClusterService, ReloadPlan> tell) {
         schedulingWatch.setTokenMillis(change.next().totem().tokenMillis());
+        services.reportIdConflicts(change.next());
         services.each(service -> tell.accept(service, change));
     }
 }

@@ -1,8 +1,11 @@
 package carousel.engine.internal;
 
+import carousel.api.config.ClusterConfiguration;
 import carousel.api.log.Priority;
+import carousel.api.service.BuiltInServiceIds;
 import carousel.api.service.ClusterService;
 import carousel.api.service.GroupService;
+import carousel.api.service.LocalService;
 import carousel.api.service.RequestHeader;
 import carousel.api.service.ServiceContext;
 import carousel.api.service.ServiceTraffic;
@@ -10,7 +13,9 @@ import carousel.api.totem.MessageGroup;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -28,6 +33,9 @@ final class ServiceTable {
     private static final int VOTE_QUORUM = 5;
     private static final int LAST_OF_COROSYNC = 7;
 
+    /** The slots of local services follow those of the services that have messages. */
+    static final int FIRST_LOCAL_SLOT = RequestHeader.MAX_SERVICE_ID + 1;
+
     private record Attached(ClusterService service, MessageCounts counts) {}
 
     private final TreeMap<Integer, ClusterService> services = new TreeMap<>();
@@ -36,11 +44,37 @@ final class ServiceTable {
     /** The services again, with what is counted of them, for the way of each message. */
     private final @Nullable Attached[] attached = new @Nullable Attached[RequestHeader.MAX_SERVICE_ID + 1];
 
+    private Set<String> reportedConflicts = Set.of();
     private long dropped;
 
-    /** Attached services by id, live. */
-    SortedMap<Integer, ClusterService> byId() {
+    /** Returns the place of a service in the table: its id, unless it is a local service, which occupies none. */
+    static int slot(ClusterService service) {
+        return service instanceof LocalService ? FIRST_LOCAL_SLOT + service.id() : service.id();
+    }
+
+    /** Returns a live view of the attached services by {@link #slot}. */
+    SortedMap<Integer, ClusterService> bySlot() {
         return Collections.unmodifiableSortedMap(services);
+    }
+
+    /** Returns the names of the services by id. A local service whose id another one has is listed by its slot. */
+    SortedMap<Integer, String> names() {
+        TreeMap<Integer, String> names = new TreeMap<>();
+        services.forEach(
+                (slot, service) -> names.put(names.containsKey(service.id()) ? slot : service.id(), service.name()));
+        return names;
+    }
+
+    /** Logs each service that has the id of a configured built-in service, once while the conflict lasts. */
+    void reportIdConflicts(ClusterConfiguration configuration) {
+        Set<String> conflicts = new HashSet<>();
+        services.headMap(FIRST_LOCAL_SLOT).forEach((id, service) -> {
+            if (services.containsKey(FIRST_LOCAL_SLOT + id)) {
+                BuiltInServiceIds.conflict(service.name(), id, configuration).ifPresent(conflicts::add);
+            }
+        });
+        conflicts.stream().filter(text -> !reportedConflicts.contains(text)).forEach(LOG::warn);
+        reportedConflicts = conflicts;
     }
 
     /**
@@ -57,7 +91,7 @@ final class ServiceTable {
                     RequestHeader.MAX_SERVICE_ID);
             return false;
         }
-        ClusterService present = services.get(service.id());
+        ClusterService present = services.get(slot(service));
         if (present != null) {
             waiting.add(service);
             LOG.error(
@@ -70,8 +104,10 @@ final class ServiceTable {
         if (!guarded(service, s -> s.attach(context))) {
             return false;
         }
-        services.put(service.id(), service);
-        attached[service.id()] = new Attached(service, new MessageCounts(service.functions()));
+        services.put(slot(service), service);
+        if (!(service instanceof LocalService)) {
+            attached[service.id()] = new Attached(service, new MessageCounts(service.functions()));
+        }
         LOG.info(Priority.NOTICE, "Service engine loaded: {} [{}]", service.description(), service.id());
         return true;
     }
@@ -82,20 +118,22 @@ final class ServiceTable {
      * @return false when it was not attached
      */
     boolean detach(ClusterService service) {
-        if (!services.remove(service.id(), service)) {
+        if (!services.remove(slot(service), service)) {
             waiting.remove(service);
             return false;
         }
-        attached[service.id()] = null;
+        if (!(service instanceof LocalService)) {
+            attached[service.id()] = null;
+        }
         sayGoodbye(service);
         return true;
     }
 
-    /** Takes the first of those that wait for an id, or null. */
+    /** Takes the first of those that wait for a slot, or null. */
     @Nullable
-    ClusterService takeWaiting(int id) {
+    ClusterService takeWaiting(int slot) {
         for (ClusterService service : waiting) {
-            if (service.id() == id) {
+            if (slot(service) == slot) {
                 waiting.remove(service);
                 return service;
             }

@@ -82,7 +82,7 @@ final class Synchronisation {
 
     /** Whether the service takes part in this round, or did in the last one. */
     boolean includes(ClusterService service) {
-        return localServices.get(service.id()) == service;
+        return localServices.get(ServiceTable.slot(service)) == service;
     }
 
     /** Begins a round for a new ring; one that runs is void (S-1). */
@@ -98,7 +98,8 @@ final class Synchronisation {
         heard.clear();
         localServices = new TreeMap<>(services);
         mergedServices.clear();
-        mergedServices.addAll(localServices.keySet());
+        mergedServices.addAll(
+                localServices.headMap(ServiceTable.FIRST_LOCAL_SLOT).keySet());
         phase = Phase.SERVICE_BUILD;
         patience.start(TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS));
         send(SyncMessages.serviceBuild(ring, mergedServices));
@@ -126,7 +127,7 @@ final class Synchronisation {
 
     /** Lets a service in that needs no round: it is told the present ring. */
     void tell(ClusterService service) {
-        localServices.put(service.id(), service);
+        localServices.put(ServiceTable.slot(service), service);
         List<Integer> present = List.copyOf(new TreeSet<>(members));
         ServiceTable.guarded(service, s -> s.syncInit(present, present, ring));
         ServiceTable.guarded(service, ClusterService::syncActivate);
@@ -135,7 +136,7 @@ final class Synchronisation {
 
     /** A service left the node in the middle of a round: its place in the round stays, empty. */
     void forget(ClusterService service) {
-        localServices.remove(service.id(), service);
+        localServices.remove(ServiceTable.slot(service), service);
     }
 
     /** A message of group {@code sync}. */

@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.node.NodeStatus;
 import carousel.api.service.GroupService;
+import carousel.api.service.LocalService;
 import carousel.api.service.RequestHeader;
+import carousel.api.service.ServiceContext;
 import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingStore;
@@ -217,6 +219,78 @@ class ClusterNodeTest {
         log.clear();
         node.detach(three);
         assertEquals(List.of("send 3", "three goodbye", "three detach"), log, "the others know");
+    }
+
+    /** Records the calls that the engine promises to a local service. */
+    private final class Local implements LocalService {
+        @Override
+        public int id() {
+            return 34;
+        }
+
+        @Override
+        public String name() {
+            return "local";
+        }
+
+        @Override
+        public void attach(ServiceContext context) {
+            log.add("local attach");
+        }
+
+        @Override
+        public void detach() {
+            log.add("local detach");
+        }
+
+        @Override
+        public void deliver(int function, int senderNodeId, ByteBuffer message) {
+            log.add("local deliver");
+        }
+
+        @Override
+        public void syncInit(List<Integer> transitional, List<Integer> members, RingId ring) {
+            log.add("local init " + ring.sequence());
+        }
+
+        @Override
+        public void synchronised() {
+            log.add("local synchronised");
+        }
+    }
+
+    @Test
+    void localServiceLeavesItsIdToAnOrdinaryService() {
+        running();
+        Local local = new Local();
+        node.attach(local);
+        assertEquals(List.of("local attach", "local init 8", "local synchronised"), log);
+        assertEquals(Map.of(2, "two", 34, "local"), node.status().services());
+
+        log.clear();
+        node.attach(new FakeService(34, "mine", log));
+        node.delivered(MessageGroup.EXECUTIVE, 1, message(34));
+        node.detach(local);
+        node.delivered(MessageGroup.EXECUTIVE, 1, message(34));
+        node.attach(local);
+        node.delivered(MessageGroup.EXECUTIVE, 1, message(34));
+        assertEquals(3, log.stream().filter("mine deliver"::equals).count(), log::toString);
+        assertFalse(log.contains("local deliver"), log::toString);
+        assertEquals(Map.of(2, "two", 34, "mine", 98, "local"), node.status().services());
+    }
+
+    @Test
+    void synchronisationHasNoBarrierForALocalService() {
+        running();
+        node.attach(new Local());
+        log.clear();
+        RingId next = new RingId(1, 12);
+        totem.form(next, List.of(1), List.of(1));
+        totem.synchronise(next, 2);
+        assertTrue(node.isSynchronised());
+        assertEquals(
+                List.of("local init 12", "local synchronised"),
+                log.stream().filter(line -> line.startsWith("local")).toList());
     }
 
     @Test

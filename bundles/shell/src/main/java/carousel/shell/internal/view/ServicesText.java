@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -95,15 +96,19 @@ final class ServicesText {
 
     private static List<Row> rows(List<InstalledService> services, @Nullable NodeStatus status) {
         List<Row> rows = new ArrayList<>();
-        Set<Integer> seen = new HashSet<>();
+        Set<String> seen = new HashSet<>();
         for (InstalledService service : services) {
-            String attached = status == null ? null : status.services().get(service.id());
+            Map<Integer, String> names = status == null ? Map.of() : status.services();
+            // A local service runs next to another service with its id, and is then listed under another number.
+            String attached = names.containsKey(service.id()) && names.containsValue(service.name())
+                    ? service.name()
+                    : names.get(service.id());
             State state;
             if (!service.registered()) {
                 state = State.NO_SERVICE;
             } else if (attached == null) {
                 state = State.NOT_ATTACHED;
-            } else if (attached.equals(service.name()) && seen.add(service.id())) {
+            } else if (attached.equals(service.name()) && seen.add(service.id() + " " + service.name())) {
                 state = State.ATTACHED;
             } else {
                 state = State.STANDING_BY;

@@ -5,9 +5,8 @@ import carousel.api.config.ReloadPlan;
 import carousel.api.knet.Channel;
 import carousel.api.loop.EventLoop;
 import carousel.api.os.VirtualInterfaces;
-import carousel.api.service.ClusterService;
+import carousel.api.service.LocalService;
 import carousel.api.service.ServiceContext;
-import carousel.api.totem.RingId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -20,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Has the interface that corosync.conf asks for. Takes no part in synchronisations: frames travel beside the ring. */
-final class NozzleService implements ClusterService {
+final class NozzleService implements LocalService {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final int SERVICE_ID = 34;
 
@@ -200,29 +199,4 @@ final class NozzleService implements ClusterService {
             }
         }
     }
-
-    // ---- synchronisation has nothing to do here
-
-    @Override
-    public void deliver(int function, int senderNodeId, ByteBuffer message) {}
-
-    @Override
-    public void syncInit(List<Integer> transitional, List<Integer> members, RingId ring) {}
-
-    @Override
-    public boolean syncProcess() {
-        return true;
-    }
-
-    @Override
-    public void syncActivate() {}
-
-    @Override
-    public void syncAbort() {}
-
-    @Override
-    public void synchronised() {}
-
-    @Override
-    public void sendQueueAvailable() {}
 }

@@ -4,20 +4,19 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupRelay;
-import carousel.api.service.ClusterService;
+import carousel.api.service.LocalService;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
 import carousel.satellite.link.Frame;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Service 8: makes this node a parent while its configuration names satellites. On the loop only. */
-final class SatelliteService implements ClusterService {
+/** Makes this node a parent while its configuration names satellites. On the loop only. */
+final class SatelliteService implements LocalService {
     static final int SERVICE_ID = 8;
 
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
@@ -61,12 +60,6 @@ final class SatelliteService implements ClusterService {
     @Override
     public String description() {
         return "carousel satellite service";
-    }
-
-    /** The group of parents compares notes. */
-    @Override
-    public boolean needsSynchronisation() {
-        return false;
     }
 
     @Override
@@ -123,13 +116,6 @@ final class SatelliteService implements ClusterService {
         }
     }
 
-    // ---- the ring
-
-    @Override
-    public void deliver(int function, int senderNodeId, ByteBuffer message) {
-        // parents talk in a group
-    }
-
     @Override
     public void syncInit(List<Integer> transitional, List<Integer> newMembers, RingId newRing) {
         members = List.copyOf(newMembers);
@@ -138,30 +124,5 @@ final class SatelliteService implements ClusterService {
         if (parent != null) {
             parent.ringFormed(ring, members);
         }
-    }
-
-    @Override
-    public boolean syncProcess() {
-        return true;
-    }
-
-    @Override
-    public void syncActivate() {
-        // nothing was gathered
-    }
-
-    @Override
-    public void syncAbort() {
-        // nothing was gathered
-    }
-
-    @Override
-    public void synchronised() {
-        // the group of parents tells who is there
-    }
-
-    @Override
-    public void sendQueueAvailable() {
-        // the relay tells those who wait
     }
 }

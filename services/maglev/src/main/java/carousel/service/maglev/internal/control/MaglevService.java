@@ -3,14 +3,11 @@ package carousel.service.maglev.internal.control;
 import carousel.api.cmap.Icmap;
 import carousel.api.cpg.Cpg;
 import carousel.api.quorum.Quorum;
-import carousel.api.service.ClusterService;
+import carousel.api.service.LocalService;
 import carousel.api.service.ServiceContext;
-import carousel.api.totem.RingId;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,10 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Service 33: balances while there are a node, a map and process groups; each may come and go, on any thread. It sends no messages of its own, for the
+ * Balances while there are a node, a map and process groups; each may come and go, on any thread. It sends no messages of its own, for the
  * balancers are a process group.
  */
-public final class MaglevService implements ClusterService {
+public final class MaglevService implements LocalService {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
     private static final int SERVICE_ID = 33;
     private static final int HASH_KEY_BYTES = 16;
@@ -208,40 +205,5 @@ public final class MaglevService implements ClusterService {
     public void detach() {
         context = null;
         end();
-    }
-
-    @Override
-    public void deliver(int function, int senderNodeId, ByteBuffer message) {
-        LOG.warn("Dropped message {} of node {}: unknown", function, Integer.toUnsignedString(senderNodeId));
-    }
-
-    @Override
-    public void syncInit(List<Integer> transitional, List<Integer> members, RingId ring) {
-        // the group tells who is there
-    }
-
-    @Override
-    public boolean syncProcess() {
-        return true;
-    }
-
-    @Override
-    public void syncActivate() {
-        // nothing was agreed on here
-    }
-
-    @Override
-    public void syncAbort() {
-        // nothing was begun
-    }
-
-    @Override
-    public void synchronised() {
-        // the group waits by itself
-    }
-
-    @Override
-    public void sendQueueAvailable() {
-        // nothing waits
     }
 }

@@ -1,0 +1,45 @@
+package carousel.api.service;
+
+import carousel.api.totem.RingId;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.osgi.annotation.versioning.ConsumerType;
+
+/**
+ * A service that needs the node but sends no messages under a service id, for example because it uses a process group.
+ * It does not occupy its {@link #id}: an ordinary service with the same id runs next to it and receives the messages of
+ * that id. The id only labels the service in logs and tools, and must be unique among local services.
+ *
+ * <p>Other nodes do not wait for a local service in a synchronisation. The engine calls {@link #syncInit} for each new
+ * ring and {@link #synchronised} when the synchronisation is complete.
+ */
+@ConsumerType
+public interface LocalService extends ClusterService {
+    @Override
+    default boolean needsSynchronisation() {
+        return false;
+    }
+
+    @Override
+    default void deliver(int function, int senderNodeId, ByteBuffer message) {}
+
+    @Override
+    default void syncInit(List<Integer> transitional, List<Integer> members, RingId ring) {}
+
+    @Override
+    default boolean syncProcess() {
+        return true;
+    }
+
+    @Override
+    default void syncActivate() {}
+
+    @Override
+    default void syncAbort() {}
+
+    @Override
+    default void synchronised() {}
+
+    @Override
+    default void sendQueueAvailable() {}
+}
