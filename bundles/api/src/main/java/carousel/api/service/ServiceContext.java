@@ -2,6 +2,7 @@ package carousel.api.service;
 
 import carousel.api.loop.EventLoop;
 import java.nio.ByteBuffer;
+import java.util.Set;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** What the engine offers an attached service. */
@@ -35,6 +36,14 @@ public interface ServiceContext {
      */
     default boolean multicastAs(int senderNodeId, ByteBuffer header, ByteBuffer payload) {
         throw new UnsupportedOperationException("This node speaks for itself alone.");
+    }
+
+    /**
+     * Returns the ids of the services that a ring member listed in the current or last synchronisation. The set is
+     * empty for other nodes.
+     */
+    default Set<Integer> servicesOf(int nodeId) {
+        return Set.of();
     }
 
     /** For services that steer the node. */

@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -351,6 +352,11 @@ final class ClusterNode implements TotemListener, ConfigurationChanges.Node {
     /** Not while a round waits for others: what is queued behind the own barrier would stay when the round is over. */
     private boolean mayMulticast() {
         return !stopped && (synchronisation.isComplete() || synchronisation.isProcessing());
+    }
+
+    /** See {@link Synchronisation#servicesOf}. */
+    Set<Integer> servicesOf(int nodeId) {
+        return synchronisation.servicesOf(nodeId);
     }
 
     /** What the node runs with. */

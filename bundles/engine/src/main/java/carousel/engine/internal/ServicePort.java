@@ -14,6 +14,7 @@ import carousel.api.service.PendingReload;
 import carousel.api.service.ServiceContext;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,11 @@ final class ServicePort implements ServiceContext, NodeControl {
     @Override
     public boolean multicastAs(int senderNodeId, ByteBuffer header, ByteBuffer payload) {
         return node.multicastAs(senderNodeId, header, payload);
+    }
+
+    @Override
+    public Set<Integer> servicesOf(int nodeId) {
+        return node.servicesOf(nodeId);
     }
 
     @Override

@@ -9,8 +9,10 @@ import carousel.api.totem.RingId;
 import carousel.api.totem.Totem;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -55,6 +57,7 @@ final class Synchronisation {
     private final Set<Integer> heard = new HashSet<>();
     private SortedMap<Integer, ClusterService> localServices = new TreeMap<>();
     private final SortedSet<Integer> mergedServices = new TreeSet<>();
+    private final Map<Integer, Set<Integer>> servicesByNode = new HashMap<>();
     private final List<Integer> order = new ArrayList<>();
     private int current;
     private boolean processing;
@@ -85,6 +88,11 @@ final class Synchronisation {
         return localServices.get(ServiceTable.slot(service)) == service;
     }
 
+    /** Returns the service ids that a member listed in this round; empty until its list has arrived. */
+    Set<Integer> servicesOf(int nodeId) {
+        return servicesByNode.getOrDefault(nodeId, Set.of());
+    }
+
     /** Begins a round for a new ring; one that runs is void (S-1). */
     void start(
             RingId newRing,
@@ -97,6 +105,7 @@ final class Synchronisation {
         members.addAll(newMembers);
         heard.clear();
         localServices = new TreeMap<>(services);
+        servicesByNode.clear();
         mergedServices.clear();
         mergedServices.addAll(
                 localServices.headMap(ServiceTable.FIRST_LOCAL_SLOT).keySet());
@@ -150,7 +159,9 @@ final class Synchronisation {
         }
         if (RequestHeader.id(message) == SyncMessages.SERVICE_BUILD) {
             if (phase == Phase.SERVICE_BUILD) {
-                mergedServices.addAll(SyncMessages.services(message));
+                Set<Integer> listed = Set.copyOf(SyncMessages.services(message));
+                servicesByNode.put(senderNodeId, listed);
+                mergedServices.addAll(listed);
                 if (heard.add(senderNodeId) && heard.containsAll(members)) {
                     order.addAll(mergedServices);
                     next(0);

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** A node between links and ring that only write down what is asked of them. */
@@ -291,6 +292,16 @@ class ClusterNodeTest {
         assertEquals(
                 List.of("local init 12", "local synchronised"),
                 log.stream().filter(line -> line.startsWith("local")).toList());
+    }
+
+    @Test
+    void serviceListsOfMembersLastUntilTheNextRing() {
+        running();
+        ServiceContext context = Objects.requireNonNull(two.context);
+        assertEquals(Set.of(2), context.servicesOf(1));
+        assertEquals(Set.of(), context.servicesOf(3));
+        totem.form(new RingId(1, 12), List.of(1), List.of(1));
+        assertEquals(Set.of(), context.servicesOf(1));
     }
 
     @Test
