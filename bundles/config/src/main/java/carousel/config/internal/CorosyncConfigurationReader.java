@@ -189,7 +189,8 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
                         () -> running.knet().crypto(),
                         problems,
                         new Problems(file.toString()))
-                .check(file, LocalName.of(hostName == null ? running.local().name() : hostName));
+                .check(file, LocalName.of(hostName == null ? running.local().name() : hostName))
+                .withKey(running.key());
         ConfigurationComparison comparison = new ConfigurationComparison(running, next);
         comparison.validate(problems);
         return comparison.change(List.of());
@@ -206,7 +207,8 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
             throws ConfigurationException {
         return new ConfigurationCheck(
                         keys, host, names, transports, () -> parsed.crypto(problems), problems, startProblems)
-                .check(parsed.file(), localName);
+                .check(parsed.file(), localName)
+                .withKey(parsed.key());
     }
 
     private ParsedFile parse(Path file) {
