@@ -1,7 +1,7 @@
 /** corosync.conf as the other bundles see it. */
 @Export
 @NullMarked
-@Version("1.1.0")
+@Version("1.2.0")
 package carousel.api.config;
 
 import org.jspecify.annotations.NullMarked;
