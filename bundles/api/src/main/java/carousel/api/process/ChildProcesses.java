@@ -1,0 +1,138 @@
+package carousel.api.process;
+
+import java.io.File;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prepares child processes of the node. A plain {@link ProcessBuilder} passes on the node's ignored signals, the
+ * SIGQUIT that Java 17 blocks, and environment variables that are meant for the node alone.
+ *
+ * <p>All methods are thread-safe. They access the disk and must not be called on the event loop.
+ */
+public final class ChildProcesses {
+    /** The start script lists the variables that it has changed here, separated by blanks. */
+    private static final String CHANGED_VARIABLES = "CAROUSEL_CHANGED_ENV";
+
+    /** The start script saves the previous value of a changed variable, if any, under this prefix. */
+    private static final String ORIGINAL_PREFIX = "CAROUSEL_ORIGINAL_";
+
+    /** The variables with which systemd and the shell describe the node's own process. */
+    private static final Set<String> PROCESS_VARIABLES = Set.of(
+            "NOTIFY_SOCKET",
+            "WATCHDOG_PID",
+            "WATCHDOG_USEC",
+            "LISTEN_PID",
+            "LISTEN_FDS",
+            "LISTEN_FDNAMES",
+            "INVOCATION_ID",
+            "JOURNAL_STREAM",
+            "SYSTEMD_EXEC_PID",
+            "MEMORY_PRESSURE_WATCH",
+            "MEMORY_PRESSURE_WRITE",
+            "STATE_DIRECTORY",
+            "LOGS_DIRECTORY",
+            "RUNTIME_DIRECTORY",
+            "PWD",
+            "_");
+
+    /** Unblocks all signals and restores their default dispositions. GNU coreutils 8.31 introduced the option. */
+    private static final List<String> SIGNAL_RESET = List.of("/usr/bin/env", "--default-signal");
+
+    private static volatile boolean isSignalResetAvailable;
+
+    private ChildProcesses() {}
+
+    /**
+     * Returns a builder for a program that starts with the environment that the administrator gave the node. If
+     * {@link #canResetSignals} is true, the program also starts with an empty signal mask and default dispositions.
+     * The process id is the program's own.
+     *
+     * @param command the program and its arguments. A name without a slash is looked up in the node's {@code PATH}.
+     *     If the program does not exist, {@link ProcessBuilder#start} throws an {@link IOException} as usual.
+     */
+    public static ProcessBuilder builder(List<String> command) {
+        ProcessBuilder builder = new ProcessBuilder(withSignalReset(command));
+        restoreEnvironment(builder.environment());
+        return builder;
+    }
+
+    /** Returns whether this system's {@code env} can reset signals. BusyBox and old versions of coreutils cannot. */
+    public static boolean canResetSignals() {
+        // Only success is cached, because a failure may be a temporary shortage of processes or memory.
+        if (!isSignalResetAvailable && probeSignalReset()) {
+            isSignalResetAvailable = true;
+        }
+        return isSignalResetAvailable;
+    }
+
+    private static boolean probeSignalReset() {
+        try {
+            Process probe = new ProcessBuilder(SIGNAL_RESET)
+                    .redirectInput(new File("/dev/null"))
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            return probe.waitFor() == 0;
+        } catch (IOException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private static List<String> withSignalReset(List<String> command) {
+        File program = find(command.get(0));
+        if (program == null || !canResetSignals()) {
+            return new ArrayList<>(command);
+        }
+        List<String> wrapped = new ArrayList<>(SIGNAL_RESET);
+        if (program.getPath().contains("=")) {
+            // env would take this path for an assignment. nice without an adjustment only executes it.
+            wrapped.addAll(List.of("nice", "-n", "0"));
+        }
+        wrapped.add(program.getPath());
+        wrapped.addAll(command.subList(1, command.size()));
+        return wrapped;
+    }
+
+    /** Returns the absolute path of an executable program, or null if there is none. */
+    private static @Nullable File find(String program) {
+        if (program.contains("/")) {
+            return executable(new File(program));
+        }
+        String path = System.getenv().getOrDefault("PATH", "/bin:/usr/bin");
+        for (String directory : path.split(File.pathSeparator, -1)) {
+            File found = executable(new File(directory.isEmpty() ? "." : directory, program));
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable File executable(File file) {
+        return file.isFile() && file.canExecute() ? file.getAbsoluteFile() : null;
+    }
+
+    /** Reverts the changes of the start script, and removes the variables that describe the node's process. */
+    static void restoreEnvironment(Map<String, String> environment) {
+        String changed = environment.remove(CHANGED_VARIABLES);
+        if (changed != null) {
+            for (String name : Set.copyOf(List.of(changed.split(" ", -1)))) {
+                String original = environment.remove(ORIGINAL_PREFIX + name);
+                if (original == null) {
+                    environment.remove(name);
+                } else {
+                    environment.put(name, original);
+                }
+            }
+        }
+        PROCESS_VARIABLES.forEach(environment::remove);
+    }
+}
