@@ -3,6 +3,7 @@ package carousel.api.sam;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,6 +91,12 @@ public record Application(
         Draft draft = new Draft(this);
         draft.hasSpare = true;
         return draft.done();
+    }
+
+    /** Returns the name and the names of the environment variables. Values and arguments may be secrets and are omitted. */
+    @Override
+    public final String toString() {
+        return "Application[name=" + name + ", environment=" + new TreeSet<>(environment.keySet()) + "]";
     }
 
     /** What one differs in from another. */
