@@ -60,6 +60,7 @@ new_provider() {
         api)
             [ -f "$workspace/pom.xml" ] || misuse "\"$workspace\" is no folder with a workspace"
             install_api
+            use_new_api
             echo "$workspace/lib has carousel.api $api_version"
             ;;
         "") misuse "new-provider needs to know what: application, transport, service, crypto or compression" ;;
@@ -67,27 +68,29 @@ new_provider() {
     esac
 }
 
-# Puts carousel.api into the workspace's lib, a repository in Maven's form. A snapshot gets a time, so that Maven takes the newer one.
+# Puts carousel.api into the workspace's lib, a Maven repository. Maven copies the jar into the user's local repository. Its version
+# therefore contains a checksum: the copy never replaces another artifact, and Maven never uses an older copy instead.
 install_api() {
-    api_version=$(sed -n 's/.*<artifactId>carousel.cnf<.*<version>\(.*\)<\/version>.*/\1/p' "$root/bundles/api/pom.xml")
+    release=$(sed -n 's/.*<artifactId>carousel.cnf<.*<version>\(.*\)<\/version>.*/\1/p' "$root/bundles/api/pom.xml")
     if [ -z "$jar" ]; then
         build_module bundles/api "$root/bundles/api/target/built"
-        jar=$root/bundles/api/target/carousel.api-$api_version.jar
+        jar=$root/bundles/api/target/carousel.api-$release.jar
     fi
     [ -r "$jar" ] || fail 1 "$jar cannot be read"
+    api_version=$release-workspace-$(sha256sum < "$jar" | cut -c 1-12)
     repository=$workspace/lib/carousel/carousel.api/$api_version
-    rm -rf "$repository"
     mkdir -p "$repository"
-    file_version=$api_version
-    if [ "${api_version%-SNAPSHOT}" != "$api_version" ]; then
-        day=$(date -u +%Y%m%d)
-        time=$(date -u +%H%M%S)
-        file_version=${api_version%-SNAPSHOT}-$day.$time-1
-        sed -e "s/@API_VERSION@/$api_version/" -e "s/@FILE_VERSION@/$file_version/" -e "s/@DAY@/$day/g" -e "s/@TIME@/$time/g" \
-            "$templates/maven-metadata.xml.in" > "$repository/maven-metadata.xml"
-    fi
-    cp "$jar" "$repository/carousel.api-$file_version.jar"
-    sed "s/@API_VERSION@/$api_version/" "$templates/api.pom.in" > "$repository/carousel.api-$file_version.pom"
+    cp "$jar" "$repository/carousel.api-$api_version.jar"
+    sed "s/@API_VERSION@/$api_version/" "$templates/api.pom.in" > "$repository/carousel.api-$api_version.pom"
+}
+
+# Makes an existing workspace depend on the carousel.api that install_api has put there, and deletes the earlier ones.
+use_new_api() {
+    dependency='<artifactId>carousel\.api</artifactId>[[:space:]]*<version>'
+    sed -i -z "s#\($dependency\)[^<]*#\1$api_version#g" "$workspace/pom.xml"
+    grep -qF "<version>$api_version<" "$workspace/pom.xml" ||
+        fail 1 "$workspace/pom.xml has no version directly after the artifactId carousel.api; set that dependency's version to $api_version"
+    find "$workspace/lib/carousel/carousel.api" -mindepth 1 -maxdepth 1 ! -name "$api_version" -exec rm -rf {} +
 }
 
 write_workspace() {

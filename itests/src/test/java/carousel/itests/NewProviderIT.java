@@ -116,6 +116,34 @@ class NewProviderIT {
     }
 
     @Test
+    void workspaceHasAnApiVersionOfItsOwnAndAnOlderOneIsConverted() throws Exception {
+        Path workspace = folder.resolve("converted");
+        assertEquals(0, newProvider("service", "old", workspace.toString()).status());
+        Path pom = workspace.resolve("pom.xml");
+        Path versions = workspace.resolve("lib/carousel/carousel.api");
+        String version = onlyEntry(versions);
+        assertTrue(version.matches("[0-9.]+-workspace-[0-9a-f]{12}"), version);
+        String current = Files.readString(pom);
+        assertTrue(current.contains("<artifactId>carousel.api</artifactId><version>" + version + "<"), current);
+
+        // Workspaces of 0.1.0 and 0.2.0 used the coordinates of the installed artifact.
+        Files.writeString(pom, current.replace(version, "${carousel.version}"));
+        Files.move(versions.resolve(version), versions.resolve("0.1.0-SNAPSHOT"));
+        Run updated = newProvider("api", workspace.toString());
+        assertEquals(0, updated.status(), updated.output());
+        assertEquals(current, Files.readString(pom));
+        assertEquals(version, onlyEntry(versions));
+    }
+
+    private static String onlyEntry(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            List<Path> all = entries.toList();
+            assertEquals(1, all.size(), all::toString);
+            return all.get(0).getFileName().toString();
+        }
+    }
+
+    @Test
     void wrongUseIsToldAndNothingIsWritten() throws Exception {
         assertEquals(2, newProvider("transport").status());
         assertEquals(2, newProvider("transport", "Loud").status());
