@@ -114,9 +114,9 @@
           <!-- the last ones are not the longest -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
-            <minimal.archive>${distributions}/minimal/target/carousel-minimal-${project.version}.tar.gz</minimal.archive>
-            <minimal.jar>${distributions}/minimal/target/carousel-minimal-${project.version}.jar</minimal.jar>
-            <full.archive>${distributions}/full/target/carousel-full-${project.version}.tar.gz</full.archive>
+            <minimal.archive>${distributions}/minimal/target/latest/node.tar.gz</minimal.archive>
+            <minimal.jar>${distributions}/minimal/target/latest/node.jar</minimal.jar>
+            <full.archive>${distributions}/full/target/latest/node.tar.gz</full.archive>
             <minimal.dir>${distributions}/minimal/target/node</minimal.dir>
             <carousel.program>${project.basedir}/../carousel</carousel.program>
             <api.jar>${project.basedir}/../bundles/api/target/carousel.api-${project.version}.jar</api.jar>

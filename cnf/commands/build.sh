@@ -148,6 +148,7 @@ build_distribution() {
     distribution_name=$1
     distribution=$distributions/$1/target/node
     built=$distributions/$1/target/built
+    is_of_this_commit "$distribution" || rm -f "$built"
     # shellcheck disable=SC2086 # one folder a word
     if keeps_no_list "$1" && is_stale "$built" "launcher/distributions/$1" $SOURCES; then
         drop_list "$distributions/$1/node.bndrun"
@@ -158,6 +159,11 @@ build_distribution() {
         touch "$built" # younger than the list that was just written
     fi
     archive_classes
+}
+
+# is_of_this_commit DISTRIBUTION: a commit changes no file, but it changes the version.
+is_of_this_commit() {
+    [ -f "$1/lib/VERSION" ] && [ "$(sed 's/\.dirty.*//' "$1/lib/VERSION")" = "$("$root/cnf/build-version" | sed 's/\.dirty.*//')" ]
 }
 
 # Whether the distribution's list of bundles is made anew at each build.

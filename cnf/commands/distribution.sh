@@ -24,7 +24,7 @@ dist() {
     done
     [ $# -eq 1 ] || misuse "dist takes the name of one distribution: $(names_of_distributions)"
     build_distribution "$1"
-    own_version=$(sed -n 's/.*<artifactId>carousel<.*<version>\(.*\)<\/version>.*/\1/p' "$distributions/pom.xml")
+    own_version=$(cat "$distribution/lib/VERSION")
     time=$(sed -n 's/.*<project.build.outputTimestamp>\(.*\)<.*/\1/p' "$root/pom.xml")
     output=$distributions/$1/target/carousel-$1-$own_version
     build_module launcher/distributor "$root/launcher/distributor/target/built" launcher/distributor

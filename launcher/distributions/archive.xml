@@ -1,7 +1,7 @@
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0">
   <id>archive</id>
   <formats><format>tar.gz</format></formats>
-  <baseDirectory>carousel-${distribution.name}-${project.version}</baseDirectory>
+  <baseDirectory>carousel-${distribution.name}-${build.version}</baseDirectory>
   <fileSets>
     <fileSet><directory>../common/bin</directory><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode></fileSet>
     <fileSet><directory>../common/defaults</directory><outputDirectory>defaults</outputDirectory></fileSet>

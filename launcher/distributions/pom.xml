@@ -42,7 +42,7 @@
             <execution><id>archive</id><phase>package</phase><goals><goal>single</goal></goals>
               <configuration>
                 <appendAssemblyId>false</appendAssemblyId><attach>false</attach>
-                <finalName>carousel-${distribution.name}-${project.version}</finalName>
+                <finalName>carousel-${distribution.name}-${build.version}</finalName>
                 <tarLongFileMode>posix</tarLongFileMode>
                 <descriptors><descriptor>../archive.xml</descriptor></descriptors>
               </configuration>
@@ -50,7 +50,7 @@
             <execution><id>jar</id><phase>package</phase><goals><goal>single</goal></goals>
               <configuration>
                 <appendAssemblyId>false</appendAssemblyId><attach>false</attach>
-                <finalName>carousel-${distribution.name}-${project.version}</finalName>
+                <finalName>carousel-${distribution.name}-${build.version}</finalName>
                 <descriptors><descriptor>../jar.xml</descriptor></descriptors>
                 <archive>
                   <addMavenDescriptor>false</addMavenDescriptor>
@@ -71,6 +71,7 @@
           <configuration>
             <excludeDefaultDirectories>true</excludeDefaultDirectories>
             <filesets>
+              <fileset><directory>${project.build.directory}</directory><includes><include>carousel-*</include></includes></fileset>
               <fileset><directory>${project.build.directory}/export</directory></fileset>
               <fileset><directory>${project.build.directory}/lib</directory></fileset>
               <fileset><directory>${project.build.directory}/node/bundles</directory></fileset>
@@ -96,11 +97,30 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- Sets build.version, the version with the commit, for the names of the archives and for lib/VERSION. -->
+        <groupId>org.codehaus.mojo</groupId><artifactId>properties-maven-plugin</artifactId>
+        <executions><execution><id>version</id><phase>generate-resources</phase><goals><goal>read-project-properties</goal></goals>
+          <configuration><files><file>${project.build.directory}/version.properties</file></files></configuration>
+        </execution></executions>
+      </plugin>
+      <plugin>
         <!-- Which jars belong to the distribution: an update may be unpacked over an older one, whose jars have other names. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
-        <executions><execution><id>lists</id><phase>package</phase><goals><goal>run</goal></goals>
+        <executions><execution><id>version</id><phase>initialize</phase><goals><goal>run</goal></goals>
           <configuration>
             <target>
+              <exec executable="${maven.multiModuleProjectDirectory}/cnf/build-version" outputproperty="printed" logError="true" failonerror="true"/>
+              <echo file="${project.build.directory}/version.properties" message="build.version=${printed}"/>
+            </target>
+          </configuration>
+        </execution><execution><id>lists</id><phase>package</phase><goals><goal>run</goal></goals>
+          <configuration>
+            <target>
+              <echo file="${project.build.directory}/lib/VERSION" message="${build.version}${line.separator}"/>
+              <!-- Links with fixed names, for tests. -->
+              <mkdir dir="${project.build.directory}/latest"/>
+              <symlink link="${project.build.directory}/latest/node.tar.gz" resource="../carousel-${distribution.name}-${build.version}.tar.gz" overwrite="true"/>
+              <symlink link="${project.build.directory}/latest/node.jar" resource="../carousel-${distribution.name}-${build.version}.jar" overwrite="true"/>
               <mkdir dir="${project.build.directory}/export/node"/> <!-- of this parent, which has none -->
               <pathconvert property="bundles" pathsep="${line.separator}">
                 <sort><fileset dir="${project.build.directory}/export/node" includes="*.jar"/></sort><flattenmapper/>
