@@ -1,29 +1,125 @@
 package carousel.text;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.InvalidPropertiesFormatException;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/** A file {@code etc/NAME.cfg} as people save it: with a byte-order mark, and with blanks behind values. */
-public final class SettingsFile {
-    /** What the framework adds to the keys of the file. */
-    private static final String OF_OTHERS = "(service|component|felix|osgi)\\..*|.*\\.target";
+/**
+ * A settings file, such as {@code etc/NAME.cfg} or {@code framework.properties}. The rules are in {@code docs/settings-files.md}. Each message
+ * names the file, the line and the key, and never contains a value.
+ *
+ * @param values the values by key, in the order of the file; they are strings unless the file uses the typed notation of Apache Felix
+ * @param errors messages about values that could not be read and are used as they were written
+ * @param warnings messages about values that may not be what their author meant
+ */
+public record SettingsFile(Map<String, Object> values, List<String> errors, List<String> warnings) {
+    /** The size of the largest file that is read. */
+    public static final int MAX_FILE_BYTES = 1 << 20;
 
-    /** In UTF-8, and as it is read by who takes each byte for a character. */
+    /** The prefix of a reference to an environment variable. */
+    static final String ENVIRONMENT = "env:";
+
+    /** What the framework and the cluster-wide administration add to the keys of the file. */
+    private static final String OF_OTHERS = "(service|component|felix|osgi)\\..*|.*\\.target|carousel\\.shared";
+
+    /** In UTF-8 and in ISO 8859-1. It reaches a component in Karaf, which reads the files itself. */
     private static final String BYTE_ORDER_MARK = "^(\ufeff|\u00ef\u00bb\u00bf)";
 
-    private SettingsFile() {}
+    private static final String PLAIN_WORDS = "[A-Za-z][a-z]{0,15}([._-][A-Za-z][a-z]{0,15}){0,3}";
+    private static final int KEY_STEM_CHARS = 4;
 
-    /** What the file says, taken from the properties of its component. */
+    /**
+     * Reads a file.
+     *
+     * @param properties returns the property that a reference names, or null if it is not defined
+     * @throws IOException if the file as a whole cannot be read
+     */
+    public static SettingsFile read(Path file, Function<String, @Nullable String> properties) throws IOException {
+        byte[] content;
+        try (InputStream in = Files.newInputStream(file)) {
+            content = in.readNBytes(MAX_FILE_BYTES + 1);
+        }
+        if (content.length > MAX_FILE_BYTES) {
+            throw new IOException("it has more than " + MAX_FILE_BYTES + " bytes");
+        }
+        boolean isXml = content.length > 0 && content[0] == '<';
+        List<SettingsLine> lines = isXml ? xmlEntries(content) : SettingsLine.split(SettingsEncoding.decode(content));
+        return new SettingsParser(file.toString(), lines, properties).parse();
+    }
+
+    /** Reads the XML format of {@link Properties}, and quotes each value so that only its references are replaced. */
+    private static List<SettingsLine> xmlEntries(byte[] content) throws IOException {
+        Properties entries = new Properties();
+        try {
+            entries.loadFromXML(new ByteArrayInputStream(content));
+        } catch (InvalidPropertiesFormatException e) {
+            throw new IOException("it begins with < but is not in the XML format of Java properties", e);
+        }
+        return entries.stringPropertyNames().stream()
+                .sorted()
+                .map(key -> new SettingsLine(1, escape(key), '"' + escape(entries.getProperty(key)) + '"', false))
+                .toList();
+    }
+
+    private static String escape(String text) {
+        return text.replace("\\", "\\\\").replace("\"", "\\\"");
+    }
+
+    /** Returns the settings among the properties of a component, without blanks around the values. */
     public static SortedMap<String, String> texts(Map<String, ?> properties) {
         SortedMap<String, String> texts = new TreeMap<>();
         properties.forEach((name, value) -> {
             String key = name.replaceFirst(BYTE_ORDER_MARK, "");
-            // behind a mark, an empty line or a comment is taken for a key
+            // After a mark, Karaf takes an empty line or a comment for a key.
             if (!key.isEmpty() && !key.startsWith("#") && !key.matches(OF_OTHERS)) {
                 texts.put(key, String.valueOf(value).strip());
             }
         });
         return texts;
+    }
+
+    /**
+     * Returns a boolean setting: true, yes, on or 1, or false, no, off or 0, in any case.
+     *
+     * @param defaultValue the result if the key is missing, or its value is empty or invalid
+     * @param problems receives a message if the value is invalid
+     */
+    public static boolean flag(Map<String, String> texts, String key, boolean defaultValue, Consumer<String> problems) {
+        String text = texts.getOrDefault(key, "");
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "true", "yes", "on", "1" -> true;
+            case "false", "no", "off", "0" -> false;
+            case "" -> defaultValue;
+            default -> {
+                problems.accept(key + " is \"" + text + "\", expected true or false");
+                yield defaultValue;
+            }
+        };
+    }
+
+    /**
+     * Returns the message for a key that a component does not know. A secret that slipped onto a line of its own is read as a key, so the message
+     * quotes the key only if it consists of plain words or begins like a known key.
+     */
+    public static String unknownKey(String key, Collection<String> knownKeys) {
+        boolean isSafeToQuote = key.matches(PLAIN_WORDS)
+                || (key.matches("[\\w.-]+")
+                        && knownKeys.stream().anyMatch(known -> known.regionMatches(true, 0, key, 0, KEY_STEM_CHARS)));
+        return (isSafeToQuote ? "the key \"" + key + "\"" : "a key that looks like a secret")
+                + " is unknown; the keys are " + String.join(", ", new TreeSet<>(knownKeys));
     }
 }

@@ -1,4 +1,4 @@
-/** Text for programs. */
+/** JSON output and the reader of settings files, which several bundles share. */
 @NullMarked
 package carousel.text;
 

@@ -1,0 +1,48 @@
+package carousel.text;
+
+/** What can be wrong with one setting. No message quotes any part of a value, because a value may be a secret. */
+enum SettingsMistake {
+    UNDEFINED_REFERENCE(
+            true,
+            "has a ${...} that is undefined or refers to itself, and is used as written;"
+                    + " define the property, or write \\$ for a dollar sign"),
+    // Only a warning, because "carousel check" does not run in the environment of the node.
+    UNSET_VARIABLE(
+            false,
+            "has a ${env:...} whose variable is not set, and is used as written;"
+                    + " set the variable, or give a default with ${env:NAME:-DEFAULT}"),
+    TOO_LONG(true, "expands to more than " + ValueExpansion.MAX_VALUE_CHARS + " characters, and is used as written"),
+    FINAL_BACKSLASH(false, "ends with a backslash that no line continues, which is kept; write \\\\ for a backslash"),
+    UNKNOWN_ESCAPE(false, "has a backslash that starts no escape, which is kept; write \\\\ for a backslash"),
+    CONTROL_ESCAPE(
+            false,
+            "has an escape that is read as a control character;"
+                    + " write \\\\ for a backslash, or put the value in double quotes if you mean the escape"),
+    SWALLOWED_SETTING(
+            false,
+            "ends with a backslash, so the setting on the next line becomes part of it;"
+                    + " write \\\\ for a backslash, or indent the next line"),
+    TRAILING_COMMENT(
+            false,
+            "includes a # and the text after it;"
+                    + " put a comment on a line of its own, or put the whole value in double quotes"),
+    OTHER_QUOTES(false, "includes the quotes around it; only straight double quotes (\") are removed"),
+    REPEATED_KEY(false, "replaces the one on an earlier line; remove one of the two");
+
+    private final boolean isError;
+    private final String text;
+
+    SettingsMistake(boolean isError, String text) {
+        this.isError = isError;
+        this.text = text;
+    }
+
+    boolean isError() {
+        return isError;
+    }
+
+    /** Returns the part of the message that follows "the value of KEY". */
+    String text() {
+        return text;
+    }
+}
