@@ -1,5 +1,6 @@
 package carousel.administration.internal;
 
+import carousel.text.SettingsFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,19 +17,16 @@ record Settings(Path key, List<String> groups) {
     static final String PID = "carousel.administration";
     static final String ALL = "all";
 
-    /** A byte order mark, read as UTF-8 or as Latin-1. */
-    private static final String BOM = "^(\uFEFF|\u00EF\u00BB\u00BF)";
+    private static final List<String> KEYS = List.of("key", "groups");
 
     /** @param etc where a relative name begins */
-    static Settings of(Map<String, Object> properties, Path etc) throws Refusal {
+    static Settings of(Map<String, ?> properties, Path etc) throws Refusal {
         Map<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        properties.forEach((name, value) ->
-                values.put(name.replaceFirst(BOM, ""), value.toString().strip()));
+        values.putAll(SettingsFile.texts(properties));
         String key = values.getOrDefault("key", "");
         if (key.isEmpty()) {
-            throw new Refusal(
-                    etc.resolve(PID + ".cfg")
-                            + " has no line key=FILE (in UTF-8); \"carousel keygen -k FILE\" writes a key, and every node needs the same");
+            throw new Refusal(etc.resolve(PID + ".cfg")
+                    + " has no line key=FILE; \"carousel keygen -k FILE\" writes a key, and every node needs the same");
         }
         List<String> groups = new ArrayList<>(List.of(ALL));
         for (String group : values.getOrDefault("groups", "").split("[,\\h]+", -1)) {
@@ -37,6 +35,14 @@ record Settings(Path key, List<String> groups) {
             }
         }
         return new Settings(etc.resolve(key), groups.stream().distinct().toList());
+    }
+
+    /** Returns a message for each key that has no effect. */
+    static List<String> unknownKeys(Map<String, ?> properties) {
+        return SettingsFile.texts(properties).keySet().stream()
+                .filter(key -> !KEYS.contains(key.toLowerCase(Locale.ROOT)))
+                .map(key -> SettingsFile.unknownKey(key, KEYS))
+                .toList();
     }
 
     static String group(String word) throws Refusal {

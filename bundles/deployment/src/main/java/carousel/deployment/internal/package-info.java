@@ -1,4 +1,4 @@
-/** What FileInstall leaves to others: files in the deploy folder that are no bundles. */
+/** Extends FileInstall: reads settings files, and reports files in the deploy directory that are not bundles. */
 @NullMarked
 package carousel.deployment.internal;
 

@@ -1,0 +1,92 @@
+package carousel.deployment.internal;
+
+import java.io.File;
+import java.util.List;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.apache.felix.fileinstall.ArtifactInstaller;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs a settings file that no bundle reads, because its name is misspelt or the distribution lacks its bundle. */
+@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = UnreadSettings.class)
+public final class UnreadSettings {
+    private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
+
+    /** Leaves time for a bundle that was copied together with its settings to start. */
+    private static final long DELAY_MILLIS = 3000;
+
+    private static final String MANAGED_SERVICES = "(objectClass=org.osgi.service.cm.ManagedService*)";
+
+    private final BundleContext context;
+    private final ServiceComponentRuntime components;
+    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
+        Thread thread = new Thread(task, "carousel-unread-settings");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    /** Called by DS. */
+    @Activate
+    public UnreadSettings(BundleContext context, @Reference ServiceComponentRuntime components) {
+        this.context = context;
+        this.components = components;
+        timer.setKeepAliveTime(DELAY_MILLIS, TimeUnit.MILLISECONDS);
+        timer.allowCoreThreadTimeOut(true);
+        timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+    }
+
+    /** Cancels the pending checks. */
+    @Deactivate
+    public void close() {
+        timer.shutdownNow();
+    }
+
+    /** Logs a warning after a delay if no bundle reads the configuration by then. */
+    void watch(File file, String pid) {
+        var unused = timer.schedule(() -> check(file, pid), DELAY_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void check(File file, String pid) {
+        // FileInstall starts the bundles that it finds in deploy before its own start is complete.
+        if (FrameworkUtil.getBundle(ArtifactInstaller.class).getState() == Bundle.STARTING) {
+            watch(file, pid);
+        } else if (file.exists() && !isReadByComponent(pid) && !isReadByManagedService(pid)) {
+            LOGGER.warn(
+                    "{} has no effect yet: no running bundle declares the configuration {}."
+                            + " Correct the name of the file, or deploy its bundle.",
+                    file,
+                    pid);
+        }
+    }
+
+    private boolean isReadByComponent(String pid) {
+        return components.getComponentDescriptionDTOs().stream()
+                .anyMatch(component -> !"ignore".equals(component.configurationPolicy)
+                        && List.of(component.configurationPid).contains(pid));
+    }
+
+    private boolean isReadByManagedService(String pid) {
+        String escaped = pid.replaceAll("[\\\\*()]", "\\\\$0");
+        try {
+            ServiceReference<?>[] services = context.getAllServiceReferences(
+                    null, "(&" + MANAGED_SERVICES + "(" + Constants.SERVICE_PID + "=" + escaped + "))");
+            return services != null;
+        } catch (InvalidSyntaxException e) {
+            throw new AssertionError("the PID is escaped", e);
+        }
+    }
+}
