@@ -47,7 +47,8 @@ public final class KeyRules {
         type("resources.system.load_15min", NumberType.U64, "poll_period");
 
         words("totem", "ip_version", "Invalid ip_version type", "ipv4 ipv6 ipv4-6 ipv6-4");
-        words("totem", "crypto_model", "Invalid crypto model. Should be nss or openssl", "nss openssl");
+        // The message is that of Corosync 3.1.10; gcrypt came with the release after it.
+        words("totem", "crypto_model", "Invalid crypto model. Should be nss or openssl", "nss openssl gcrypt");
         words(
                 "totem",
                 "crypto_cipher",
