@@ -1,9 +1,8 @@
 package carousel.service.nozzle.internal;
 
-import java.net.Inet4Address;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -17,15 +16,18 @@ import org.jspecify.annotations.Nullable;
  */
 record NozzleSettings(String name, String address, int prefixLength, String hardwareAddress) {
     private static final String USUAL_HARDWARE_ADDRESS = "54:54:01:00:00:00";
-    private static final Pattern HARDWARE_ADDRESS = Pattern.compile("[0-9A-Fa-f]{2}(:[0-9A-Fa-f]{2}){5}");
-    private static final Pattern IPV4 = Pattern.compile("[0-9]+(\\.[0-9]+){3}");
-    private static final Pattern IPV6 = Pattern.compile("[0-9A-Fa-f:]+::");
+
+    /** The node id replaces the last five characters, so Corosync accepts any there. */
+    private static final Pattern HARDWARE_ADDRESS = Pattern.compile("([0-9A-Fa-f]{2}:){4}.{5}");
+
+    private static final Pattern IPV6_NETWORK = Pattern.compile("([0-9A-Fa-f]{1,4}(:[0-9A-Fa-f]{1,4}){0,5})?");
+    private static final Pattern LEADING_NUMBER = Pattern.compile("\\s*([+-]?0*[0-9]{1,9})");
 
     /** What the kernel takes for a name, and a file's name can be. */
     private static final Pattern NAME = Pattern.compile("(?!\\.\\.?$)[^/\\s\\p{Cntrl}]{1,15}");
 
     private static final int LONGEST_IPV4_PREFIX = 30;
-    private static final int LONGEST_IPV6_PREFIX = 128;
+    private static final int LONGEST_IPV6_PREFIX = 64;
     private static final int SHORTEST_PREFIX = 8;
 
     /** The section cannot be used; the message is Corosync's, where it has one. */
@@ -38,12 +40,17 @@ record NozzleSettings(String name, String address, int prefixLength, String hard
     }
 
     /**
-     * Reads the section.
+     * Reads the section. Blocks if {@code ipaddr} is a host name.
      *
      * @param keys all keys of corosync.conf
      * @return null when the file has none
      */
     static @Nullable NozzleSettings read(Map<String, String> keys, int nodeId) throws ProblemException {
+        return read(keys, nodeId, InetAddress::getAllByName);
+    }
+
+    static @Nullable NozzleSettings read(Map<String, String> keys, int nodeId, Ipv4Addresses.Resolver resolver)
+            throws ProblemException {
         String name = keys.get("nozzle.name");
         if (name == null || name.isEmpty()) {
             return null;
@@ -64,44 +71,42 @@ record NozzleSettings(String name, String address, int prefixLength, String hard
         if (prefix.isEmpty()) {
             throw new ProblemException("No prefix supplied for Nozzle IP address");
         }
-        boolean isIpv6 = address.contains(":");
+        boolean isIpv6 = address.contains("::");
         int longest = isIpv6 ? LONGEST_IPV6_PREFIX : LONGEST_IPV4_PREFIX;
-        int length = prefix.matches("[0-9]{1,3}") ? Integer.parseInt(prefix) : 0;
+        int length = prefixLength(prefix);
         if (length < SHORTEST_PREFIX || length > longest) {
             throw new ProblemException("nozzle IP address prefix must be >= " + SHORTEST_PREFIX + " and <= " + longest
-                    + " (got " + prefix + ")");
+                    + " (got " + length + ")");
         }
         return new NozzleSettings(
                 name,
-                isIpv6 ? ipv6(address, nodeId) : ipv4(address, length, nodeId),
+                isIpv6 ? ipv6(address, nodeId) : ipv4(address, length, nodeId, resolver),
                 length,
                 hardware.substring(0, hardware.length() - 5)
                         + String.format("%02x:%02x", nodeId >>> Byte.SIZE & 0xff, nodeId & 0xff));
     }
 
-    private static String ipv6(String address, int nodeId) throws ProblemException {
-        if (!IPV6.matcher(address).matches()) {
-            throw new ProblemException("nozzle.ipaddr " + address + " does not end in '::', where the node's id goes");
-        }
-        return address + Integer.toHexString(nodeId);
+    /** Parses like atoi(3): the leading number counts, and a value without one is 0. */
+    private static int prefixLength(String value) {
+        Matcher number = LEADING_NUMBER.matcher(value);
+        return number.lookingAt() ? Integer.parseInt(number.group(1)) : 0;
     }
 
-    private static String ipv4(String address, int prefixLength, int nodeId) throws ProblemException {
-        try {
-            if (IPV4.matcher(address).matches()
-                    && InetAddress.getAllByName(address)[0] instanceof Inet4Address parsed) {
-                byte[] bytes = parsed.getAddress();
-                int hostMask = -1 >>> prefixLength;
-                for (int i = 0; i < bytes.length; i++) {
-                    int shift = Byte.SIZE * (bytes.length - 1 - i);
-                    int mask = hostMask >>> shift;
-                    bytes[i] = (byte) ((bytes[i] & ~mask) | ((nodeId >>> shift) & mask));
-                }
-                return InetAddress.getByAddress(bytes).getHostAddress();
-            }
-        } catch (UnknownHostException e) {
-            // numbers above 255
+    /** As in Corosync, the node id replaces everything after the first "::". */
+    private static String ipv6(String address, int nodeId) throws ProblemException {
+        String network = address.substring(0, address.indexOf("::"));
+        if (!IPV6_NETWORK.matcher(network).matches()) {
+            throw new ProblemException("nozzle.ipaddr " + address
+                    + " is not an IPv6 network: expected up to 6 groups of hexadecimal digits before '::'");
         }
-        throw new ProblemException("Failed to parse IPv4 nozzle IP address");
+        return network + "::" + Integer.toHexString(nodeId);
+    }
+
+    private static String ipv4(String address, int prefixLength, int nodeId, Ipv4Addresses.Resolver resolver)
+            throws ProblemException {
+        int network = Ipv4Addresses.parse(address, resolver)
+                .orElseThrow(() -> new ProblemException("Failed to parse IPv4 nozzle IP address"));
+        int hostMask = -1 >>> prefixLength;
+        return Ipv4Addresses.format((network & ~hostMask) | (nodeId & hostMask));
     }
 }
