@@ -1,44 +1,55 @@
 package carousel.service.nozzle.internal;
 
+import carousel.api.process.ChildProcesses;
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The machine's programs, each of which has some time. */
+/** Runs programs with a timeout. Their output goes through a pipe, so no temporary directory is needed. */
 final class MachineCommands implements Commands {
-    private static final long PATIENCE_SECONDS = 30;
-    private static final int TOLD_CHARACTERS = 500;
+    private static final long TIMEOUT_SECONDS = 30;
+    private static final long POLL_MILLIS = 10;
+    private static final int MAX_REPORTED_BYTES = 500;
 
     @Override
     public void run(List<String> command) throws IOException {
-        Path output = Files.createTempFile("nozzle", ".out");
-        try {
-            Process process = new ProcessBuilder(command)
-                    .redirectInput(new File("/dev/null"))
-                    .redirectErrorStream(true)
-                    .redirectOutput(output.toFile())
-                    .start();
-            if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-                process.descendants().forEach(ProcessHandle::destroyForcibly);
-                process.destroyForcibly();
-                throw new IOException("it did not end within " + PATIENCE_SECONDS + " s");
-            }
+        Process process = ChildProcesses.builder(command)
+                .redirectInput(new File("/dev/null"))
+                .redirectErrorStream(true)
+                .start();
+        try (InputStream pipe = process.getInputStream()) {
+            String output = awaitExit(process, pipe);
             if (process.exitValue() != 0) {
-                String said = new String(Files.readAllBytes(output), StandardCharsets.UTF_8)
-                        .strip()
-                        .replace('\n', ' ');
-                throw new IOException("status " + process.exitValue() + " "
-                        + said.substring(0, Math.min(said.length(), TOLD_CHARACTERS)));
+                throw new IOException(
+                        "status " + process.exitValue() + " " + output.strip().replace('\n', ' '));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
         } finally {
-            Files.delete(output);
+            if (process.isAlive()) {
+                process.descendants().forEach(ProcessHandle::destroyForcibly);
+                process.destroyForcibly();
+            }
         }
+    }
+
+    /** Returns the start of the output. It polls, because a script's background process may keep the pipe open. */
+    private static String awaitExit(Process process, InputStream pipe) throws IOException, InterruptedException {
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        while (System.nanoTime() - deadlineNanos < 0) {
+            boolean hasExited = process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            byte[] bytes = pipe.readNBytes(pipe.available());
+            output.write(bytes, 0, Math.min(bytes.length, MAX_REPORTED_BYTES - output.size()));
+            if (hasExited) {
+                return output.toString(StandardCharsets.UTF_8);
+            }
+        }
+        throw new IOException("it did not end within " + TIMEOUT_SECONDS + " s");
     }
 }
