@@ -14,12 +14,16 @@ import org.slf4j.LoggerFactory;
 final class Nozzle implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
+    /** The reader notices a close within a second, also while it waits for a buffer. */
+    private static final long READER_TIMEOUT_MILLIS = 5000;
+
     private final NozzleSettings settings;
     private final VirtualInterface device;
 
     /** While the loop has them all, nothing is read, and the kernel drops what its own queue has no room for. */
     private final PacketBatches<NozzleSettings> outgoing;
 
+    private final Thread reader;
     private volatile boolean isClosed;
 
     /** @param receiver gets each frame of the kernel, on the loop */
@@ -28,12 +32,17 @@ final class Nozzle implements AutoCloseable {
         this.device = device;
         outgoing =
                 new PacketBatches<>(loop, VirtualInterfaces.MAX_FRAME_BYTES, (source, frame) -> receiver.accept(frame));
+        reader = new Thread(this::run, "carousel-nozzle-" + settings.name());
+        reader.setDaemon(true);
     }
 
     void start() {
-        Thread thread = new Thread(this::run, "carousel-nozzle-" + settings.name());
-        thread.setDaemon(true);
-        thread.start();
+        reader.start();
+    }
+
+    /** Returns false after the interface has failed, for example because the administrator deleted it. */
+    boolean isReading() {
+        return reader.isAlive();
     }
 
     NozzleSettings settings() {
@@ -66,10 +75,16 @@ final class Nozzle implements AutoCloseable {
         device.write(frame);
     }
 
+    /** Waits for the reader, because the kernel keeps the interface and its name while a thread polls it. */
     @Override
     public void close() {
         isClosed = true;
         outgoing.close();
         device.close();
+        try {
+            reader.join(READER_TIMEOUT_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

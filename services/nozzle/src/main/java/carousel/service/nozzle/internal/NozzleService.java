@@ -4,6 +4,7 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.knet.Channel;
 import carousel.api.loop.EventLoop;
+import carousel.api.loop.LoopTimer;
 import carousel.api.os.VirtualInterfaces;
 import carousel.api.service.LocalService;
 import carousel.api.service.ServiceContext;
@@ -14,6 +15,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +31,8 @@ final class NozzleService implements LocalService {
 
     private static final int NODE_ID_OFFSET = 4;
     private static final int ETHERNET_HEADER_BYTES = 14;
+    private static final long MIN_RETRY_MILLIS = 100;
+    private static final long MAX_RETRY_MILLIS = 30_000;
 
     private final VirtualInterfaces interfaces;
     private final Commands commands;
@@ -37,12 +42,20 @@ final class NozzleService implements LocalService {
 
     private @Nullable ServiceContext context;
     private @Nullable Channel channel;
+    private @Nullable LoopTimer retry;
 
     /** Set by the worker. */
     private volatile @Nullable Nozzle open;
 
-    /** The worker's: scripts of the open interface. */
+    // On the worker.
+
     private Path scripts = Path.of("updown.d");
+
+    /** The last valid settings; null if the node should have no interface. */
+    private @Nullable NozzleSettings wanted;
+
+    private long retryMillis = MIN_RETRY_MILLIS;
+    private String lastFailure = "";
 
     /**
      * @param worker runs one task after the other; may wait
@@ -67,6 +80,8 @@ final class NozzleService implements LocalService {
     @Override
     public void attach(ServiceContext newContext) {
         context = newContext;
+        EventLoop loop = newContext.loop();
+        retry = loop.newTimer(() -> retry(loop));
         channel = newContext.control().openChannel(CHANNEL, (source, frame) -> received(frame));
         follow(newContext, newContext.control().configuration());
     }
@@ -79,7 +94,15 @@ final class NozzleService implements LocalService {
         if (closing != null) {
             closing.close();
         }
-        worker.execute(this::takeDown);
+        LoopTimer timer = retry;
+        retry = null;
+        if (timer != null) {
+            timer.cancel();
+        }
+        worker.execute(() -> {
+            wanted = null;
+            takeDown();
+        });
     }
 
     /** Also when nothing is different: what could not be made before may be possible now. */
@@ -92,12 +115,35 @@ final class NozzleService implements LocalService {
     }
 
     private void follow(ServiceContext node, ClusterConfiguration configuration) {
+        int nodeId = node.nodeId();
+        EventLoop loop = node.loop();
+        worker.execute(() -> {
+            try {
+                wanted = NozzleSettings.read(configuration.keys(), nodeId); // may look up a host name
+            } catch (NozzleSettings.ProblemException e) {
+                LOG.error("{}", e.getMessage());
+                return;
+            }
+            scripts = configuration.file().resolveSibling("updown.d");
+            retryMillis = MIN_RETRY_MILLIS;
+            lastFailure = "";
+            reconcile(loop);
+        });
+    }
+
+    private void startRetryTimer(long delayMillis) {
+        LoopTimer timer = retry;
+        if (timer != null) {
+            timer.start(TimeUnit.MILLISECONDS.toNanos(delayMillis));
+        }
+    }
+
+    private void retry(EventLoop loop) {
         try {
-            NozzleSettings settings = NozzleSettings.read(configuration.keys(), node.nodeId());
-            Path folder = configuration.file().resolveSibling("updown.d");
-            worker.execute(() -> change(settings, folder, node.loop()));
-        } catch (NozzleSettings.ProblemException e) {
-            LOG.error("{}", e.getMessage());
+            worker.execute(() -> reconcile(loop));
+        } catch (RejectedExecutionException e) {
+            // A node that was killed does not detach its services, so the timer may outlive the bundle.
+            LOG.debug("The virtual interface is not created, because its bundle has stopped.");
         }
     }
 
@@ -125,21 +171,22 @@ final class NozzleService implements LocalService {
 
     // ---- by the worker
 
-    private void change(@Nullable NozzleSettings settings, Path folder, EventLoop loop) {
+    /** Replaces the interface unless it works and has the wanted settings. */
+    private void reconcile(EventLoop loop) {
+        NozzleSettings settings = wanted;
         Nozzle before = open;
-        if (before != null && before.settings().equals(settings)) {
+        if (before != null && before.isReading() && before.settings().equals(settings)) {
             return;
         }
         takeDown();
         if (settings == null) {
             return;
         }
-        scripts = folder;
         VirtualInterfaces.VirtualInterface device = null;
         try {
             device = interfaces.open(settings.name());
-            Nozzle nozzle = new Nozzle(settings, device, loop, this::send);
             setUp(settings);
+            Nozzle nozzle = new Nozzle(settings, device, loop, this::send);
             nozzle.start();
             open = nozzle;
             script("up", settings);
@@ -149,11 +196,25 @@ final class NozzleService implements LocalService {
                     settings.address(),
                     settings.prefixLength());
         } catch (IOException e) {
-            LOG.error("The virtual interface {} cannot be made: {}", settings.name(), e.getMessage());
             if (device != null) {
                 device.close();
             }
+            retryLater(settings, String.valueOf(e.getMessage()), loop);
         }
+    }
+
+    private void retryLater(NozzleSettings settings, String failure, EventLoop loop) {
+        if (!failure.equals(lastFailure)) {
+            lastFailure = failure;
+            LOG.error(
+                    "The virtual interface {} cannot be made: {}. The node tries again at least every {} s.",
+                    settings.name(),
+                    failure,
+                    TimeUnit.MILLISECONDS.toSeconds(MAX_RETRY_MILLIS));
+        }
+        long delayMillis = retryMillis;
+        retryMillis = Math.min(2 * retryMillis, MAX_RETRY_MILLIS);
+        var unused = loop.tryExecute(() -> startRetryTimer(delayMillis));
     }
 
     private void setUp(NozzleSettings settings) throws IOException {

@@ -20,11 +20,15 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is done to the machine, and where frames go. */
@@ -37,10 +41,14 @@ class NozzleServiceTest {
     private final List<Device> devices = new ArrayList<>();
     private @Nullable ChannelListener others;
     private @Nullable String refusal;
+    private boolean isNameTaken;
     private final NozzleService service = new NozzleService(this::open, this::run, Runnable::run);
 
-    private VirtualInterfaces.VirtualInterface open(String name) {
+    private VirtualInterfaces.VirtualInterface open(String name) throws IOException {
         done.add("open " + name);
+        if (isNameTaken || devices.stream().anyMatch(Device::isInUse)) {
+            throw new IOException("Device or resource busy");
+        }
         Device device = new Device();
         devices.add(device);
         return device;
@@ -60,10 +68,18 @@ class NozzleServiceTest {
         final List<String> toKernel = new ArrayList<>();
         private volatile boolean isClosed;
 
+        final CompletableFuture<Thread> reader = new CompletableFuture<>();
+
+        /** The kernel keeps a closed interface until its reader has left poll(2). */
+        boolean isInUse() {
+            return reader.isDone() && reader.join().isAlive();
+        }
+
         @Override
         public void await() {
+            reader.complete(Thread.currentThread());
             while (fromKernel.isEmpty() && !isClosed) {
-                Thread.onSpinWait();
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
             }
         }
 
@@ -149,6 +165,11 @@ class NozzleServiceTest {
         }
     }
 
+    @AfterEach
+    void stopReader() {
+        service.detach();
+    }
+
     @Test
     void theInterfaceIsSetUpAndTakenDownWithItsScripts() {
         service.attach(new Node(usual()));
@@ -198,6 +219,57 @@ class NozzleServiceTest {
         refusal = null;
         reload(usual());
         assertFalse(devices.get(1).isClosed);
+    }
+
+    @Test
+    @Timeout(60)
+    void reloadWaitsForTheReaderOfThePreviousInterface() throws Exception {
+        service.attach(new Node(usual()));
+        devices.get(0).reader.get();
+        reload(file("name", "noz0", "ipaddr", "10.8.0.0", "ipprefix", "24"));
+        assertTrue(done.contains("ip address add 10.8.0.3/24 dev noz0"), done.toString());
+    }
+
+    @Test
+    void failedCreationIsRetriedWithBackoff() {
+        isNameTaken = true;
+        Node node = new Node(usual());
+        service.attach(node);
+        for (long delayMillis : new long[] {100, 200, 400, 800, 1600, 3200, 6400, 12_800, 25_600, 30_000, 30_000}) {
+            done.clear();
+            node.loop.advanceMillis(delayMillis - 1);
+            assertEquals(List.of(), done);
+            node.loop.advanceMillis(1);
+            assertEquals(List.of("open noz0"), done);
+        }
+        isNameTaken = false;
+        node.loop.advanceMillis(30_000);
+        assertTrue(done.contains("ip link set dev noz0 up"), done.toString());
+        assertEquals(0, node.loop.runningTimers());
+    }
+
+    @Test
+    void retriesEndWithTheSectionAndWithTheNode() {
+        isNameTaken = true;
+        Node node = new Node(usual());
+        service.attach(node);
+        reload(file());
+        node.loop.advanceMillis(60_000);
+        reload(usual());
+        service.detach();
+        node.loop.advanceMillis(60_000);
+        assertEquals(List.of("open noz0", "open noz0"), done);
+    }
+
+    @Test
+    @Timeout(60)
+    void reloadRecreatesAnInterfaceThatHasFailed() throws Exception {
+        service.attach(new Node(usual()));
+        Thread reader = devices.get(0).reader.get();
+        devices.get(0).close();
+        reader.join();
+        reload(usual());
+        assertEquals(2, devices.size());
     }
 
     @Test
