@@ -154,8 +154,8 @@ public final class SamComponent implements Sam {
     void bindMap(Icmap newMap) {
         map = newMap;
         surroundings.onLoop(supervisor::mapChanged);
-        CmapTrack track =
-                newMap.trackAll(SECTION, EnumSet.allOf(CmapEvent.Kind.class), loop, event -> readConfiguration());
+        CmapTrack track = newMap.trackAll(
+                SECTION, EnumSet.allOf(CmapEvent.Kind.class), surroundings::onLoop, event -> readConfiguration());
         keep(newMap, track);
     }
 

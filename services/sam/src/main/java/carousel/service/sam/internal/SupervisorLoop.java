@@ -93,13 +93,22 @@ final class SupervisorLoop implements EventLoop {
 
     @Override
     public void execute(Runnable task) {
+        if (!tryExecute(task)) {
+            throw new RejectedExecutionException("the supervisor has ended");
+        }
+    }
+
+    /** Rejects a task without an exception: events that arrive while the node stops are normal. */
+    @Override
+    public boolean tryExecute(Runnable task) {
         synchronized (tasks) {
             if (closed) {
-                throw new RejectedExecutionException("the supervisor has ended");
+                return false;
             }
             tasks.add(task);
         }
         selector.wakeup(); // also on the thread itself: it is about to wait
+        return true;
     }
 
     /** Asks something on the loop. The answer, or what is thrown there, comes on another thread: who waits for it may do there what he likes. */
