@@ -9,7 +9,6 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,9 +40,7 @@ final class ChildServer implements AutoCloseable {
         server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         try {
             server.bind(UnixDomainSocketAddress.of(socket));
-            Path next = folder.resolve(ADDRESS + ".new");
-            Files.writeString(next, socket.toString());
-            Files.move(next, folder.resolve(ADDRESS), StandardCopyOption.ATOMIC_MOVE);
+            StateFiles.update(folder.resolve(ADDRESS), socket.toString().getBytes(StandardCharsets.UTF_8));
             loop.watch(server, SelectionKey.OP_ACCEPT, this::accept);
         } catch (IOException e) {
             close();

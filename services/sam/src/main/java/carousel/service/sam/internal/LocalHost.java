@@ -1,13 +1,14 @@
 package carousel.service.sam.internal;
 
+import carousel.api.process.ChildProcesses;
 import carousel.api.sam.Application;
 import carousel.api.sam.Health;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
@@ -16,9 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** This machine. Each application has a folder with its output, below the node's state. */
 final class LocalHost implements Host {
+    private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final String FOLDER = "CAROUSEL_SAM";
     private static final String INSTANCE = "CAROUSEL_SAM_INSTANCE";
 
@@ -31,6 +35,12 @@ final class LocalHost implements Host {
     private static final String GUARD_PROGRAM = ".guard.sh";
 
     private static final String CLIENT = ".carousel-sam-client.jar";
+
+    /** The variables that select a program's encoding, in order of precedence. */
+    private static final List<String> LOCALE_VARIABLES = List.of("LC_ALL", "LC_CTYPE", "LANG");
+
+    /** The encoding in which this JVM passes arguments and environment. The locale at its start decides it. */
+    private static final Charset PROCESS_ENCODING = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
 
     private final Path folder;
 
@@ -54,15 +64,12 @@ final class LocalHost implements Host {
         unpack("/carousel-sam-client.jar", CLIENT);
     }
 
-    /** In one step: applications may have the one before open. */
     private void unpack(String resource, String name) throws IOException {
         try (InputStream content = LocalHost.class.getResourceAsStream(resource)) {
             if (content == null) {
                 throw new IOException("the bundle has no " + resource);
             }
-            Path next = folder.resolve(name + ".new");
-            Files.copy(content, next, StandardCopyOption.REPLACE_EXISTING);
-            Files.move(next, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            StateFiles.update(folder.resolve(name), content.readAllBytes());
         }
     }
 
@@ -91,6 +98,10 @@ final class LocalHost implements Host {
 
     @Override
     public @Nullable String problem(Application application) {
+        if (!isEncodable(application, PROCESS_ENCODING)) {
+            return "its settings have characters that the node's encoding " + PROCESS_ENCODING
+                    + " lacks; start the node with LC_ALL=C.UTF-8";
+        }
         Path home = application.folder();
         if (home != null && !Files.isDirectory(home)) {
             return "its folder " + home + (Files.exists(home) ? " is a file" : " is not there");
@@ -102,6 +113,17 @@ final class LocalHost implements Host {
         return problem == null && application.health() instanceof Health.Command command
                 ? problem(application, command.words().get(0))
                 : problem;
+    }
+
+    /** Returns whether arguments and environment arrive intact. Java would silently replace characters by "?". */
+    static boolean isEncodable(Application application, Charset encoding) {
+        List<String> strings = new ArrayList<>(application.command());
+        strings.addAll(application.environment().keySet());
+        strings.addAll(application.environment().values());
+        if (application.health() instanceof Health.Command command) {
+            strings.addAll(command.words());
+        }
+        return strings.stream().allMatch(encoding.newEncoder()::canEncode);
     }
 
     private @Nullable String problem(Application application, String program) {
@@ -120,7 +142,8 @@ final class LocalHost implements Host {
                 return null;
             }
         }
-        return "there is no program " + program + " in " + path;
+        return "there is no program " + program + " in "
+                + (application.environment().containsKey("PATH") ? "the PATH of its environment" : path);
     }
 
     @Override
@@ -131,6 +154,12 @@ final class LocalHost implements Host {
         }
         String name = application.name();
         Files.createDirectories(folder.resolve(name));
+        if (application.warningSignal().equals("QUIT") && !ChildProcesses.canResetSignals()) {
+            LOG.warn(
+                    "{} may start with its warn_signal QUIT blocked, because /usr/bin/env lacks --default-signal."
+                            + " Install GNU coreutils 8.31 or newer, or choose another signal.",
+                    name);
+        }
         ProcessBuilder builder = command(application, application.command(), guardId)
                 .redirectErrorStream(true)
                 .redirectOutput(
@@ -151,14 +180,28 @@ final class LocalHost implements Host {
     ProcessBuilder command(Application application, List<String> words, long guardId) {
         List<String> command = new ArrayList<>(List.of("setsid")); // a process group of its own, under the same id
         command.addAll(words);
-        ProcessBuilder builder = new ProcessBuilder(command)
+        ProcessBuilder builder = ChildProcesses.builder(command)
                 .directory(home(application).toFile())
                 .redirectInput(new File("/dev/null"));
         Map<String, String> environment = builder.environment();
+        if (words.get(0).equals(java.toString())
+                && LOCALE_VARIABLES.stream().noneMatch(application.environment()::containsKey)) {
+            useLocaleOfNode(environment);
+        }
         environment.putAll(application.environment());
         environment.put(FOLDER, folder.resolve(application.name()).toString());
         environment.put(GUARD, mark(application.name()) + guardId);
         return builder;
+    }
+
+    /** A JVM decodes its arguments by its locale, so a {@code class} needs the locale in which they were encoded. */
+    private static void useLocaleOfNode(Map<String, String> environment) {
+        for (String name : LOCALE_VARIABLES) {
+            String value = System.getenv(name);
+            if (value != null) {
+                environment.put(name, value);
+            }
+        }
     }
 
     private OutputFile output(String name) {
@@ -168,8 +211,8 @@ final class LocalHost implements Host {
     @Override
     public Process startGuard(String name) throws IOException {
         // in a session of its own: Ctrl-C at the node's terminal is not for it
-        ProcessBuilder builder = new ProcessBuilder(
-                        "setsid", "sh", folder.resolve(GUARD_PROGRAM).toString(), mark(name))
+        ProcessBuilder builder = ChildProcesses.builder(
+                        List.of("setsid", "sh", folder.resolve(GUARD_PROGRAM).toString(), mark(name)))
                 .directory(folder.toFile())
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD);

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -415,5 +416,29 @@ class RealProcessesTest {
         String problem = host.problem(Application.of("app", List.of("no-such-program")));
         assertTrue(String.valueOf(problem).startsWith("there is no program no-such-program in "), problem);
         assertFalse(Files.exists(folder.resolve("sam/app")));
+    }
+
+    @Test
+    void applicationsStartWithAnEmptySignalMask() throws Exception {
+        add(Application.of("app", List.of("grep", "SigBlk", "/proc/self/status"))
+                .withPolicy(Recovery.QUIT, false, false));
+        await("app", status -> status.state() == State.STOPPED);
+        assertEquals("SigBlk:\t0000000000000000\n", output("app"));
+    }
+
+    @Test
+    void unchangedFilesAreNotWrittenAgain() throws IOException {
+        // A directory in the place of the temporary file makes every write fail, as a full disk does.
+        for (String name : List.of(".guard.sh.new", ".carousel-sam-client.jar.new")) {
+            Files.createDirectory(host.folder().resolve(name));
+        }
+        assertEquals(host.folder(), new LocalHost(host.folder()).folder());
+    }
+
+    @Test
+    void detectsArgumentsThatTheEncodingCannotRepresent() {
+        Application application = Application.of("app", List.of("ls", "/srv/m\u00fcller"));
+        assertFalse(LocalHost.isEncodable(application, StandardCharsets.US_ASCII));
+        assertTrue(LocalHost.isEncodable(application, StandardCharsets.UTF_8));
     }
 }
