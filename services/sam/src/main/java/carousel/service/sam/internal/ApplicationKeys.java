@@ -109,7 +109,8 @@ final class ApplicationKeys {
     private Application parse() {
         keys.forEach((key, value) -> {
             if ((key + value).indexOf(0) >= 0) {
-                throw new IllegalArgumentException("its " + key + " has a zero byte, which no program can be given");
+                throw new IllegalArgumentException(
+                        "its " + key.split("=", 2)[0] + " has a zero byte, which no program can be given");
             }
         });
         String name = keys.getOrDefault("name", "");
@@ -191,8 +192,8 @@ final class ApplicationKeys {
             if (key.startsWith(ENVIRONMENT)) {
                 String name = key.substring(ENVIRONMENT.length());
                 if (name.isEmpty() || name.contains("=")) {
-                    throw new IllegalArgumentException(
-                            "its environment has the name \"" + name + "\", expected one character or more without =");
+                    throw new IllegalArgumentException("its environment has the name \""
+                            + name.replaceAll("(?s)=.+", "=...") + "\", expected one character or more without =");
                 }
                 environment.put(name, value);
             }
@@ -217,8 +218,10 @@ final class ApplicationKeys {
         if (address != null) {
             return new Health.Address(address);
         }
-        throw new IllegalArgumentException("its health is \"" + text
-                + "\", expected alive, heartbeat, command with a command behind it, or an address with http or https");
+        // Anything but a single word may be a URL or a command with a password.
+        String shown = text.matches("[a-zA-Z]*") ? "\"" + text + "\"" : "invalid";
+        throw new IllegalArgumentException("its health is " + shown
+                + ", expected alive, heartbeat, command with a command behind it, or an address with http or https");
     }
 
     private static @Nullable URI address(String text) {

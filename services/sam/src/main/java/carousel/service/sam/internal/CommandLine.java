@@ -46,7 +46,7 @@ final class CommandLine {
             }
         }
         if (quote != 0) {
-            throw new IllegalArgumentException("a quote (" + quote + ") has no end in \"" + line + "\"");
+            throw new IllegalArgumentException("a quote (" + quote + ") has no end");
         }
         if (isWord) {
             words.add(word.toString());

@@ -45,7 +45,8 @@ final class LocalProbes implements Probes, AutoCloseable {
                     ? succeeds(host.command(application, command.words(), guardId), patienceMillis)
                     : application.health() instanceof Health.Address address && answers(address, patienceMillis);
         } catch (IOException e) {
-            LOG.debug("{} does not answer: {}", application.name(), e.getMessage());
+            // The message may contain the URL, and with it a password.
+            LOG.debug("{} does not answer: {}", application.name(), e.getClass().getName());
             return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
