@@ -98,6 +98,7 @@ final class Conversation implements ChildListener {
         Child starter = waiting;
         if (isQuorate && starter != null) {
             waiting = null;
+            owner.standing().heard(); // The time in the keys is as old as the wait.
             instance.work();
             starter.send(Frame.done(Kind.START));
         }

@@ -7,6 +7,7 @@ import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.Health;
 import carousel.api.sam.Recovery;
 import java.nio.ByteBuffer;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -23,6 +24,13 @@ final class Instance {
 
     /** An exit status above it tells the number of a signal. */
     private static final int SIGNALLED = 128;
+
+    private static final int MAX_SIGNAL = 64;
+
+    /** CHLD, CONT, STOP, TSTP, TTIN, TTOU, URG and WINCH never terminate a process. */
+    private static final Set<Integer> HARMLESS_SIGNALS = Set.of(17, 18, 19, 20, 21, 22, 23, 28);
+
+    private static final String NO_QUORUM = "may not work without quorum";
 
     /** The application behind it. */
     interface Owner {
@@ -167,7 +175,22 @@ final class Instance {
             return fault;
         }
         int status = process.exitValue();
-        return status > SIGNALLED ? "was killed by signal " + (status - SIGNALLED) : "ended with status " + status;
+        int signal = status - SIGNALLED;
+        // Java reports a signal as such a status, so an exit with the same number cannot be distinguished.
+        return signal > 0 && signal <= MAX_SIGNAL && !HARMLESS_SIGNALS.contains(signal)
+                ? "was killed by signal " + signal
+                : "ended with status " + status;
+    }
+
+    /**
+     * Returns whether the process, which is gone, responded to its warning signal with a clean stop. libsam does not
+     * report a failure to the watchdog after {@code sam_stop}. For an application without that call, the equivalent is
+     * status 0 after a loss of quorum.
+     */
+    boolean hasStoppedCleanlyWhenWarned() {
+        return settings.health() instanceof Health.Heartbeat
+                ? !fault.isEmpty() && hasWorked && !isWatched
+                : fault.equals(NO_QUORUM) && process.exitValue() == 0;
     }
 
     // ---- signs of health
@@ -190,7 +213,9 @@ final class Instance {
     /** It is not watched any more; one that was told to end still has to, and one that has ended has nothing to say about the next. */
     void rest() {
         isWatched = false;
-        if (!isEnding) {
+        if (isEnding) {
+            owner.standing().unmonitored();
+        } else {
             deadline.cancel();
             owner.standing().to(State.STARTING);
         }
@@ -241,7 +266,10 @@ final class Instance {
         conversation.quorumChanged(isQuorate);
         boolean needsIt = isWatched || !(settings.health() instanceof Health.Heartbeat);
         if (!isQuorate && settings.needsQuorum() && needsIt) {
-            fail("may not work without quorum");
+            if (isProbed()) {
+                owner.standing().unmonitored(); // The probes end here.
+            }
+            fail(NO_QUORUM);
         }
     }
 

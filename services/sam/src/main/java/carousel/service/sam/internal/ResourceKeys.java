@@ -50,8 +50,8 @@ final class ResourceKeys {
         writeAll();
     }
 
-    /** The supervisor goes. Until another comes nobody hears the application, which the watchdog shall not take for silence. */
-    void left() {
+    /** Shows that no signs of health are recorded from now on, so that the watchdog does not expect any. */
+    void unmonitored() {
         if (state.equals(RUNNING)) {
             show(State.STARTING);
         }
@@ -87,7 +87,7 @@ final class ResourceKeys {
     void show(State next) {
         if (next == State.STOPPED) {
             delete();
-        } else if (pid != 0 && next != State.STOPPING) {
+        } else if (pid != 0) {
             state = word(next);
             write("state", CmapValue.of(state));
         }

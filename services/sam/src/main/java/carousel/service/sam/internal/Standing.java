@@ -34,10 +34,17 @@ final class Standing {
         }
     }
 
-    /** Another supervisor goes on from here. */
-    void left() {
+    /** Reports that no signs of health are recorded from now on, although the state does not change yet. */
+    void unmonitored() {
         if (keys != null) {
-            keys.left();
+            keys.unmonitored();
+        }
+    }
+
+    /** Deletes the keys, so that the watchdog ignores the states that follow until the next start. */
+    void unregister() {
+        if (keys != null) {
+            keys.show(State.STOPPED);
         }
     }
 

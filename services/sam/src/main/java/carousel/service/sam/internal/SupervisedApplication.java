@@ -160,7 +160,7 @@ final class SupervisedApplication implements Instance.Owner {
                 new CorosyncException(CorosyncStatus.LIBRARY, "The supervisor of " + settings.name() + " has ended.");
         awaitingEnd.forEach(end -> end.completeExceptionally(reason));
         awaitingEnd.clear();
-        standing.left();
+        standing.unmonitored();
         return new Memory(
                 standing.state(),
                 stateAfter,
@@ -265,7 +265,10 @@ final class SupervisedApplication implements Instance.Owner {
             surroundings
                     .host()
                     .lastLines(settings.name())
-                    .forEach(line -> LOG.warn("{} has written: {}", settings.name(), line));
+                    .forEach(line -> LOG.warn("{} has written: {}", settings.name(), Secrets.mask(line, settings)));
+            if (settings.recovery() == Recovery.QUIT && ended.hasStoppedCleanlyWhenWarned()) {
+                standing.unregister();
+            }
             failed(ended.failure(), ended.ranMillis(), ended.isFinal(), 0);
         }
         List<CompletableFuture<Void>> awaiting = List.copyOf(awaitingEnd);

@@ -1,6 +1,7 @@
 package carousel.service.sam.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapValue;
@@ -17,6 +18,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the map shows of an application. The order of keys was seen with libsam 3.1.7 and a daemon. */
 class KeysOfApplicationsTest {
@@ -136,5 +140,82 @@ class KeysOfApplicationsTest {
         supervisor.mapChanged();
         assertEquals(before, machine.map.keys);
         assertEquals(4, before.size());
+    }
+
+    private String shownState() {
+        return String.valueOf(machine.map.get(PREFIX + "101.state"));
+    }
+
+    private void quorum(boolean isQuorate) {
+        machine.isQuorate = isQuorate;
+        supervisor.quorumChanged(isQuorate);
+        machine.loop.run();
+    }
+
+    /** Starts an application that needs quorum, is not restarted, and exits only when the test says so. */
+    private void runUntilQuorumIsLost(Health health) throws IOException {
+        machine.isPolite = false;
+        machine.isHealthy = true;
+        quorum(true);
+        supervisor.add(BEATING.withHealth(health, 1000).withPolicy(Recovery.QUIT, true, true));
+        machine.loop.run();
+        if (health instanceof Health.Heartbeat) {
+            say(Kind.START);
+        }
+        assertEquals("running", shownState());
+        quorum(false);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stop", "remove", "shutdown"})
+    void showStoppedAsSoonAsTheApplicationIsAskedToStop(String cause) throws IOException {
+        machine.isPolite = false;
+        add(Recovery.QUIT);
+        say(Kind.START);
+        var unused = switch (cause) {
+            case "stop" -> supervisor.stop("app");
+            case "remove" -> supervisor.remove("app");
+            default -> supervisor.stopAll(5000);
+        };
+        assertEquals("stopped", shownState());
+        machine.loop.advanceMillis(5000);
+        assertEquals(Map.of(), machine.map.keys);
+        assertFalse(events.contains("state=failed"), events::toString);
+    }
+
+    @Test
+    void timeIsUpdatedWhenQuorumArrives() throws IOException {
+        supervisor.add(BEATING.withPolicy(Recovery.QUIT, true, true));
+        say(Kind.START);
+        machine.loop.advanceMillis(60_000);
+        events.clear();
+        quorum(true);
+        assertEquals(List.of("last_updated", "state=running"), events);
+    }
+
+    @Test
+    void callOfStopAfterALossOfQuorumIsNoFailureForTheWatchdog() throws IOException {
+        runUntilQuorumIsLost(new Health.Heartbeat());
+        say(Kind.STOP);
+        assertEquals("stopped", shownState());
+        machine.end(143);
+        assertEquals(Map.of(), machine.map.keys);
+        assertEquals(State.FAILED, state());
+    }
+
+    @Test
+    void exitWithoutStopAfterALossOfQuorumIsAFailureAsWithLibsam() throws IOException {
+        runUntilQuorumIsLost(new Health.Heartbeat());
+        machine.end(0);
+        assertEquals("failed", shownState());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, null", "143, failed"})
+    void statusOfAProbedApplicationDecidesAfterALossOfQuorum(int status, String shown) throws IOException {
+        runUntilQuorumIsLost(new Health.Command(List.of("probe")));
+        assertEquals("stopped", shownState());
+        machine.end(status);
+        assertEquals(shown, shownState());
     }
 }

@@ -21,6 +21,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of applications, on a clock and with processes of the test's own. */
 class SupervisorTest {
@@ -384,5 +386,13 @@ class SupervisorTest {
         assertEquals(State.STOPPED, state());
         assertTrue(machine.processes.entrySet().stream()
                 .noneMatch(process -> process.getValue().isAlive() && !machine.guards.contains(process.getKey())));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {128, 145, 156, 193, 255})
+    void statusThatNoSignalCausesIsReportedAsAStatus(int status) {
+        add(PLAIN);
+        machine.end(status);
+        assertEquals("ended with status " + status, status().lastFailure());
     }
 }
