@@ -25,6 +25,11 @@ abstract class MachineService implements ClusterService {
     /** One of them goes, or another comes; on the loop. Called also when nothing was begun. */
     abstract void end();
 
+    /** Called on the loop after {@link #end}, when the service leaves its node. */
+    void detached() {
+        // Most state depends on the map and is released in end().
+    }
+
     final void bind(Icmap newMap) {
         map = newMap;
         onLoop(this::restart);
@@ -65,6 +70,7 @@ abstract class MachineService implements ClusterService {
     public final void detach() {
         context = null;
         end();
+        detached();
     }
 
     @Override
@@ -93,7 +99,7 @@ abstract class MachineService implements ClusterService {
     }
 
     @Override
-    public final void synchronised() {
+    public void synchronised() {
         // it did not wait for that
     }
 

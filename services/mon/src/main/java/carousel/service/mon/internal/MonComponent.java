@@ -5,9 +5,21 @@ import carousel.api.os.Watchdogs;
 import carousel.api.service.ClusterService;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.bundle.Capability;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -17,6 +29,8 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Gives the engine its services 6 and 7. */
 @Component(
@@ -26,9 +40,59 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 @Capability(namespace = ClusterService.NAMESPACE, attribute = "name=mon")
 @Capability(namespace = ClusterService.NAMESPACE, attribute = "name=wd")
 public final class MonComponent {
+    private static final Logger LOG = LoggerFactory.getLogger("WD");
+    private static final String EXPIRY = "carousel.watchdog.expiry";
+    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+
+    /** Limits the wait for a stalled disk. The device itself is closed before the disk is accessed. */
+    private static final long WORKER_TIMEOUT_SECONDS = 2;
+
+    private final ExecutorService worker = Executors.newSingleThreadExecutor(task -> {
+        Thread thread = new Thread(task, "carousel-watchdog");
+        thread.setDaemon(true);
+        return thread;
+    });
     private final MonService monitoring = new MonService(new MachineReadings(Path.of("/proc")));
-    private final WatchdogService watchdog = new WatchdogService();
+    private final WatchdogService watchdog;
     private List<ServiceRegistration<ClusterService>> registrations = List.of();
+
+    /**
+     * Called by DS.
+     *
+     * @param exitStatus the launcher's; null in a framework of another program
+     */
+    @Activate
+    public MonComponent(
+            BundleContext bundle,
+            @Reference(target = "(carousel.exit.status=true)", cardinality = ReferenceCardinality.OPTIONAL) @Nullable
+                    IntSupplier exitStatus) {
+        Bundle framework = bundle.getBundle(Constants.SYSTEM_BUNDLE_ID);
+        watchdog = new WatchdogService(new NodeProcess(
+                worker,
+                BOOT_ID,
+                () -> framework.getState() == Bundle.STOPPING,
+                exitStatus == null ? () -> 0 : exitStatus,
+                expiry(framework.getBundleContext())));
+    }
+
+    /** Returns {@link NodeProcess#expiry}. It is a service of the framework itself, which outlives this bundle. */
+    @SuppressWarnings({"unchecked", "rawtypes"}) // Only this method registers the service.
+    private static AtomicReference<@Nullable Runnable> expiry(BundleContext system) {
+        try {
+            for (ServiceReference<AtomicReference> reference :
+                    system.getServiceReferences(AtomicReference.class, "(" + EXPIRY + "=true)")) {
+                AtomicReference found = system.getService(reference);
+                if (found != null) {
+                    return found;
+                }
+            }
+        } catch (InvalidSyntaxException e) {
+            throw new AssertionError(e);
+        }
+        AtomicReference<@Nullable Runnable> expiry = new AtomicReference<>();
+        system.registerService(AtomicReference.class, expiry, FrameworkUtil.asDictionary(Map.of(EXPIRY, true)));
+        return expiry;
+    }
 
     /** Called by DS when it has bound what is there: the watchdog looks for its device once. */
     @Activate
@@ -40,8 +104,12 @@ public final class MonComponent {
 
     /** Called by DS. */
     @Deactivate
-    void deactivate() {
+    void deactivate() throws InterruptedException {
         registrations.forEach(ServiceRegistration::unregister);
+        worker.shutdown();
+        if (!worker.awaitTermination(WORKER_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            LOG.warn("The state directory does not respond, so the next start may open the watchdog late.");
+        }
     }
 
     @Reference(

@@ -23,8 +23,8 @@ final class Resource {
     static final String PREFIX = "resources.system.";
 
     private static final long DEFAULT_PERIOD_MILLIS = 3000;
-    private static final long SHORTEST_PERIOD_MILLIS = 500;
-    private static final long LONGEST_PERIOD_MILLIS = 120_000;
+    static final long MIN_PERIOD_MILLIS = 500;
+    static final long MAX_PERIOD_MILLIS = 120_000;
 
     private enum State {
         STOPPED,
@@ -103,10 +103,13 @@ final class Resource {
         }
     }
 
+    static boolean isValidPeriod(long millis) {
+        return millis >= MIN_PERIOD_MILLIS && millis <= MAX_PERIOD_MILLIS;
+    }
+
     private long periodMillis() {
         if (map.get(prefix + "poll_period") instanceof CmapValue.IntegerValue period
-                && period.number() >= SHORTEST_PERIOD_MILLIS
-                && period.number() <= LONGEST_PERIOD_MILLIS) {
+                && isValidPeriod(period.number())) {
             return period.number();
         }
         return DEFAULT_PERIOD_MILLIS;
@@ -120,16 +123,18 @@ final class Resource {
             max = limit;
             to(State.RUNNING, "config_changed");
             read();
-        } else if (state != State.STOPPED) {
-            if (value == null) {
-                LOG.warn("resource \"{}\" deleted from cmap!", name);
-            }
-            to(State.STOPPED, "config_changed");
+            return;
         }
+        if (value != null) {
+            LOG.warn("{}max is {}, expected a string with a number; the resource is not monitored.", prefix, value);
+        } else if (state != State.STOPPED) {
+            LOG.warn("resource \"{}\" deleted from cmap!", name);
+        }
+        to(State.STOPPED, "config_changed");
     }
 
     /** A daemon takes text only, which is what a file has. */
-    private static @Nullable Double limit(@Nullable CmapValue value) {
+    static @Nullable Double limit(@Nullable CmapValue value) {
         if (!(value instanceof CmapValue.StringValue text)) {
             return null;
         }

@@ -3,11 +3,14 @@ package carousel.service.mon.internal;
 import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.Icmap;
+import carousel.api.log.Priority;
 import carousel.api.loop.EventLoop;
 import carousel.api.os.Watchdogs;
+import carousel.api.service.NodeFailureListener;
 import carousel.api.service.ServiceContext;
 import java.io.IOException;
 import java.util.EnumSet;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -20,24 +23,34 @@ import org.slf4j.LoggerFactory;
  * Service 7: keeps a watchdog device from restarting the machine as long as the node's loop turns and no resource has failed, and does what else a resource's
  * {@code recovery} asks for (services reference 8).
  */
-final class WatchdogService extends MachineService {
+final class WatchdogService extends MachineService implements NodeFailureListener {
     private static final Logger LOG = LoggerFactory.getLogger("WD");
     private static final int SERVICE_ID = 7;
     private static final String PREFIX = "resources.";
-    private static final Pattern RESOURCE = Pattern.compile("(resources\\.(?:system|process)\\.\\w+\\.)(\\w+)");
+    private static final Pattern RESOURCE = Pattern.compile("(resources\\.(?:system|process)\\.[^.]+\\.)([^.]+)");
 
+    /** The keys that a monitor updates regularly. A change of any other key restarts the resource's timer. */
+    private static final Set<String> READINGS = Set.of("last_updated", "current");
+
+    private final NodeProcess process;
     private volatile @Nullable Watchdogs watchdogs;
 
     // All that follows is the loop's.
     private final SortedMap<String, WatchedResource> resources = new TreeMap<>();
     private @Nullable CmapTrack track;
-    private @Nullable TickledDevice device;
+
+    /** Null without a watchdog. It does not depend on the map, so a replacement of the map does not affect it. */
+    private @Nullable WatchdogDevice device;
+
+    private boolean hasJoined;
+    private boolean hasFailed;
 
     /** A device is configured, and nobody is there to open it. */
     private boolean isAwaitingSystem;
 
-    WatchdogService() {
+    WatchdogService(NodeProcess process) {
         super(LOG);
+        this.process = process;
     }
 
     /** Who can open devices is there. An open one stays as it is. */
@@ -59,58 +72,74 @@ final class WatchdogService extends MachineService {
     @Override
     void begin(ServiceContext node, Icmap keys) {
         EventLoop loop = node.loop();
-        int timeoutSeconds = TickledDevice.timeoutSeconds(keys);
-        if (TickledDevice.isWanted(keys)) {
-            Watchdogs system = watchdogs;
-            isAwaitingSystem = system == null;
-            device = system == null ? null : TickledDevice.open(keys, timeoutSeconds, system, loop);
-        }
-        if (isAwaitingSystem) {
-            LOG.warn("The watchdog is not opened: the bundle carousel.native does not run.");
+        WatchdogSettings settings = WatchdogSettings.read(keys);
+        String path = settings.device();
+        if (path != null && device == null) {
+            startDevice(path, settings.timeoutSeconds(), node);
         }
         keys.entries(PREFIX).keySet().forEach(key -> {
             Matcher matcher = RESOURCE.matcher(key);
-            if (matcher.matches()) {
-                resource(matcher.group(1), keys, loop);
+            if (matcher.matches() && matcher.group(2).equals("state")) {
+                add(matcher.group(1), keys, loop);
             }
         });
-        resources.values().forEach(WatchedResource::configure);
         if (resources.values().stream().noneMatch(WatchedResource::isWatched)) {
             LOG.info("no resources configured.");
         }
         track = keys.trackAll(PREFIX, EnumSet.allOf(CmapEvent.Kind.class), loop, event -> changed(event, keys, loop));
     }
 
-    private WatchedResource resource(String prefix, Icmap keys, EventLoop loop) {
-        return resources.computeIfAbsent(prefix, unused -> new WatchedResource(prefix, keys, loop, this::recover));
+    private void startDevice(String path, int timeoutSeconds, ServiceContext node) {
+        Watchdogs system = watchdogs;
+        if (process.expiry().get() != null) {
+            LOG.error(Priority.ALERT, "NOT tickling the watchdog!");
+        } else if (system == null) {
+            isAwaitingSystem = true;
+            LOG.warn("The watchdog is not opened: the bundle carousel.native does not run.");
+        } else {
+            WatchdogDevice started = new WatchdogDevice(
+                    path, timeoutSeconds, system, node.control().stateDirectory(), process, node.loop());
+            device = started;
+            started.start();
+        }
     }
 
+    private void add(String prefix, Icmap keys, EventLoop loop) {
+        WatchedResource resource = new WatchedResource(prefix, keys, loop, this::recover);
+        resources.put(prefix, resource);
+        resource.start();
+    }
+
+    /** As in Corosync, a resource exists as long as its key {@code state} does. */
     private void changed(CmapEvent event, Icmap keys, EventLoop loop) {
         Matcher matcher = RESOURCE.matcher(event.key());
         if (!matcher.matches()) {
             return;
         }
         String prefix = matcher.group(1);
-        boolean isRecovery = matcher.group(2).equals("recovery");
-        if (isRecovery && event.kind() == CmapEvent.Kind.DELETE) {
-            WatchedResource gone = resources.remove(prefix);
-            if (gone != null) {
-                gone.stop();
+        String name = matcher.group(2);
+        boolean isDeleted = event.kind() == CmapEvent.Kind.DELETE;
+        WatchedResource known = resources.get(prefix);
+        if (known == null) {
+            if (name.equals("state") && !isDeleted) {
+                add(prefix, keys, loop);
             }
-        } else if (isRecovery) {
-            resource(prefix, keys, loop).configure();
-        } else if (matcher.group(2).equals("poll_period")) {
-            WatchedResource known = resources.get(prefix);
-            if (known != null && known.isWatched()) {
-                known.configure();
-            }
+        } else if (name.equals("state") && isDeleted) {
+            resources.remove(prefix);
+            known.stop();
+        } else if (!READINGS.contains(name)) {
+            known.changed();
         }
     }
 
+    static boolean stopsKeepalives(String recovery) {
+        return recovery.equals("watchdog") || recovery.equals("quit");
+    }
+
     private void recover(String how) {
-        TickledDevice open = device;
-        if (open != null && (how.equals("watchdog") || how.equals("quit"))) {
-            open.giveUp();
+        WatchdogDevice started = device;
+        if (started != null && stopsKeepalives(how)) {
+            process.expiry().compareAndSet(null, started::disarm);
         } else if (how.equals("reboot") || how.equals("shutdown")) {
             endMachine(how);
         }
@@ -143,10 +172,44 @@ final class WatchdogService extends MachineService {
         if (following != null) {
             following.close();
         }
-        TickledDevice open = device;
+    }
+
+    @Override
+    public void synchronised() {
+        hasJoined = true;
+    }
+
+    @Override
+    public void nodeFailed() {
+        WatchdogDevice started = device;
+        if (started != null) {
+            started.stop();
+        }
+        if (started != null || process.expiry().get() != null) {
+            LOG.error(Priority.ALERT, "The node has failed. The watchdog stays armed and will reset this machine.");
+            process.expiry().set(() -> {}); // Not even the shutdown of the process disarms it.
+        }
+        hasFailed = true;
+    }
+
+    @Override
+    void detached() {
+        // Corosync detects the errors of a start before it opens the device, so they must not reset the machine.
+        if (!hasFailed && hasJoined && process.exitStatus().getAsInt() != 0) {
+            nodeFailed();
+        }
+        WatchdogDevice started = device;
         device = null;
-        if (open != null) {
-            open.close();
+        hasJoined = false;
+        hasFailed = false;
+        if (started != null) {
+            started.stop();
+        }
+        Runnable expiry = process.expiry().get();
+        if (expiry == null && started != null) {
+            process.worker().execute(started::disarm);
+        } else if (expiry != null && process.isExiting().getAsBoolean()) {
+            process.worker().execute(expiry);
         }
     }
 

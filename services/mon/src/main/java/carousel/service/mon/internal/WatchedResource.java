@@ -5,6 +5,7 @@ import carousel.api.cmap.Icmap;
 import carousel.api.log.Priority;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -17,11 +18,12 @@ import org.slf4j.LoggerFactory;
 final class WatchedResource {
     private static final Logger LOG = LoggerFactory.getLogger("WD");
     private static final long DEFAULT_PERIOD_MILLIS = 6000;
-    private static final long SHORTEST_PERIOD_MILLIS = 500;
-    private static final long LONGEST_PERIOD_MILLIS = 120_000;
 
-    /** A quarter of the period is forgiven. */
-    private static final long FORGIVEN_PARTS = 4;
+    /** Corosync tolerates an update that is late by half of the period. */
+    private static final double TOLERATED_PERIODS = 1.5;
+
+    /** A resource in one of these states is not expected to update its keys. */
+    private static final Set<String> IDLE_STATES = Set.of("stopped", "waiting for quorum");
 
     private final String name;
     private final String prefix;
@@ -30,6 +32,7 @@ final class WatchedResource {
     private final Consumer<String> recovery;
     private final LoopTimer timer;
     private String state = "stopped";
+    private long lastPeriodMillis;
 
     /**
      * @param prefix of its keys, with the last dot
@@ -44,15 +47,27 @@ final class WatchedResource {
         this.timer = loop.newTimer(this::check);
     }
 
-    /** Its settings are there, or are different. */
-    void configure() {
+    /** Starts the checks of a new resource. The first check is late, so that its monitor has time to start. */
+    void start() {
         if (!isWatched()) {
-            timer.cancel();
-            LOG.warn("resource {} missing a recovery key.", name);
-            to("stopped", "config_changed");
-        } else {
+            LOG.info("resource {} missing a recovery key.", name);
+        }
+        schedule(Math.max(2 * periodMillis(), DEFAULT_PERIOD_MILLIS));
+    }
+
+    /** Restarts the timer after a change of the state or of a setting. The monitor gets time to adopt a new period. */
+    void changed() {
+        schedule(Math.max(lastPeriodMillis, periodMillis()));
+    }
+
+    private void schedule(long delayMillis) {
+        lastPeriodMillis = periodMillis();
+        if (isWatched() && !IDLE_STATES.contains(text("state"))) {
             to("running", "config_changed");
-            timer.start(TimeUnit.MILLISECONDS.toNanos(periodMillis()));
+            timer.start(TimeUnit.MILLISECONDS.toNanos(delayMillis));
+        } else {
+            timer.cancel();
+            to("stopped", "config_changed");
         }
     }
 
@@ -69,13 +84,15 @@ final class WatchedResource {
         return map.get(prefix + key) instanceof CmapValue.StringValue value ? value.text() : "";
     }
 
-    private long number(String key) {
-        return map.get(prefix + key) instanceof CmapValue.IntegerValue value ? value.number() : 0;
+    private long declaredPeriodMillis() {
+        return map.get(prefix + "poll_period") instanceof CmapValue.IntegerValue value
+                ? value.number()
+                : DEFAULT_PERIOD_MILLIS;
     }
 
     private long periodMillis() {
-        long period = number("poll_period");
-        return period >= SHORTEST_PERIOD_MILLIS && period <= LONGEST_PERIOD_MILLIS ? period : DEFAULT_PERIOD_MILLIS;
+        long period = declaredPeriodMillis();
+        return Resource.isValidPeriod(period) ? period : DEFAULT_PERIOD_MILLIS;
     }
 
     private void check() {
@@ -88,16 +105,35 @@ final class WatchedResource {
         }
     }
 
-    /** Only what runs is late; a period of 0 says that nobody tells anything. */
     private boolean isFailed() {
-        String told = text("state");
-        long periodMillis = number("poll_period");
-        long silentMillis = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - number("last_updated"));
-        if (told.equals("running") && periodMillis > 0 && silentMillis > periodMillis + periodMillis / FORGIVEN_PARTS) {
-            LOG.error("last_updated {} ms too late, period:{}.", silentMillis, periodMillis);
+        // Other threads stop resources and delete their keys, and the event may still be queued. Reading both
+        // keys from one snapshot keeps a clean stop from looking like a missing key.
+        var keys = map.entries(prefix);
+        if (!(keys.get(prefix + "state") instanceof CmapValue.StringValue reported)
+                || IDLE_STATES.contains(reported.text())) {
+            return false;
+        }
+        if (reported.text().equals("disabled")
+                || !(keys.get(prefix + "last_updated") instanceof CmapValue.IntegerValue updated)) {
             return true;
         }
-        return told.equals("failed");
+        // 0 is the initial value: the monitor has not started yet.
+        return updated.number() != 0
+                && (isLate(updated.number()) || reported.text().equals("failed"));
+    }
+
+    private boolean isLate(long updatedNanos) {
+        long declaredMillis = declaredPeriodMillis();
+        if (declaredMillis == 0) {
+            return false; // An application without health checks never updates its keys.
+        }
+        long periodMillis = Math.max(declaredMillis, periodMillis());
+        long silentMillis = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - updatedNanos);
+        long lateMillis = silentMillis - (long) (periodMillis * TOLERATED_PERIODS);
+        if (lateMillis > 0) {
+            LOG.error("last_updated {} ms too late, period:{}.", lateMillis, periodMillis);
+        }
+        return lateMillis > 0;
     }
 
     private void to(String next, String event) {

@@ -1,6 +1,7 @@
 package carousel.service.mon.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cmap.CmapValue;
@@ -8,20 +9,43 @@ import carousel.api.os.Watchdogs;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.FakeNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is done about resources that fail. Device and system are the test's: nothing here can restart a machine. */
 class WatchdogServiceTest {
     private static final String PROCESS = "resources.process.77.";
 
-    private final FakeNode node = new FakeNode(1, null);
+    @TempDir
+    Path directory;
+
+    private final FakeNode node = new FakeNode(1, null) {
+        @Override
+        public Path stateDirectory() {
+            return directory;
+        }
+    };
     private final FakeIcmap map = new FakeIcmap();
     private final List<String> done = new ArrayList<>();
-    private final WatchdogService service = new WatchdogService();
+    private AtomicReference<@Nullable Runnable> expiry = new AtomicReference<>();
+    private boolean isExiting;
+    private int exitStatus;
+    private int deviceSeconds;
+    private WatchdogService service;
 
     private final class FakeSystem implements Watchdogs, Watchdogs.Watchdog {
         @Override
@@ -35,7 +59,7 @@ class WatchdogServiceTest {
 
         @Override
         public int timeoutSeconds() {
-            return 0;
+            return deviceSeconds;
         }
 
         @Override
@@ -62,7 +86,31 @@ class WatchdogServiceTest {
     private final FakeSystem system = new FakeSystem();
 
     @BeforeEach
-    void offer() {
+    void setUp() throws IOException {
+        service = newService();
+        boot();
+    }
+
+    private void boot() throws IOException {
+        Files.writeString(directory.resolve("boot_id"), UUID.randomUUID() + "\n");
+        newProcess();
+    }
+
+    private void newProcess() {
+        expiry = new AtomicReference<>();
+        isExiting = false;
+        exitStatus = 0;
+        done.clear();
+        newBundle();
+    }
+
+    private WatchdogService newService() {
+        return new WatchdogService(new NodeProcess(
+                Runnable::run, directory.resolve("boot_id"), () -> isExiting, () -> exitStatus, expiry));
+    }
+
+    private void newBundle() {
+        service = newService();
         service.bind(map);
         service.bindSystem(system);
     }
@@ -71,6 +119,30 @@ class WatchdogServiceTest {
         map.set("resources.watchdog_device", CmapValue.of(device));
         map.set("resources.watchdog_timeout", CmapValue.unsigned32(2));
         service.attach(node);
+    }
+
+    private void shutDown() {
+        isExiting = true;
+        service.detach();
+    }
+
+    private void crash() {
+        service.nodeFailed();
+        shutDown();
+    }
+
+    private boolean sendsKeepalives() {
+        int before = Collections.frequency(done, "tickle");
+        node.loop.advanceMillis(1000);
+        return Collections.frequency(done, "tickle") > before;
+    }
+
+    private void failResource() {
+        process("watchdog", "failed");
+        node.loop.advanceMillis(6000);
+        assertFalse(sendsKeepalives());
+        map.deleteAll(PROCESS);
+        done.clear();
     }
 
     private void process(String recovery, String state) {
@@ -127,7 +199,7 @@ class WatchdogServiceTest {
         int tickled = done.size();
         node.loop.advanceMillis(10_000);
         assertEquals(tickled, done.size());
-        service.detach();
+        shutDown();
         assertEquals("close", done.get(done.size() - 1));
     }
 
@@ -142,7 +214,8 @@ class WatchdogServiceTest {
     @Test
     void systemIsAskedForWhatTheRecoverySays() {
         start("off");
-        process("reboot", "failed");
+        process("reboot", "running");
+        map.set(PROCESS + "state", CmapValue.of("failed"));
         node.loop.advanceMillis(1000);
         assertEquals(List.of("restart"), done);
         node.loop.advanceMillis(10_000);
@@ -155,5 +228,183 @@ class WatchdogServiceTest {
         map.delete(PROCESS + "recovery");
         assertEquals(List.of("restart", "power off"), done);
         assertEquals(0, node.loop.runningTimers());
+    }
+
+    @Test
+    void failureOfTheNodeLeavesTheDeviceArmed() {
+        start("/dev/fake");
+        service.nodeFailed();
+        node.loop.advanceMillis(10_000);
+        service.unbind(map);
+        shutDown();
+        assertEquals(List.of("open 2", "tickle"), done);
+    }
+
+    @Test
+    void failureOfTheNodeAfterThatOfAResourceLeavesTheDeviceArmed() {
+        start("/dev/fake");
+        failResource();
+        crash();
+        assertEquals(List.of(), done);
+    }
+
+    @Test
+    void fatalExitStatusLeavesTheDeviceArmed() {
+        start("/dev/fake");
+        service.synchronised();
+        exitStatus = 15;
+        shutDown();
+        assertEquals(List.of("open 2", "tickle"), done);
+    }
+
+    @Test
+    void failedStartDisarmsTheDevice() {
+        start("/dev/fake");
+        exitStatus = 18;
+        shutDown();
+        assertEquals(List.of("open 2", "tickle", "close"), done);
+    }
+
+    @Test
+    void replacementOfTheMapDoesNotInterruptTheKeepalives() {
+        start("/dev/fake");
+        service.unbind(map);
+        assertTrue(sendsKeepalives());
+        service.bind(map);
+        assertEquals(List.of("open 2", "tickle", "tickle"), done);
+    }
+
+    @Test
+    void restartsOfBundlesDoNotResumeTheKeepalives() {
+        start("/dev/fake");
+        failResource();
+        service.unbind(map);
+        service.bind(map);
+        node.loop.advanceMillis(10_000);
+        service.detach();
+        service.attach(node);
+        node.loop.advanceMillis(10_000);
+        service.detach();
+        newBundle();
+        service.attach(node);
+        node.loop.advanceMillis(10_000);
+        assertEquals(List.of(), done);
+        shutDown();
+        assertEquals(List.of("close"), done, "a clean shutdown disarms, as in Corosync");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 6, 120, 600})
+    void restartedProcessDoesNotOpenTheDeviceBeforeItsTimerHasExpired(int seconds) {
+        deviceSeconds = seconds;
+        start("/dev/fake");
+        crash();
+        newProcess();
+        start("/dev/fake");
+        node.loop.advanceMillis(2000L * seconds - 1);
+        assertEquals(List.of(), done);
+        node.loop.advanceMillis(1);
+        assertEquals(List.of("open 2", "tickle"), done);
+    }
+
+    @Test
+    void cleanStopOfTheRestartedProcessDoesNotForgetTheCrash() {
+        start("/dev/fake");
+        crash();
+        newProcess();
+        start("/dev/fake");
+        shutDown();
+        newProcess();
+        start("/dev/fake");
+        node.loop.advanceMillis(3999);
+        assertEquals(List.of(), done);
+    }
+
+    @Test
+    void opensTheDeviceImmediatelyAfterARebootOrACleanStop() throws IOException {
+        start("/dev/fake");
+        crash();
+        boot();
+        start("/dev/fake");
+        assertEquals(List.of("open 2", "tickle"), done);
+        shutDown();
+        try (Stream<Path> files = Files.list(directory)) {
+            assertEquals(List.of(directory.resolve("boot_id")), files.toList());
+        }
+        newProcess();
+        start("/dev/fake");
+        assertEquals(List.of("open 2", "tickle"), done);
+    }
+
+    @Test
+    void crashWithoutAnOpenDeviceDoesNotDelayTheNextStart() {
+        start("/dev/none");
+        crash();
+        newProcess();
+        start("/dev/fake");
+        assertEquals(List.of("open 2", "tickle"), done);
+    }
+
+    /** Each resource has been silent for the given time when it is checked for the first time. */
+    @ParameterizedTest
+    @CsvSource({
+        "running, 6000, 9000, false",
+        "running, 6000, 9001, true",
+        "unknown, 6000, 9001, true",
+        "disabled, 6000, 0, true",
+        "failed, 6000, 0, true",
+        "stopped, 6000, 99000, false",
+        "waiting for quorum, 6000, 99000, false",
+        "running, 0, 99000, false",
+        "running, 100, 9000, false",
+        "running, 100, 9001, true",
+        "running, 200000, 300000, false",
+        "running, 200000, 300001, true",
+    })
+    void toleratesHalfAPeriod(String state, long periodMillis, long silentMillis, boolean fails) {
+        start("off");
+        node.loop.advanceMillis(1_000_000);
+        process("reboot", state);
+        map.set(PROCESS + "poll_period", CmapValue.unsigned64(periodMillis));
+        long checkNanos = node.loop.nanoTime() + TimeUnit.SECONDS.toNanos(6);
+        map.set(
+                PROCESS + "last_updated",
+                CmapValue.unsigned64(checkNanos - TimeUnit.MILLISECONDS.toNanos(silentMillis)));
+        node.loop.advanceMillis(6000);
+        assertEquals(fails ? List.of("restart") : List.of(), done);
+    }
+
+    @Test
+    void resourceThatWasNeverUpdatedDoesNotFail() {
+        start("/dev/fake");
+        process("quit", "running");
+        map.set(PROCESS + "last_updated", CmapValue.unsigned64(0));
+        node.loop.advanceMillis(60_000);
+        assertTrue(sendsKeepalives());
+    }
+
+    @Test
+    void newResourceHasSixSecondsForItsFirstUpdate() {
+        start("off");
+        process("reboot", "running");
+        map.delete(PROCESS + "state");
+        map.delete(PROCESS + "last_updated");
+        map.set(PROCESS + "state", CmapValue.of("running"));
+        node.loop.advanceMillis(5999);
+        assertEquals(List.of(), done);
+        node.loop.advanceMillis(1);
+        assertEquals(List.of("restart"), done);
+    }
+
+    @Test
+    void changeOfTheStateRestartsTheTimer() {
+        start("off");
+        process("reboot", "waiting for quorum");
+        node.loop.advanceMillis(60_999);
+        map.set(PROCESS + "state", CmapValue.of("running"));
+        node.loop.advanceMillis(999);
+        assertEquals(List.of(), done);
+        node.loop.advanceMillis(1);
+        assertEquals(List.of("restart"), done);
     }
 }

@@ -1,0 +1,95 @@
+package carousel.service.mon.internal;
+
+import carousel.api.os.FileErrors;
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records in the state directory that the watchdog is armed, so that the next process can detect a crash. The marker is
+ * an empty file named {@code watchdog-armed.BOOT_ID.TIMEOUT}: it needs no block of a full disk and cannot be written
+ * halfway. It needs no fsync either, because it has no meaning after a reboot.
+ *
+ * <p>All methods access the disk and log their failures.
+ */
+final class ArmedMarker {
+    private static final Logger LOG = LoggerFactory.getLogger("WD");
+    private static final String PREFIX = "watchdog-armed.";
+
+    private final Path directory;
+    private final Path bootIdFile;
+
+    ArmedMarker(Path directory, Path bootIdFile) {
+        this.directory = directory;
+        this.bootIdFile = bootIdFile;
+    }
+
+    /** Returns the timeout of a watchdog that was armed since the last boot and not disarmed, or 0 if there is none. */
+    int armedTimeoutSeconds() {
+        String prefix = prefixOfThisBoot();
+        return markers().stream()
+                .map(marker -> marker.getFileName().toString())
+                .filter(name -> name.startsWith(prefix))
+                .map(name -> name.substring(prefix.length()))
+                .filter(seconds -> seconds.matches("[0-9]{1,9}"))
+                .mapToInt(Integer::parseInt)
+                .max()
+                .orElse(0);
+    }
+
+    /** Creates the marker, and then deletes all others. */
+    void write(int timeoutSeconds) {
+        Path marker = directory.resolve(prefixOfThisBoot() + timeoutSeconds);
+        try {
+            Files.write(marker, new byte[0]);
+            markers().stream().filter(other -> !other.equals(marker)).forEach(ArmedMarker::delete);
+        } catch (IOException e) {
+            LOG.error(
+                    "Cannot create {}: {}. If the node crashes and is restarted quickly, the watchdog may not reset"
+                            + " this machine. Repair the state directory and restart the node.",
+                    marker,
+                    FileErrors.reason(e));
+        }
+    }
+
+    void clear() {
+        markers().forEach(ArmedMarker::delete);
+    }
+
+    private static void delete(Path marker) {
+        try {
+            Files.deleteIfExists(marker);
+        } catch (IOException e) {
+            LOG.warn(
+                    "Cannot delete {}: {}. Delete it, or the next start may open the watchdog late.",
+                    marker,
+                    FileErrors.reason(e));
+        }
+    }
+
+    private List<Path> markers() {
+        List<Path> markers = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, PREFIX + "*")) {
+            files.forEach(markers::add);
+        } catch (IOException | DirectoryIteratorException e) {
+            LOG.warn("Cannot search {} for the marker of an armed watchdog: {}", directory, FileErrors.reason(e));
+        }
+        return markers;
+    }
+
+    private String prefixOfThisBoot() {
+        try {
+            return PREFIX + Files.readString(bootIdFile).strip() + ".";
+        } catch (IOException e) {
+            // Every marker then counts as one of this boot, which at worst delays the opening of the device.
+            LOG.debug("Cannot read {}: {}", bootIdFile, FileErrors.reason(e));
+            return PREFIX + "unknown.";
+        }
+    }
+}

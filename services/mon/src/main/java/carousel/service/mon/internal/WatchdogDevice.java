@@ -1,0 +1,157 @@
+package carousel.service.mon.internal;
+
+import carousel.api.log.Priority;
+import carousel.api.loop.EventLoop;
+import carousel.api.loop.LoopTimer;
+import carousel.api.os.FileErrors;
+import carousel.api.os.Watchdogs;
+import carousel.api.os.Watchdogs.Watchdog;
+import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The watchdog device of a running node. The event loop sends the keepalives, so that they stop when it hangs. The
+ * worker opens and closes the device, because that involves the {@link ArmedMarker}. Call all methods on the loop,
+ * except {@link #disarm}.
+ */
+final class WatchdogDevice {
+    private static final Logger LOG = LoggerFactory.getLogger("WD");
+
+    /** Some hardware resets the machine only when its timer expires for the second time. */
+    private static final int TIMEOUTS_UNTIL_RESET = 2;
+
+    private final String path;
+    private final int configuredSeconds;
+    private final Watchdogs system;
+    private final ArmedMarker marker;
+    private final NodeProcess process;
+    private final EventLoop loop;
+    private final LoopTimer delayedOpen;
+    private final LoopTimer keepalive;
+    private boolean isStopped;
+
+    /** Written by the worker. */
+    private volatile @Nullable Watchdog opened;
+
+    WatchdogDevice(
+            String path,
+            int timeoutSeconds,
+            Watchdogs system,
+            Path stateDirectory,
+            NodeProcess process,
+            EventLoop loop) {
+        this.path = path;
+        this.configuredSeconds = timeoutSeconds;
+        this.system = system;
+        this.marker = new ArmedMarker(stateDirectory, process.bootIdFile());
+        this.process = process;
+        this.loop = loop;
+        this.delayedOpen = loop.newTimer(this::openAfterDelay);
+        this.keepalive = loop.newTimer(this::sendKeepalive);
+    }
+
+    /** Opens the device and starts the keepalives, but not before a timer that an earlier process armed has expired. */
+    void start() {
+        process.worker().execute(() -> {
+            long delaySeconds = (long) TIMEOUTS_UNTIL_RESET * marker.armedTimeoutSeconds();
+            if (delaySeconds == 0) {
+                open();
+                return;
+            }
+            // Opening the device would already restart its timer.
+            LOG.error(
+                    Priority.ALERT,
+                    "The previous process of this node did not stop cleanly and left the watchdog armed, so this"
+                            + " machine is about to be reset. If it still runs in {} s, the node opens {} again.",
+                    delaySeconds,
+                    path);
+            onLoop(() -> delayedOpen.start(TimeUnit.SECONDS.toNanos(delaySeconds)));
+        });
+    }
+
+    /** Cancels all timers. An open device stays open and armed. */
+    void stop() {
+        isStopped = true;
+        delayedOpen.cancel();
+        keepalive.cancel();
+    }
+
+    /** Closes the device so that it does not reset the machine. Call it on the worker, after {@link #stop}. */
+    void disarm() {
+        Watchdog device = opened;
+        opened = null;
+        if (device == null) {
+            return; // The marker of an earlier process, if any, is still valid.
+        }
+        LOG.info("magically closing the watchdog.");
+        try {
+            device.close();
+            marker.clear();
+        } catch (IOException e) {
+            LOG.error("The watchdog may restart this machine: {}", e.getMessage());
+        }
+    }
+
+    private void openAfterDelay() {
+        LOG.warn(
+                "The watchdog has not reset this machine after the node failed. Check that {} works, and that no other"
+                        + " program uses it.",
+                path);
+        process.worker().execute(this::open);
+    }
+
+    private void open() {
+        marker.write(configuredSeconds); // First, so that no crash can leave an armed device without a marker.
+        Watchdog device;
+        try {
+            device = system.open(Path.of(path), configuredSeconds);
+        } catch (IOException | InvalidPathException e) {
+            LOG.warn("Watchdog {} cannot be opened, so nothing restarts this machine: {}", path, FileErrors.reason(e));
+            marker.clear();
+            return;
+        }
+        opened = device;
+        int seconds = timeoutSeconds(device);
+        LOG.debug("The Watchdog timeout is {} seconds", seconds);
+        LOG.info("Watchdog {} is now being tickled by corosync.", path);
+        onLoop(this::sendKeepalive);
+        if (seconds != configuredSeconds) {
+            LOG.warn("Could not change the Watchdog timeout from {} to {} seconds", seconds, configuredSeconds);
+            marker.write(seconds);
+        }
+    }
+
+    private int timeoutSeconds(Watchdog device) {
+        return device.timeoutSeconds() > 0 ? device.timeoutSeconds() : configuredSeconds;
+    }
+
+    private void sendKeepalive() {
+        Watchdog device = opened;
+        if (device == null) {
+            return;
+        }
+        if (process.expiry().get() != null) {
+            LOG.error(Priority.ALERT, "NOT tickling the watchdog!");
+        } else {
+            try {
+                device.tickle();
+            } catch (IOException e) {
+                LOG.error("The watchdog cannot be tickled: {}", e.getMessage());
+            }
+        }
+        keepalive.start(TimeUnit.SECONDS.toNanos(timeoutSeconds(device)) / 2);
+    }
+
+    private void onLoop(Runnable task) {
+        var unused = loop.tryExecute(() -> {
+            if (!isStopped) {
+                task.run();
+            }
+        });
+    }
+}
