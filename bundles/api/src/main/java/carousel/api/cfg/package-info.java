@@ -1,7 +1,7 @@
 /** Control of the cluster's nodes: reload, kill, shutdown (services reference 7). */
 @Export
 @NullMarked
-@Version("1.0.0")
+@Version("1.1.0")
 package carousel.api.cfg;
 
 import org.jspecify.annotations.NullMarked;

@@ -2,6 +2,7 @@ package carousel.service.cfg.internal;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.api.cfg.AddressSource;
 import carousel.api.cfg.Cfg;
 import carousel.api.cfg.CfgTrack;
 import carousel.api.cfg.NodeState;
@@ -62,6 +63,13 @@ public final class CfgComponent implements Cfg {
             cardinality = ReferenceCardinality.OPTIONAL)
     volatile @Nullable LogTargets logTargets;
 
+    /** Knows the addresses of satellites. */
+    @Reference(
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY,
+            cardinality = ReferenceCardinality.OPTIONAL)
+    volatile @Nullable AddressSource otherAddresses;
+
     private volatile @Nullable Icmap icmap;
 
     @Reference(
@@ -121,7 +129,13 @@ public final class CfgComponent implements Cfg {
 
     @Override
     public CompletableFuture<List<InetAddress>> addresses(int nodeId) {
-        return service.request((ring, result) -> service.addresses(ring, nodeId, result));
+        CompletableFuture<List<InetAddress>> listed =
+                service.request((ring, result) -> service.addresses(ring, nodeId, result));
+        AddressSource source = otherAddresses;
+        return source == null
+                ? listed
+                : listed.exceptionallyCompose(failure -> source.addresses(nodeId)
+                        .thenCompose(found -> found.isEmpty() ? listed : CompletableFuture.completedFuture(found)));
     }
 
     @Override
