@@ -8,17 +8,36 @@ import io.netty.handler.ssl.SslProvider;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** TLS by certificates of an authority, for satellites that are not to have the key of the ring. */
 final class Certificates {
     private static final String OWN = "satellites.certfile";
     private static final String KEY = "satellites.keyfile";
     private static final String AUTHORITY = "satellites.cafile";
+    private static final Pattern PEM_CERTIFICATE = Pattern.compile("-BEGIN [A-Z0-9 ]*CERTIFICATE-+([^-]+)-");
     private static final int MAX_FILE_BYTES = 1 << 20;
+
+    /**
+     * The JDK issues no session tickets for a timeout above seven days. A resumed session would skip the check of the
+     * peer's certificate.
+     */
+    private static final long NO_RESUMPTION_TIMEOUT_SECONDS = TimeUnit.DAYS.toSeconds(8);
 
     private Certificates() {}
 
@@ -32,22 +51,31 @@ final class Certificates {
      *
      * @throws IOException when one is missing or of no use, with a sentence
      */
-    static SslContext context(Map<String, String> keys, LinkSecurity.Role role) throws IOException {
-        InputStream own = read(keys, OWN);
-        InputStream key = read(keys, KEY);
-        InputStream authority = read(keys, AUTHORITY);
+    static LinkSecurity security(Map<String, String> keys, LinkSecurity.Role role)
+            throws IOException, GeneralSecurityException {
+        byte[] own = read(keys, OWN);
+        byte[] key = read(keys, KEY);
+        byte[] authority = read(keys, AUTHORITY);
         try {
             SslContextBuilder builder = switch (role) {
                 // The certificate has to name the address that was called: no satellite passes for another.
                 case PARENT ->
-                    SslContextBuilder.forClient().keyManager(own, key).endpointIdentificationAlgorithm("HTTPS");
-                case SATELLITE -> SslContextBuilder.forServer(own, key).clientAuth(ClientAuth.REQUIRE);
+                    SslContextBuilder.forClient()
+                            .keyManager(stream(own), stream(key))
+                            .endpointIdentificationAlgorithm("HTTPS");
+                case SATELLITE ->
+                    SslContextBuilder.forServer(stream(own), stream(key))
+                            .clientAuth(ClientAuth.REQUIRE)
+                            .sessionTimeout(NO_RESUMPTION_TIMEOUT_SECONDS);
             };
-            return builder.trustManager(authority)
+            SslContext context = builder.trustManager(stream(authority))
                     .sslProvider(SslProvider.JDK)
                     .protocols("TLSv1.3")
                     .build();
-        } catch (IllegalArgumentException e) {
+            List<CertificateExpiry> expiries = new ArrayList<>(expiries(own, keys.get(OWN)));
+            expiries.addAll(expiries(authority, keys.get(AUTHORITY)));
+            return new LinkSecurity(context, List.of(own, key, authority), expiries);
+        } catch (IllegalArgumentException | CertificateException e) {
             throw new IOException(
                     "Expected certificates in " + keys.get(OWN) + " and " + keys.get(AUTHORITY)
                             + ", and a key of PKCS #8 without a password in " + keys.get(KEY)
@@ -56,7 +84,24 @@ final class Certificates {
         }
     }
 
-    private static InputStream read(Map<String, String> keys, String name) throws IOException {
+    private static InputStream stream(byte[] content) {
+        return new ByteArrayInputStream(content);
+    }
+
+    /** Ignores all text outside the certificates, as Netty does: the file may also hold the private key. */
+    private static List<CertificateExpiry> expiries(byte[] pem, @Nullable String file) throws CertificateException {
+        CertificateFactory factory = CertificateFactory.getInstance("X.509");
+        List<CertificateExpiry> expiries = new ArrayList<>();
+        Matcher blocks = PEM_CERTIFICATE.matcher(new String(pem, StandardCharsets.US_ASCII));
+        while (blocks.find()) {
+            byte[] der = Base64.getMimeDecoder().decode(blocks.group(1));
+            expiries.add(
+                    CertificateExpiry.of((X509Certificate) factory.generateCertificate(stream(der)), "in " + file));
+        }
+        return expiries;
+    }
+
+    private static byte[] read(Map<String, String> keys, String name) throws IOException {
         String file = keys.get(name);
         if (file == null) {
             throw new IOException(name + " is missing: certfile, keyfile and cafile go together.");
@@ -70,6 +115,6 @@ final class Certificates {
         if (content.length > MAX_FILE_BYTES) {
             throw new IOException(name + " " + file + " is longer than " + MAX_FILE_BYTES + " bytes.");
         }
-        return new ByteArrayInputStream(content);
+        return content;
     }
 }

@@ -11,6 +11,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.timeout.IdleState;
 import io.netty.handler.timeout.IdleStateEvent;
@@ -18,7 +19,12 @@ import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /** One end of a connection, on its channel's thread alone: frames in and out, signs of life, and the end with its reason. */
@@ -62,9 +68,19 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     /** Both times are so much longer while a connection stands by: nobody depends on it yet. */
     private static final int STANDBY_FACTOR = 15;
 
+    /** The wall clock can be set, so one long timer could miss the expiry of a certificate. */
+    private static final long MAX_EXPIRY_CHECK_INTERVAL_MILLIS = 60_000;
+
     private final Listener listener;
     private final Channel channel;
+    private final InstantSource clock;
+
+    /** Why the connection closes; null while it is in use. */
     private @Nullable String reason;
+
+    private boolean hasAuthenticationFailed;
+    private @Nullable CertificateExpiry expiry;
+    private @Nullable Future<?> expiryCheck;
 
     /** Frames that wait for {@link #flush}: a copy costs less than a way through the pipeline for each. */
     private @Nullable ByteBuf queued;
@@ -73,7 +89,8 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     /** Whether this end has not read for a while, so that silence may be its own doing. */
     private boolean deaf;
 
-    private LinkChannel(Channel channel, Listener listener) {
+    private LinkChannel(Channel channel, Listener listener, InstantSource clock) {
+        this.clock = clock;
         this.channel = channel;
         this.listener = listener;
     }
@@ -85,7 +102,12 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
      * @param backlogBytes what may wait for the peer before {@link #isWritable} says no
      */
     public static LinkChannel of(Channel channel, ChannelHandler security, int backlogBytes, Listener listener) {
-        LinkChannel link = new LinkChannel(channel, listener);
+        return of(channel, security, backlogBytes, listener, InstantSource.system());
+    }
+
+    static LinkChannel of(
+            Channel channel, ChannelHandler security, int backlogBytes, Listener listener, InstantSource clock) {
+        LinkChannel link = new LinkChannel(channel, listener, clock);
         channel.config()
                 .setOption(
                         ChannelOption.WRITE_BUFFER_WATER_MARK,
@@ -120,6 +142,21 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     /** The peer's machine, null when the connection is over. */
     public @Nullable InetAddress host() {
         return channel.remoteAddress() instanceof InetSocketAddress place ? place.getAddress() : null;
+    }
+
+    /** Returns whether the connection closed because a key or certificate was rejected or had expired. */
+    public boolean hasAuthenticationFailed() {
+        return hasAuthenticationFailed;
+    }
+
+    /** Returns the certificate of either end that expires first, or null before the handshake. */
+    public @Nullable CertificateExpiry expiry() {
+        return expiry;
+    }
+
+    /** Returns whether a peer accepts an encoded frame of this length. */
+    public static boolean fits(ByteBuf frame) {
+        return frame.readableBytes() <= MAX_FRAME_BYTES;
     }
 
     /** Whether little enough waits for the peer. */
@@ -165,7 +202,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
 
     /** Tells the peer why, and closes. */
     public void refuse(String sentence) {
-        noteReason(sentence);
+        noteReason(PeerText.printable(sentence));
         writeQueued();
         var unused = channel.writeAndFlush(FrameCodec.encode(channel.alloc(), new Frame.Refusal(sentence)))
                 .addListener(ChannelFutureListener.CLOSE);
@@ -201,9 +238,12 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         ByteBuf bytes = (ByteBuf) message;
         deaf = !channel.config().isAutoRead();
         try {
+            if (reason != null) {
+                return; // a peer that has been rejected must not be served while the connection closes
+            }
             Frame frame = FrameCodec.decode(bytes);
             if (frame instanceof Frame.Refusal refusal) {
-                close(refusal.reason());
+                close(PeerText.printable(refusal.reason()));
             } else if (!(frame instanceof Frame.Ping)) {
                 listener.received(this, frame);
             }
@@ -225,13 +265,14 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof SslHandshakeCompletionEvent handshake) {
             if (handshake.isSuccess()) {
-                listener.proved(this);
+                handshakeFinished();
             } else {
-                close("it did not prove that it has this cluster's key or certificate: "
-                        + innermost(handshake.cause()));
+                fail(handshake.cause());
             }
         } else if (event instanceof IdleStateEvent idle) {
-            if (idle.state() != IdleState.READER_IDLE) {
+            if (reason != null) {
+                var unused = channel.close(); // the peer does not read its refusal
+            } else if (idle.state() != IdleState.READER_IDLE) {
                 send(new Frame.Ping());
             } else if (deaf) {
                 deaf = !channel.config().isAutoRead();
@@ -241,22 +282,55 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         }
     }
 
-    @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        close(innermost(cause));
+    private void handshakeFinished() {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        try {
+            expiry = tls == null ? null : CertificateExpiry.first(tls.engine().getSession());
+        } catch (SSLPeerUnverifiedException e) {
+            fail(e);
+        }
+        checkExpiry();
+        if (reason == null) {
+            listener.proved(this);
+        }
     }
 
-    private static String innermost(Throwable cause) {
-        Throwable innermost = cause;
-        while (innermost.getCause() != null) {
-            innermost = innermost.getCause();
+    /** TLS checks certificates only in the handshake, but a connection can last for months. */
+    private void checkExpiry() {
+        CertificateExpiry first = expiry;
+        if (first == null || reason != null) {
+            return;
         }
-        return String.valueOf(innermost.getMessage());
+        Instant now = clock.instant();
+        if (first.hasPassed(now)) {
+            hasAuthenticationFailed = true;
+            close(first.describe(now));
+        } else {
+            long delayMillis = Math.min(
+                    MAX_EXPIRY_CHECK_INTERVAL_MILLIS,
+                    Duration.between(now, first.notAfter()).toMillis() + 1);
+            expiryCheck = channel.eventLoop().schedule(this::checkExpiry, delayMillis, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        fail(cause);
+    }
+
+    private void fail(Throwable cause) {
+        LinkFailure failure = LinkFailure.of(cause);
+        hasAuthenticationFailed |= reason == null && failure.isAuthentication();
+        close(failure.reason());
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         noteReason("the connection was closed");
+        Future<?> check = expiryCheck;
+        if (check != null) {
+            check.cancel(false);
+        }
         ReferenceCountUtil.release(queued);
         queued = null;
         listener.closed(this, String.valueOf(reason));

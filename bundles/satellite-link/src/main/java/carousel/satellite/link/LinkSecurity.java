@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +41,9 @@ public final class LinkSecurity {
     private static final long HANDSHAKE_SECONDS = 5;
 
     private final Function<InetSocketAddress, SslHandler> handlers;
+    private final boolean usesClusterKey;
+    private final byte[] fingerprint;
+    private final List<CertificateExpiry> expiries;
 
     /**
      * Makes a key pair for this process; takes longer than a loop may wait.
@@ -46,16 +51,36 @@ public final class LinkSecurity {
      * @param clusterKey the content of the cluster's authkey
      */
     public LinkSecurity(byte[] clusterKey, Role role) throws GeneralSecurityException {
-        ClusterTls tls = new ClusterTls(clusterKey, role.purpose, role.peer().purpose);
-        handlers = satellite -> tls.newHandler(role == Role.PARENT);
+        this(clusterKey, role, true);
     }
 
-    LinkSecurity(SslContext certified) {
+    private LinkSecurity(byte[] secret, Role role, boolean isClusterKey) throws GeneralSecurityException {
+        ClusterTls tls = new ClusterTls(secret, role.purpose, role.peer().purpose);
+        handlers = satellite -> tls.newHandler(role == Role.PARENT);
+        usesClusterKey = isClusterKey;
+        fingerprint = fingerprint(List.of(secret));
+        expiries = List.of();
+    }
+
+    LinkSecurity(SslContext certified, List<byte[]> files, List<CertificateExpiry> expiries)
+            throws GeneralSecurityException {
         handlers = satellite -> certified.newHandler(
                 ByteBufAllocator.DEFAULT, satellite.getHostString(), satellite.getPort(), ForkJoinPool.commonPool());
+        usesClusterKey = false;
+        fingerprint = fingerprint(files);
+        this.expiries = List.copyOf(expiries);
     }
 
-    /** By the certificates or the join secret that a node's configuration names, else by the key of its cluster, also where the ring's traffic is clear. */
+    private static byte[] fingerprint(List<byte[]> contents) throws GeneralSecurityException {
+        MessageDigest digest = MessageDigest.getInstance("SHA-256");
+        contents.forEach(digest::update);
+        return digest.digest();
+    }
+
+    /**
+     * Uses the certificates or the join secret that the configuration names, or else the cluster key, even if the ring
+     * is unencrypted. Reads files, so it must not be called on the loop.
+     */
     public static LinkSecurity of(ClusterConfiguration configuration, Role role)
             throws IOException, GeneralSecurityException {
         Map<String, String> keys = configuration.keys();
@@ -64,11 +89,26 @@ public final class LinkSecurity {
             if (secret != null) {
                 throw new IOException(JOIN_SECRET + " and certificates are both named, expected one of them.");
             }
-            return new LinkSecurity(Certificates.context(keys, role));
+            return Certificates.security(keys, role);
         }
-        return new LinkSecurity(
-                secret == null ? ClusterKey.of(configuration.knet().crypto(), keys) : ClusterKey.in(Path.of(secret)),
-                role);
+        return secret == null
+                ? new LinkSecurity(configuration.key().bytes(), role)
+                : new LinkSecurity(ClusterKey.in(Path.of(secret)), role, false);
+    }
+
+    /** Returns whether peers authenticate with the cluster key, and so could also join the ring. */
+    public boolean usesClusterKey() {
+        return usesClusterKey;
+    }
+
+    /** Returns whether both were made from the same key, secret or certificates. */
+    boolean hasSameCredentials(LinkSecurity other) {
+        return usesClusterKey == other.usesClusterKey && MessageDigest.isEqual(fingerprint, other.fingerprint);
+    }
+
+    /** Returns the expiry of each certificate in this node's files. */
+    List<CertificateExpiry> expiries() {
+        return expiries;
     }
 
     /**

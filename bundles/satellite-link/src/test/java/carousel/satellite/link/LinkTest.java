@@ -1,15 +1,19 @@
 package carousel.satellite.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,6 +21,9 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -38,6 +45,8 @@ class LinkTest {
     /** Writes down what it is told. */
     private static final class Notes implements LinkChannel.Listener {
         final BlockingQueue<String> said = new LinkedBlockingQueue<>();
+        volatile InstantSource clock = InstantSource.system();
+        volatile boolean hasAuthenticationFailed;
 
         @Override
         public void proved(LinkChannel channel) {
@@ -52,6 +61,7 @@ class LinkTest {
 
         @Override
         public void closed(LinkChannel channel, String reason) {
+            hasAuthenticationFailed = channel.hasAuthenticationFailed();
             said.add("closed " + reason);
         }
 
@@ -66,7 +76,7 @@ class LinkTest {
         return key;
     }
 
-    private static ChannelInitializer<Channel> end(LinkSecurity security, LinkChannel.Listener listener) {
+    private static ChannelInitializer<Channel> end(LinkSecurity security, Notes listener) {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
@@ -74,7 +84,8 @@ class LinkTest {
                         channel,
                         security.newHandler(InetSocketAddress.createUnresolved("127.0.0.1", 0)),
                         1 << 20,
-                        listener);
+                        listener,
+                        () -> listener.clock.instant());
             }
         };
     }
@@ -129,18 +140,101 @@ class LinkTest {
         String told = parent.next();
         assertTrue(told.startsWith("closed it did not prove that it has this cluster's key"), told);
         told = satellite.next();
-        assertTrue(told.startsWith("closed "), told);
+        assertTrue(told.startsWith("closed it rejected this node's key or certificate"), told);
+        assertTrue(parent.hasAuthenticationFailed && satellite.hasAuthenticationFailed);
+    }
+
+    @Test
+    void abandonedHandshakeIsNoAuthenticationFailure() throws GeneralSecurityException, InterruptedException {
+        Notes satellite = new Notes();
+        EmbeddedChannel wire =
+                new EmbeddedChannel(end(new LinkSecurity(key(1), LinkSecurity.Role.SATELLITE), satellite));
+        wire.pipeline().fireChannelInactive();
+        assertEquals("closed the connection was closed", satellite.next());
+        assertFalse(satellite.hasAuthenticationFailed);
+        wire.finishAndReleaseAll();
+    }
+
+    @Test
+    void failureWithoutAMessageIsNamedByItsType() {
+        assertEquals(new LinkFailure("IOException", false), LinkFailure.of(new IOException()));
+    }
+
+    @Test
+    void peerCannotForgeLogLinesOrSendFramesAfterItsRefusal() throws InterruptedException {
+        Notes notes = new Notes();
+        EmbeddedChannel wire = new EmbeddedChannel();
+        LinkChannel.of(wire, new ChannelInboundHandlerAdapter(), 1 << 20, notes);
+        ByteBuf frames = FrameCodec.encode(wire.alloc(), new Frame.Refusal("one\ntwo"));
+        FrameCodec.append(frames, new Frame.Ready());
+        wire.writeInbound(frames);
+        assertEquals(List.of("closed one?two"), List.copyOf(notes.said));
+    }
+
+    @Test
+    void connectionClosesWhenACertificateExpires(@TempDir Path folder) throws Exception {
+        Authority ours = new Authority(folder, "ours");
+        LinkSecurity ofSatellite =
+                Certificates.security(ours.issue("edge", "serverAuth", "127.0.0.1"), LinkSecurity.Role.SATELLITE);
+        LinkSecurity ofParent =
+                Certificates.security(ours.issue("parent", "clientAuth", "127.0.0.1"), LinkSecurity.Role.PARENT);
+        Instant notAfter = ofSatellite.expiries().get(0).notAfter();
+        Notes parent = new Notes();
+        parent.clock = InstantSource.fixed(notAfter.minusMillis(20));
+        connect(ofParent, parent, ofSatellite, new Notes());
+        assertEquals("proved", parent.next());
+        assertEquals("received Ready[]", parent.next());
+        parent.clock = InstantSource.fixed(notAfter.plusMillis(1));
+        assertEquals(
+                "closed the certificate \"CN=edge\" of the peer expired at " + notAfter
+                        + "; replace it and reload the configuration",
+                parent.next());
+        assertTrue(parent.hasAuthenticationFailed);
+    }
+
+    @Test
+    void expiryOfOwnCertificateAndAuthorityIsNearThirtyDaysBefore(@TempDir Path folder) throws Exception {
+        Map<String, String> keys = new Authority(folder, "ours").issue("edge", "serverAuth", "127.0.0.1");
+        List<CertificateExpiry> expiries =
+                Certificates.security(keys, LinkSecurity.Role.SATELLITE).expiries();
+        assertEquals(
+                List.of("\"CN=edge\" in " + folder + "/edge.pem", "\"CN=ours\" in " + folder + "/ours.pem"),
+                expiries.stream().map(CertificateExpiry::certificate).toList());
+        CertificateExpiry own = expiries.get(0);
+        assertFalse(own.isNear(own.notAfter().minus(Duration.ofDays(31))));
+        assertTrue(own.isNear(own.notAfter().minus(Duration.ofDays(29))));
+    }
+
+    @Test
+    void parentOfARemovedAuthorityCannotResumeItsSession(@TempDir Path folder) throws Exception {
+        Authority old = new Authority(folder, "old");
+        LinkSecurity ofParent =
+                Certificates.security(old.issue("parent", "clientAuth", "127.0.0.1"), LinkSecurity.Role.PARENT);
+        Map<String, String> keys = new HashMap<>(old.issue("edge", "serverAuth", "127.0.0.1"));
+        Notes before = new Notes();
+        connect(ofParent, before, Certificates.security(keys, LinkSecurity.Role.SATELLITE), new Notes());
+        assertEquals(List.of("proved", "received Ready[]"), List.of(before.next(), before.next()));
+
+        keys.put(
+                "satellites.cafile",
+                new Authority(folder, "new")
+                        .issue("other", "clientAuth", "127.0.0.1")
+                        .getOrDefault("satellites.cafile", ""));
+        Notes satellite = new Notes();
+        connect(ofParent, new Notes(), Certificates.security(keys, LinkSecurity.Role.SATELLITE), satellite);
+        assertRefused("certificate", satellite.next());
+        assertTrue(satellite.hasAuthenticationFailed);
     }
 
     /** What parent and satellite are told first, with these files. */
     private List<String> meet(Map<String, String> ofParent, Map<String, String> ofSatellite)
-            throws IOException, InterruptedException {
+            throws IOException, GeneralSecurityException, InterruptedException {
         Notes parent = new Notes();
         Notes satellite = new Notes();
         connect(
-                new LinkSecurity(Certificates.context(ofParent, LinkSecurity.Role.PARENT)),
+                Certificates.security(ofParent, LinkSecurity.Role.PARENT),
                 parent,
-                new LinkSecurity(Certificates.context(ofSatellite, LinkSecurity.Role.SATELLITE)),
+                Certificates.security(ofSatellite, LinkSecurity.Role.SATELLITE),
                 satellite);
         return List.of(parent.next(), satellite.next());
     }
@@ -181,7 +275,7 @@ class LinkTest {
         Map<String, String> keys =
                 new HashMap<>(new Authority(folder, "ours").issue("edge", "serverAuth", "127.0.0.1"));
         Supplier<String> problem = () -> String.valueOf(
-                assertThrows(IOException.class, () -> Certificates.context(keys, LinkSecurity.Role.SATELLITE))
+                assertThrows(IOException.class, () -> Certificates.security(keys, LinkSecurity.Role.SATELLITE))
                         .getMessage());
         Path key = Files.writeString(folder.resolve("edge.key"), "nonsense");
         assertTrue(problem.get().contains("without a password in " + key), problem);

@@ -1,0 +1,149 @@
+package carousel.satellite.link;
+
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.loop.EventLoop;
+import carousel.api.loop.LoopTimer;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a node's cluster key, join secret or certificates in step with its configuration, and warns about certificates
+ * that expire. To be used on the loop only. Files are read on another thread, because a disk can stall.
+ */
+public final class LinkCredentials {
+    /** Receives the outcome of {@link LinkCredentials#load} on the loop, unless the credentials stay as they are. */
+    public interface Listener {
+        /** Reports the first credentials, or different ones. Connections made with earlier ones must be closed. */
+        void changed(LinkSecurity security);
+
+        /** Reports that loading failed and that there are no earlier credentials. The reason has been logged. */
+        default void missing() {}
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
+    private static final ThreadFactory THREADS = new DefaultThreadFactory("carousel-satellite-keys", true);
+
+    private final EventLoop loop;
+    private final LinkSecurity.Role role;
+    private final Listener listener;
+    private final Executor reader;
+    private final LoopTimer expiryCheck;
+
+    private @Nullable LinkSecurity current;
+
+    /** The newest configuration that arrived during a read. */
+    private @Nullable ClusterConfiguration pending;
+
+    private boolean isReading;
+    private boolean isClosed;
+
+    /** Creates an instance that has no credentials until {@link #load} has finished. */
+    public LinkCredentials(EventLoop loop, LinkSecurity.Role role, Listener listener) {
+        this(loop, role, listener, task -> THREADS.newThread(task).start());
+    }
+
+    LinkCredentials(EventLoop loop, LinkSecurity.Role role, Listener listener, Executor reader) {
+        this.loop = loop;
+        this.role = role;
+        this.listener = listener;
+        this.reader = reader;
+        expiryCheck = loop.newTimer(this::checkExpiry);
+    }
+
+    /** Returns the credentials in use, or null if none have been loaded. */
+    public @Nullable LinkSecurity current() {
+        return current;
+    }
+
+    /** Starts to read the credentials that the configuration names. If that fails, the current ones stay in use. */
+    public void load(ClusterConfiguration configuration) {
+        if (isReading) {
+            pending = configuration;
+            return;
+        }
+        isReading = true;
+        reader.execute(() -> {
+            Runnable outcome = read(configuration);
+            var unused = loop.tryExecute(() -> finish(outcome));
+        });
+    }
+
+    private Runnable read(ClusterConfiguration configuration) {
+        try {
+            LinkSecurity security = LinkSecurity.of(configuration, role);
+            return () -> loaded(security);
+        } catch (IOException | GeneralSecurityException | RuntimeException e) {
+            return () -> failed(e.getMessage() == null ? e.toString() : e.getMessage());
+        }
+    }
+
+    private void finish(Runnable outcome) {
+        isReading = false;
+        ClusterConfiguration newer = pending;
+        pending = null;
+        if (isClosed) {
+            return;
+        }
+        if (newer == null) {
+            outcome.run();
+        } else {
+            load(newer);
+        }
+    }
+
+    private void loaded(LinkSecurity security) {
+        LinkSecurity before = current;
+        if (before == null || !before.hasSameCredentials(security)) {
+            if (before != null) {
+                LOG.info("The key or certificates for satellite connections changed; closing the old connections");
+            }
+            current = security;
+            listener.changed(security);
+        }
+        checkExpiry();
+    }
+
+    private void failed(String problem) {
+        if (current == null) {
+            LOG.error(
+                    "{}: {} Correct this and reload the configuration.",
+                    role == LinkSecurity.Role.PARENT ? "This node cannot be a parent" : "No parent can connect",
+                    problem);
+            listener.missing();
+        } else {
+            LOG.error(
+                    "Satellite connections still use the previous key or certificates: {} Correct this and reload the"
+                            + " configuration.",
+                    problem);
+        }
+    }
+
+    private void checkExpiry() {
+        LinkSecurity security = current;
+        if (security == null || isClosed) {
+            return;
+        }
+        Instant now = Instant.now();
+        for (CertificateExpiry expiry : security.expiries()) {
+            if (expiry.hasPassed(now)) {
+                LOG.error("A certificate for satellite connections is not valid: {}", expiry.describe(now));
+            } else if (expiry.isNear(now)) {
+                LOG.warn("A certificate for satellite connections expires soon: {}", expiry.describe(now));
+            }
+        }
+        expiryCheck.start(CertificateExpiry.WARNING_INTERVAL.toNanos());
+    }
+
+    /** Stops the warnings and discards the result of a read in progress. */
+    public void close() {
+        isClosed = true;
+        expiryCheck.cancel();
+    }
+}

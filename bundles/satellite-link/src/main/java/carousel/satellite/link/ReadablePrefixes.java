@@ -1,0 +1,42 @@
+package carousel.satellite.link;
+
+import carousel.api.cmap.CmapMap;
+import java.util.List;
+
+/**
+ * The cmap prefixes that a satellite may read. The parent publishes them in a key, so that the satellite can reject a
+ * tracker immediately. A parent of version 0.2.0 does not have the key, and allows everything.
+ *
+ * @param prefixes the empty prefix stands for all keys
+ */
+public record ReadablePrefixes(List<String> prefixes) {
+    /** The key in which the parent publishes them. */
+    public static final String KEY = "runtime.satellite.cmap_read";
+
+    /** All keys. */
+    public static final ReadablePrefixes ALL = new ReadablePrefixes(List.of(""));
+
+    private static final String WILDCARD = "*";
+    private static final String STATISTICS = "stats.";
+
+    /** Parses the value of {@link #KEY}. */
+    public static ReadablePrefixes parse(String text) {
+        return text.equals(WILDCARD) ? ALL : new ReadablePrefixes(List.of(text.split(" ", -1)));
+    }
+
+    /** Returns the value of {@link #KEY}. */
+    public String format() {
+        return prefixes.contains("") ? WILDCARD : String.join(" ", prefixes);
+    }
+
+    /** Returns whether the key starts with one of the prefixes. */
+    public boolean includes(String key) {
+        return prefixes.stream().anyMatch(key::startsWith);
+    }
+
+    /** Returns whether any key of the map that starts with the prefix is included. */
+    public boolean includesPartOf(CmapMap map, String prefix) {
+        String narrowed = map == CmapMap.STATS && STATISTICS.startsWith(prefix) ? STATISTICS : prefix;
+        return includes(narrowed) || prefixes.stream().anyMatch(readable -> readable.startsWith(narrowed));
+    }
+}
