@@ -36,17 +36,6 @@ public final class AssembledParent {
 
     /** One that is in no node yet. */
     public AssembledParent(Cpg cpg, GroupRelay relay, Supplier<QuorumState> quorum, Caller caller) {
-        Connections.OtherServices others = new Connections.OtherServices() {
-            @Override
-            public QuorumState quorum() {
-                return quorum.get();
-            }
-
-            @Override
-            public Answers answers(Answers.Changes changes) {
-                return new Answers(null, null, null, changes);
-            }
-        };
         Dialler dialler = connection -> caller.call(connection.satellite().nodeId(), new Answer() {
             @Override
             public void opened(Channel channel, ChannelHandler security) {
@@ -58,7 +47,7 @@ public final class AssembledParent {
                 connection.failed(reason);
             }
         });
-        service = new SatelliteService(cpg, relay, others, node -> dialler);
+        service = new SatelliteService(cpg, relay, quorum::get, (loop, listener) -> dialler);
     }
 
     /** For whoever runs it. */

@@ -6,55 +6,122 @@ import carousel.api.cfg.Cfg;
 import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapListener;
+import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapValue;
+import carousel.api.loop.EventLoop;
 import carousel.api.quorum.Votequorum;
 import carousel.satellite.link.Call;
+import carousel.satellite.link.Frame;
+import carousel.satellite.link.LogBackoff;
+import carousel.satellite.link.ReadablePrefixes;
 import carousel.satellite.link.Result;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Answers the requests of one satellite by this node's services. On the loop only; results come on any thread. */
+/** Answers the requests of one satellite with this node's services, within its rights. On the loop only. */
 final class Answers {
+    private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
+
     /** Keys that one satellite may follow. */
     private static final int MOST_TRACKS = 1000;
 
+    private static final int MAX_PENDING_REQUESTS = 1000;
+
     private static final String NO_SERVICE = "The parent has no such service.";
 
-    /** Told of changes of the keys that the satellite follows, by any thread. */
-    interface Changes {
-        void changed(int track, CmapEvent event);
-    }
-
-    private final @Nullable Cfg cfg;
-    private final @Nullable Cmap cmap;
-    private final @Nullable Votequorum votes;
-    private final Changes changes;
-    private final Map<Integer, CmapTrack> tracks = new HashMap<>();
-
-    Answers(@Nullable Cfg cfg, @Nullable Cmap cmap, @Nullable Votequorum votes, Changes changes) {
-        this.cfg = cfg;
-        this.cmap = cmap;
-        this.votes = votes;
-        this.changes = changes;
-    }
-
-    /** Never fails: a refusal is an answer, too. */
-    CompletableFuture<Result> answer(Call call) {
-        CompletableFuture<? extends Result> answer;
-        try {
-            answer = call instanceof Call.Addresses asked
-                    ? addresses(asked.nodeId())
-                    : call instanceof Call.Votes || call instanceof Call.Nodes ? votes(call) : map(call);
-        } catch (CorosyncException e) {
-            answer = CompletableFuture.failedFuture(e);
+    /** The node's services. Each is looked up for every request, because bundles come and go; null while absent. */
+    interface Services {
+        default @Nullable Cfg cfg() {
+            return null;
         }
-        return answer.handle((result, failure) -> failure == null ? result : refusal(failure));
+
+        default @Nullable Cmap cmap() {
+            return null;
+        }
+
+        default @Nullable Votequorum votequorum() {
+            return null;
+        }
+    }
+
+    private final EventLoop loop;
+    private final Services services;
+    private final SatelliteRights rights;
+    private final Consumer<Frame> satellite;
+    private final Map<Integer, CmapTrack> tracks = new HashMap<>();
+    private final LogBackoff deniedWrites = new LogBackoff();
+    private CompletableFuture<Void> lastLimitedWrite = CompletableFuture.completedFuture(null);
+    private int pendingRequests;
+
+    /** @param satellite sends a frame to the satellite; called on the loop */
+    Answers(EventLoop loop, Services services, SatelliteRights rights, Consumer<Frame> satellite) {
+        this.loop = loop;
+        this.services = services;
+        this.rights = rights;
+        this.satellite = satellite;
+    }
+
+    /** Sends exactly one answer, now or later. A failure is answered with a refusal. */
+    void answer(Frame.Request request) {
+        CompletableFuture<? extends Result> outcome;
+        try {
+            outcome = perform(request.call());
+        } catch (CorosyncException e) {
+            outcome = CompletableFuture.failedFuture(e);
+        }
+        CompletableFuture<Frame> answer = outcome.handle(
+                (result, failure) -> new Frame.Answer(request.number(), failure == null ? result : refusal(failure)));
+        if (answer.isDone()) {
+            satellite.accept(answer.join());
+            return;
+        }
+        pendingRequests++;
+        var unused = answer.thenAccept(frame -> onLoop(() -> {
+            pendingRequests--;
+            satellite.accept(frame);
+        }));
+    }
+
+    private void onLoop(Runnable task) {
+        var unused = loop.tryExecute(task);
+    }
+
+    private CompletableFuture<? extends Result> perform(Call call) {
+        authorise(call);
+        if (pendingRequests >= MAX_PENDING_REQUESTS) {
+            throw new CorosyncException(
+                    CorosyncStatus.TRY_AGAIN,
+                    "The satellite already has " + MAX_PENDING_REQUESTS + " pending requests; try again.");
+        }
+        return call instanceof Call.Addresses asked
+                ? addresses(asked.nodeId())
+                : call instanceof Call.Votes || call instanceof Call.Nodes ? votes(call) : map(call);
+    }
+
+    private void authorise(Call call) {
+        try {
+            rights.check(call);
+        } catch (CorosyncException e) {
+            // Programs routinely probe for keys, so only denied writes deserve a warning.
+            if ((call instanceof Call.Put || call instanceof Call.Adjust) && deniedWrites.isDue(loop.nanoTime())) {
+                LOG.warn("{}{}", e.getMessage(), deniedWrites.takeSkipped());
+            } else {
+                LOG.debug("{}", e.getMessage());
+            }
+            throw e;
+        }
     }
 
     private static Result refusal(Throwable failure) {
@@ -62,11 +129,11 @@ final class Answers {
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         return new Result.Refused(
                 cause instanceof CorosyncException refused ? refused.status() : CorosyncStatus.LIBRARY,
-                String.valueOf(cause.getMessage()));
+                cause.getMessage() == null ? cause.toString() : cause.getMessage());
     }
 
     private CompletableFuture<? extends Result> addresses(int nodeId) {
-        Cfg present = cfg;
+        Cfg present = services.cfg();
         if (present == null) {
             throw new CorosyncException(CorosyncStatus.NOT_EXIST, NO_SERVICE);
         }
@@ -74,9 +141,10 @@ final class Answers {
     }
 
     private CompletableFuture<? extends Result> votes(Call call) {
-        Votequorum present = votes;
+        Votequorum present = services.votequorum();
         if (present == null) {
-            throw new CorosyncException(CorosyncStatus.NOT_EXIST, NO_SERVICE);
+            // After NOT_EXIST, corosync-quorumtool would print uninitialised numbers.
+            throw new CorosyncException(CorosyncStatus.NOT_SUPPORTED, NO_SERVICE);
         }
         return call instanceof Call.Votes asked
                 ? present.info(asked.nodeId()).thenApply(Result.Votes::new)
@@ -84,7 +152,11 @@ final class Answers {
     }
 
     private CompletableFuture<? extends Result> map(Call call) {
-        Cmap present = cmap;
+        if (call.equals(new Call.Get(CmapMap.ICMAP, ReadablePrefixes.KEY))) {
+            return CompletableFuture.completedFuture(
+                    new Result.Value(CmapValue.of(rights.readable().format())));
+        }
+        Cmap present = services.cmap();
         if (present == null) {
             throw new CorosyncException(CorosyncStatus.NOT_EXIST, NO_SERVICE);
         }
@@ -92,15 +164,13 @@ final class Answers {
             return present.get(get.map(), get.key()).thenApply(Result.Value::new);
         }
         if (call instanceof Call.Entries entries) {
-            return present.entries(entries.map(), entries.prefix()).thenApply(Result.Keys::new);
+            return present.entries(entries.map(), entries.prefix()).thenApply(this::readableKeys);
         }
         if (call instanceof Call.Put put) {
-            CmapValue value = put.value();
-            return done(
-                    value == null ? present.delete(put.map(), put.key()) : present.set(put.map(), put.key(), value));
+            return write(put.key(), () -> put(present, put));
         }
         if (call instanceof Call.Adjust adjust) {
-            return done(present.adjust(adjust.map(), adjust.key(), adjust.step()));
+            return write(adjust.key(), () -> present.adjust(adjust.map(), adjust.key(), adjust.step()));
         }
         if (call instanceof Call.Track track) {
             follow(present, track);
@@ -110,8 +180,36 @@ final class Answers {
         return CompletableFuture.completedFuture(new Result.Done());
     }
 
-    private static CompletableFuture<Result> done(CompletableFuture<Void> change) {
-        return change.thenApply(nothing -> new Result.Done());
+    private Result readableKeys(NavigableMap<String, CmapValue> entries) {
+        NavigableMap<String, CmapValue> readable = new TreeMap<>(entries);
+        readable.keySet().removeIf(key -> !rights.mayRead(key));
+        return new Result.Keys(readable);
+    }
+
+    /** Runs the writes that have a quota one at a time, so that each sees the effect of the previous one. */
+    private CompletableFuture<Result> write(String key, Supplier<CompletableFuture<Void>> change) {
+        CompletableFuture<Void> written;
+        if (rights.hasQuota(key)) {
+            written = lastLimitedWrite.exceptionally(failure -> null).thenCompose(previous -> change.get());
+            lastLimitedWrite = written;
+        } else {
+            written = change.get();
+        }
+        return written.thenApply(nothing -> new Result.Done());
+    }
+
+    private CompletableFuture<Void> put(Cmap cmap, Call.Put put) {
+        CmapValue value = put.value();
+        if (value == null) {
+            return cmap.delete(put.map(), put.key());
+        }
+        if (!rights.hasQuota(put.key())) {
+            return cmap.set(put.map(), put.key(), value);
+        }
+        return cmap.entries(CmapMap.ICMAP, rights.ownPrefix()).thenCompose(present -> {
+            rights.checkQuota(present, put.key(), value);
+            return cmap.set(put.map(), put.key(), value);
+        });
     }
 
     private void follow(Cmap map, Call.Track track) {
@@ -125,7 +223,11 @@ final class Answers {
                 kinds.add(kind);
             }
         }
-        CmapListener listener = event -> changes.changed(track.track(), event);
+        CmapListener listener = event -> {
+            if (rights.mayRead(event.key())) {
+                onLoop(() -> satellite.accept(new Frame.MapChange(track.track(), event)));
+            }
+        };
         close(tracks.put(
                 track.track(),
                 track.isPrefix()

@@ -1,11 +1,17 @@
 package carousel.service.satellite.internal;
 
 import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
 import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupRelay;
+import carousel.satellite.link.CertificateExpiry;
 import carousel.satellite.link.Frame;
+import carousel.satellite.link.FrameCodec;
 import carousel.satellite.link.LinkChannel;
+import carousel.satellite.link.PeerText;
+import carousel.satellite.link.Result;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
@@ -40,6 +46,9 @@ final class Connection implements LinkChannel.Listener {
 
     /** Processes that a satellite may bring. */
     private static final int MOST_JOINS = 100_000;
+
+    /** Limits the memory for the joins, which are validated only when all have arrived. */
+    private static final int MAX_JOIN_BYTES = 256;
 
     private enum State {
         /** There is nobody yet, or nobody who has proved himself. */
@@ -104,6 +113,19 @@ final class Connection implements LinkChannel.Listener {
 
     boolean isMember() {
         return state == State.MEMBER;
+    }
+
+    /** Returns whether the connection ended because a key or certificate was rejected or had expired. */
+    boolean hasAuthenticationFailed() {
+        LinkChannel present = channel;
+        return present != null && present.hasAuthenticationFailed();
+    }
+
+    /** Returns the certificate of either end that expires first, or null before the handshake. */
+    @Nullable
+    CertificateExpiry expiry() {
+        LinkChannel present = channel;
+        return present == null ? null : present.expiry();
     }
 
     /** Whether it still does not take part; asked with each poll. */
@@ -175,10 +197,24 @@ final class Connection implements LinkChannel.Listener {
         }
     }
 
+    /** Sends a frame immediately, within the same limit as {@link #write}. */
     void send(Frame frame) {
-        LinkChannel present = channel;
-        if (present != null && state == State.MEMBER) {
-            present.send(frame);
+        if (state != State.MEMBER) {
+            return;
+        }
+        ByteBuf bytes = FrameCodec.encode(ByteBufAllocator.DEFAULT, frame);
+        try {
+            if (frame instanceof Frame.Answer answer && !LinkChannel.fits(bytes)) {
+                String reason = "The answer has " + bytes.readableBytes()
+                        + " bytes, which is too long for a satellite. Use a longer prefix.";
+                bytes.clear();
+                FrameCodec.append(
+                        bytes, new Frame.Answer(answer.number(), new Result.Refused(CorosyncStatus.TOO_BIG, reason)));
+            }
+            write(bytes);
+            flush();
+        } finally {
+            bytes.release();
         }
     }
 
@@ -188,8 +224,13 @@ final class Connection implements LinkChannel.Listener {
         if (waiting.isEmpty() || present == null || state != State.MEMBER) {
             return;
         }
-        while (!waiting.isEmpty() && relay.multicast(satellite.nodeId(), waiting.element())) {
-            waiting.remove();
+        try {
+            while (!waiting.isEmpty() && relay.multicast(satellite.nodeId(), waiting.element())) {
+                waiting.remove();
+            }
+        } catch (CorosyncException e) {
+            close(Reason.NODEDOWN, String.valueOf(e.getMessage()));
+            return;
         }
         if (waiting.isEmpty()) {
             present.setReading(true);
@@ -220,6 +261,8 @@ final class Connection implements LinkChannel.Listener {
             } else if (frame instanceof Frame.Multicast message && state == State.INTRODUCING) {
                 if (joins.size() >= MOST_JOINS) {
                     from.close("it has more than " + MOST_JOINS + " processes in groups");
+                } else if (message.message().remaining() > MAX_JOIN_BYTES) {
+                    from.close("it sent a message that is too long for a join");
                 } else {
                     joins.add(copy(message.message()));
                 }
@@ -244,7 +287,8 @@ final class Connection implements LinkChannel.Listener {
         if (hello.version() < Frame.VERSION) {
             from.refuse("it speaks version " + hello.version() + ", expected " + Frame.VERSION + " or higher");
         } else if (!hello.cluster().equals(cluster)) {
-            from.refuse("it is of cluster \"" + hello.cluster() + "\", this node of \"" + cluster + "\"");
+            from.refuse("it is of cluster \"" + PeerText.printable(hello.cluster()) + "\", this node of \"" + cluster
+                    + "\"");
         } else if (hello.nodeId() != satellite.nodeId()) {
             from.refuse("it is satellite " + Integer.toUnsignedString(hello.nodeId()) + ", not " + satellite);
         } else {
@@ -263,10 +307,10 @@ final class Connection implements LinkChannel.Listener {
         } else if (frame instanceof Frame.Request request) {
             Answers answering = answers;
             if (answering != null) {
-                var unused = answering
-                        .answer(request.call())
-                        .thenAccept(result -> from.send(new Frame.Answer(request.number(), result)));
+                answering.answer(request);
             }
+        } else {
+            from.close("it sent a frame that only a parent may send, or repeated its greeting");
         }
     }
 

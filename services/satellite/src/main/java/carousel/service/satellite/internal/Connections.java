@@ -1,5 +1,6 @@
 package carousel.service.satellite.internal;
 
+import carousel.api.config.ClusterConfiguration;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupRelay;
@@ -9,6 +10,7 @@ import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
 import carousel.satellite.link.Frame;
 import carousel.service.satellite.internal.RosterMessage.Kind;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -22,18 +24,16 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The satellites of this node: calls those that the roster gives to it, and lets go of the others. On the loop only. */
 final class Connections implements Connection.Owner, Parents.Owner {
     /** What satellites ask of this node's other services. */
-    interface OtherServices {
+    interface OtherServices extends Answers.Services {
         /** How quorum stands. */
         QuorumState quorum();
-
-        /** Makes what answers a satellite's requests. */
-        Answers answers(Answers.Changes changes);
     }
 
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
@@ -57,7 +57,8 @@ final class Connections implements Connection.Owner, Parents.Owner {
     private final Parents parents;
     private final Standbys standbys;
     private final LoopTimer poll;
-    private Dialler dialler;
+    private final Dialler dialler;
+    private final ConnectionLog log;
 
     private final Map<Integer, Connection> connections = new TreeMap<>();
     /** Attempts in vain since a satellite was here last. */
@@ -92,6 +93,7 @@ final class Connections implements Connection.Owner, Parents.Owner {
         this.relay = relay;
         this.dialler = dialler;
         this.services = services;
+        log = new ConnectionLog(node.loop()::nanoTime, LOG::warn);
         roster = new Roster(satellites);
         standbys = new Standbys(satellite -> new Connection(satellite, relay, this));
         relay.carryBy(new FanOut(node.loop(), connections));
@@ -104,6 +106,7 @@ final class Connections implements Connection.Owner, Parents.Owner {
     void close() {
         closed = true;
         poll.cancel();
+        dialler.close();
         standbys.keepOnly(Set.of());
         List.copyOf(connections.values()).forEach(connection -> connection.close(Reason.NODEDOWN, "the parent stops"));
         relay.end();
@@ -116,11 +119,33 @@ final class Connections implements Connection.Owner, Parents.Owner {
     }
 
     /** The configuration was read again. */
-    void configure(Dialler newDialler, SortedMap<Integer, Satellite> satellites) {
-        dialler = newDialler;
-        standbys.keepOnly(Set.of()); // key and addresses may be others
+    void configure(SortedMap<Integer, Satellite> satellites) {
+        log.reset();
+        standbys.keepOnly(Set.of()); // addresses and grants may be others
+        for (Connection connection : List.copyOf(connections.values())) {
+            Satellite configured = satellites.get(connection.satellite().nodeId());
+            if (configured == null) {
+                connection.close(Reason.LEAVE, "it was removed from the configuration");
+            } else if (!configured.grants().equals(connection.satellite().grants())) {
+                connection.close(Reason.LEAVE, "its rights changed");
+            }
+        }
         roster.configure(satellites);
         parents.sayState();
+    }
+
+    /** Starts to load the key, join secret or certificates that the configuration names. */
+    void loadCredentials(ClusterConfiguration configuration) {
+        dialler.loadCredentials(configuration);
+    }
+
+    /** Closes all connections, including those in their handshake, and calls the satellites again. */
+    void credentialsChanged() {
+        standbys.keepOnly(Set.of());
+        List.copyOf(connections.values())
+                .forEach(connection -> connection.close(Reason.LEAVE, "the parent's key or certificates changed"));
+        log.reset();
+        changedSoon();
     }
 
     // ---- who is whose
@@ -151,6 +176,9 @@ final class Connections implements Connection.Owner, Parents.Owner {
             }
             failures.remove(id); // nobody has failed
             resting.remove(id);
+        }
+        if (!dialler.isReady()) {
+            return;
         }
         long calls = connections.values().stream()
                 .filter(connection -> !connection.isMember())
@@ -201,10 +229,11 @@ final class Connections implements Connection.Owner, Parents.Owner {
             unreached.clear();
         }
         changed();
-        if (roster.isComplete() && newcomers < MANY_NEWCOMERS) {
+        if (dialler.isReady() && roster.isComplete() && newcomers < MANY_NEWCOMERS) {
             standbys.poll(roster.inheritance(node.nodeId()), dialler);
         }
         newcomers = 0;
+        log.checkExpiry(connections.values(), Instant.now());
     }
 
     @Override
@@ -264,6 +293,7 @@ final class Connections implements Connection.Owner, Parents.Owner {
     public void joined(Connection connection) {
         int id = connection.satellite().nodeId();
         failures.remove(id);
+        log.joined(connection.satellite());
         newcomers++;
         LOG.info("Satellite {} is here", connection.satellite());
         connection.send(new Frame.Quorum(services.quorum()));
@@ -273,15 +303,18 @@ final class Connections implements Connection.Owner, Parents.Owner {
 
     @Override
     public Answers answers(Connection connection) {
-        return services.answers((track, event) -> {
-            var unused = node.loop().tryExecute(() -> connection.send(new Frame.MapChange(track, event)));
-        });
+        // A change of the credentials closes every connection, so this one was made with the current ones.
+        SatelliteRights rights = new SatelliteRights(connection.satellite(), dialler.usesClusterKey());
+        return new Answers(node.loop(), services, rights, connection::send);
     }
 
     @Override
     public void lost(Connection connection, boolean wasMember, String reason) {
         int id = connection.satellite().nodeId();
         standbys.lost(connection);
+        if (!wasMember && connection.hasAuthenticationFailed()) {
+            log.authenticationFailed(connection.satellite(), reason); // also for a standby connection
+        }
         if (!connections.remove(id, connection) || closed) {
             return;
         }
@@ -291,10 +324,13 @@ final class Connections implements Connection.Owner, Parents.Owner {
             parents.say(Kind.RELEASED, next == null ? 0 : next, id);
         } else {
             int attempts = failures.merge(id, 1, Integer::sum);
-            if (attempts == 1) {
-                LOG.warn("Satellite {} cannot be had: {}", connection.satellite(), reason);
-            } else {
-                LOG.debug("Satellite {} cannot be had: {}", connection.satellite(), reason);
+            if (!connection.hasAuthenticationFailed()) {
+                log.callFailed(connection.satellite(), reason);
+                if (attempts == 1) {
+                    LOG.info("Satellite {} is not connected yet: {}", connection.satellite(), reason);
+                } else {
+                    LOG.debug("Satellite {} is not connected yet: {}", connection.satellite(), reason);
+                }
             }
             if (attempts % MOST_FAILURES == 0) {
                 unreached.add(id);
@@ -315,6 +351,12 @@ final class Connections implements Connection.Owner, Parents.Owner {
     String standbys() {
         return "standing by for " + standbys.ready() + " of "
                 + roster.inheritance(node.nodeId()).size() + " satellites";
+    }
+
+    /** Returns the configuration of a satellite, or null if there is none with this id. */
+    @Nullable
+    Satellite satellite(int nodeId) {
+        return roster.satellite(nodeId);
     }
 
     boolean isParent(int nodeId) {

@@ -1,21 +1,38 @@
 package carousel.service.satellite.internal;
 
-import carousel.api.service.ServiceContext;
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.loop.EventLoop;
+import carousel.satellite.link.LinkCredentials;
 import java.io.IOException;
-import java.security.GeneralSecurityException;
 
-/** Connects to satellites. */
+/** Connects to satellites. On the loop only. The defaults suit a dialler that needs no credentials. */
 interface Dialler {
-    /** Begins to connect; the connection is told what comes of it. */
+    /** Begins to connect; the connection is told what comes of it. Requires {@link #isReady}. */
     void call(Connection connection);
+
+    /** Starts to load the key, join secret or certificates that the configuration names. */
+    default void loadCredentials(ClusterConfiguration configuration) {}
+
+    /** Returns whether credentials have been loaded. */
+    default boolean isReady() {
+        return true;
+    }
+
+    /** Returns whether satellites must authenticate with the cluster key. */
+    default boolean usesClusterKey() {
+        return false;
+    }
+
+    /** Stops all work on the credentials. */
+    default void close() {}
 
     /** Makes one for a node. */
     interface Maker {
         /**
-         * A dialler with the node's key.
+         * Creates a dialler that has no credentials yet.
          *
-         * @throws IOException when it cannot connect to anybody, with a sentence
+         * @throws IOException if it cannot make connections on this loop
          */
-        Dialler make(ServiceContext node) throws IOException, GeneralSecurityException;
+        Dialler make(EventLoop loop, LinkCredentials.Listener listener) throws IOException;
     }
 }

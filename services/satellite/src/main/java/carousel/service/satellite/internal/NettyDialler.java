@@ -1,8 +1,11 @@
 package carousel.service.satellite.internal;
 
-import carousel.api.service.ServiceContext;
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.loop.EventLoop;
 import carousel.loop.NettyEventLoop;
 import carousel.satellite.link.LinkChannel;
+import carousel.satellite.link.LinkCredentials;
+import carousel.satellite.link.LinkFailure;
 import carousel.satellite.link.LinkSecurity;
 import carousel.satellite.link.LinkSockets;
 import io.netty.bootstrap.Bootstrap;
@@ -11,35 +14,46 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.security.GeneralSecurityException;
-import java.util.concurrent.Executor;
+import java.util.Objects;
 import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Connects by TCP, on the node's loop. */
-record NettyDialler(NettyEventLoop loop, LinkSecurity security) implements Dialler {
+record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements Dialler {
     private static final int CONNECT_MILLIS = 2000;
 
     /** What may wait for a satellite before it is cut off. */
     private static final int BACKLOG_BYTES = 8 << 20;
 
-    private static final int LOOKUPS_AT_ONCE = 4;
-
-    /** A name server may take seconds, which the loop does not have. The threads end when they are idle. */
-    private static final Executor LOOKUPS = lookups();
-
-    static Dialler of(ServiceContext node) throws IOException, GeneralSecurityException {
-        if (!(node.loop() instanceof NettyEventLoop loop)) {
+    static Dialler of(EventLoop loop, LinkCredentials.Listener listener) throws IOException {
+        if (!(loop instanceof NettyEventLoop netty)) {
             throw new IOException("The event loop is not Netty's.");
         }
-        return new NettyDialler(loop, LinkSecurity.of(node.control().configuration(), LinkSecurity.Role.PARENT));
+        return new NettyDialler(netty, new LinkCredentials(loop, LinkSecurity.Role.PARENT, listener));
+    }
+
+    @Override
+    public void loadCredentials(ClusterConfiguration configuration) {
+        credentials.load(configuration);
+    }
+
+    @Override
+    public boolean isReady() {
+        return credentials.current() != null;
+    }
+
+    @Override
+    public boolean usesClusterKey() {
+        LinkSecurity security = credentials.current();
+        return security != null && security.usesClusterKey();
+    }
+
+    @Override
+    public void close() {
+        credentials.close();
     }
 
     @Override
@@ -49,24 +63,8 @@ record NettyDialler(NettyEventLoop loop, LinkSecurity security) implements Diall
             connect(connection, named);
             return;
         }
-        LOOKUPS.execute(() -> {
-            if (connection.isWanted()) {
-                InetSocketAddress found = new InetSocketAddress(named.getHostString(), named.getPort());
-                var unused = loop.tryExecute(() -> connect(connection, found));
-            }
-        });
-    }
-
-    private static Executor lookups() {
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                LOOKUPS_AT_ONCE,
-                LOOKUPS_AT_ONCE,
-                1,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                new DefaultThreadFactory("carousel-satellite-names", true));
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
+        var unused = NameLookups.resolve(named, connection::isWanted)
+                .thenApply(found -> loop.tryExecute(() -> connect(connection, found)));
     }
 
     private void connect(Connection connection, InetSocketAddress address) {
@@ -85,13 +83,14 @@ record NettyDialler(NettyEventLoop loop, LinkSecurity security) implements Diall
             if (connected.isSuccess()) {
                 secure(connection, connecting.channel(), address);
             } else {
-                connection.failed(String.valueOf(connected.cause().getMessage()));
+                connection.failed(LinkFailure.of(connected.cause()).reason());
             }
         });
     }
 
     /** The first word of TLS takes new keys: made on the loop for dozens of satellites, they would cost the ring its token. */
     private void secure(Connection connection, Channel channel, InetSocketAddress address) {
+        LinkSecurity security = Objects.requireNonNull(credentials.current());
         ForkJoinPool.commonPool().execute(() -> {
             SslHandler handler = security.newHandler(address);
             String problem = begin(handler);
@@ -113,7 +112,7 @@ record NettyDialler(NettyEventLoop loop, LinkSecurity security) implements Diall
             handler.engine().beginHandshake();
             return null;
         } catch (SSLException e) {
-            return String.valueOf(e.getMessage());
+            return LinkFailure.of(e).reason();
         }
     }
 }

@@ -9,10 +9,21 @@ import java.util.List;
  * @param nodeId its id, which no node of the ring has
  * @param address where it listens
  * @param parents nodes that are to have it if they can; empty when all are alike
+ * @param grants what it may do in addition to the defaults of {@link SatelliteRights}
  */
-record Satellite(int nodeId, String name, InetSocketAddress address, List<Integer> parents)
+record Satellite(int nodeId, String name, InetSocketAddress address, List<Integer> parents, Grants grants)
         implements Comparable<Satellite> {
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+
+    /** The cmap prefixes of {@code cmap_read} and {@code cmap_write}. The empty prefix stands for all keys. */
+    record Grants(List<String> read, List<String> write) {
+        static final Grants NONE = new Grants(List.of(), List.of());
+    }
+
+    /** Creates a satellite without grants. */
+    Satellite(int nodeId, String name, InetSocketAddress address, List<Integer> parents) {
+        this(nodeId, name, address, parents, Grants.NONE);
+    }
 
     /** A number that looks drawn by chance, is the same on all nodes, and higher for a preferred parent than for any other; not negative. */
     long lot(int parent) {

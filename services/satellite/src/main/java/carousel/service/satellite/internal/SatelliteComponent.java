@@ -1,5 +1,6 @@
 package carousel.service.satellite.internal;
 
+import carousel.api.cfg.AddressSource;
 import carousel.api.cfg.Cfg;
 import carousel.api.cmap.Cmap;
 import carousel.api.cpg.Cpg;
@@ -35,6 +36,7 @@ public final class SatelliteComponent implements QuorumListener, Connections.Oth
     private final EventLoop loop;
     private final SatelliteService service;
     private final ServiceRegistration<ClusterService> registration;
+    private final ServiceRegistration<AddressSource> addressRegistration;
 
     @Reference(
             policy = ReferencePolicy.DYNAMIC,
@@ -67,11 +69,14 @@ public final class SatelliteComponent implements QuorumListener, Connections.Oth
         this.loop = loop;
         service = new SatelliteService(cpg, relay, this, NettyDialler::of);
         registration = bundle.registerService(ClusterService.class, service, null);
+        // Not a service of this component: it and the cfg component would depend on each other.
+        addressRegistration = bundle.registerService(AddressSource.class, new SatelliteAddresses(loop, service), null);
     }
 
     /** Called by DS. */
     @Deactivate
     void deactivate() {
+        addressRegistration.unregister();
         registration.unregister();
     }
 
@@ -82,8 +87,18 @@ public final class SatelliteComponent implements QuorumListener, Connections.Oth
     }
 
     @Override
-    public Answers answers(Answers.Changes changes) {
-        return new Answers(cfg, cmap, votequorum, changes);
+    public @Nullable Cfg cfg() {
+        return cfg;
+    }
+
+    @Override
+    public @Nullable Cmap cmap() {
+        return cmap;
+    }
+
+    @Override
+    public @Nullable Votequorum votequorum() {
+        return votequorum;
     }
 
     @Override

@@ -8,15 +8,16 @@ import carousel.api.service.LocalService;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
 import carousel.satellite.link.Frame;
+import carousel.satellite.link.LinkCredentials;
+import carousel.satellite.link.LinkSecurity;
 import java.io.IOException;
-import java.security.GeneralSecurityException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Makes this node a parent while its configuration names satellites. On the loop only. */
-final class SatelliteService implements LocalService {
+final class SatelliteService implements LocalService, LinkCredentials.Listener {
     static final int SERVICE_ID = 8;
 
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
@@ -76,32 +77,53 @@ final class SatelliteService implements LocalService {
         if (parent == null && settings.satellites().isEmpty()) {
             return;
         }
-        try {
-            Dialler dialler = diallers.make(present);
-            if (parent == null) {
+        if (parent == null) {
+            try {
+                Dialler dialler = diallers.make(present.loop(), this);
                 parent = new Connections(present, cpg, relay, dialler, services, settings.satellites());
-                parent.ringFormed(ring, members);
-                connections = parent;
-            } else {
-                parent.configure(dialler, settings.satellites());
+            } catch (IOException e) {
+                LOG.error("The configuration of satellites is not followed: {}", e.getMessage());
+                return;
             }
-        } catch (IOException | GeneralSecurityException e) {
-            LOG.error("The configuration of satellites is not followed: {}", e.getMessage());
+            parent.ringFormed(ring, members);
+            connections = parent;
+        } else {
+            parent.configure(settings.satellites());
         }
+        parent.loadCredentials(configuration);
+    }
+
+    @Override
+    public void changed(LinkSecurity security) {
+        Connections parent = connections;
+        if (parent != null) {
+            parent.credentialsChanged();
+        }
+    }
+
+    /** Leaves the satellites to other parents until a reload provides credentials. */
+    @Override
+    public void missing() {
+        resign();
     }
 
     @Override
     public void detach() {
-        Connections parent = connections;
         node = null;
+        resign();
+    }
+
+    private void resign() {
+        Connections parent = connections;
         connections = null;
         if (parent != null) {
             parent.close();
         }
     }
 
+    /** Only a reload matters: no key that can be set at run time concerns satellites. */
     @Override
-    public void configurationChanged(ReloadPlan change) {
+    public void configurationReread(ReloadPlan change) {
         ServiceContext present = node;
         if (present != null) {
             configure(present, change.next());

@@ -10,6 +10,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  *         count: 300
  *         port: 5405
  *         parents: 1 2
+ *         cmap_read: stats. shop.
+ *         cmap_write: shop.orders.
  *     }
  * }
  * </pre>
@@ -37,6 +40,8 @@ record SatelliteSettings(SortedMap<Integer, Satellite> satellites, List<String> 
 
     /** Most satellites of one section, and the highest id. */
     private static final int MOST = 65_535;
+
+    private static final Pattern CMAP_PREFIX = Pattern.compile("[A-Za-z0-9._/:-]+");
 
     /** What the configuration says of satellites; those that cannot be are left out. */
     static SatelliteSettings of(ClusterConfiguration configuration) {
@@ -115,12 +120,29 @@ record SatelliteSettings(SortedMap<Integer, Satellite> satellites, List<String> 
                     "the last nodeid is " + (first + count - 1) + ", expected at most " + MOST);
         }
         List<Integer> parents = parents(section.text("parents"));
+        Satellite.Grants grants = new Satellite.Grants(prefixes(section, "cmap_read"), prefixes(section, "cmap_write"));
         List<Satellite> satellites = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            satellites.add(
-                    new Satellite(first + i, count == 1 ? name : name + "-" + (i + 1), rule.address(i, port), parents));
+            satellites.add(new Satellite(
+                    first + i, count == 1 ? name : name + "-" + (i + 1), rule.address(i, port), parents, grants));
         }
         return satellites;
+    }
+
+    private static List<String> prefixes(Section section, String key) {
+        String text = section.text(key);
+        if (text == null || text.isBlank()) {
+            return List.of();
+        }
+        List<String> prefixes = new ArrayList<>();
+        for (String prefix : text.trim().split("[\\s,]+", -1)) {
+            if (!prefix.equals("*") && !CMAP_PREFIX.matcher(prefix).matches()) {
+                throw new IllegalArgumentException(key + " is \"" + text
+                        + "\", expected prefixes of cmap keys such as \"shop.\", or * for all keys");
+            }
+            prefixes.add(prefix.equals("*") ? "" : prefix);
+        }
+        return List.copyOf(prefixes);
     }
 
     private static List<Integer> parents(@Nullable String text) {

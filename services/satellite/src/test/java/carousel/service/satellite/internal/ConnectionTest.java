@@ -6,13 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.api.cmap.CmapValue;
 import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupRelay;
 import carousel.api.cpg.RelayListener;
 import carousel.api.totem.RingId;
 import carousel.itest.doubles.ManualLoop;
+import carousel.satellite.link.Call;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.LinkChannel;
+import carousel.satellite.link.Result;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -63,6 +66,9 @@ class ConnectionTest {
 
         @Override
         public boolean multicast(int nodeId, ByteBuffer message) {
+            if (!message.hasRemaining()) {
+                throw new CorosyncException(CorosyncStatus.MESSAGE_ERROR, "A message of a satellite is empty.");
+            }
             if (!ringIsFull) {
                 log.add("message " + message.get(message.position()));
             }
@@ -93,7 +99,11 @@ class ConnectionTest {
 
         @Override
         public Answers answers(Connection asking) {
-            return new Answers(null, null, null, (track, event) -> {});
+            return new Answers(
+                    new ManualLoop(),
+                    new Answers.Services() {},
+                    new SatelliteRights(asking.satellite(), false),
+                    asking::send);
         }
 
         @Override
@@ -206,6 +216,51 @@ class ConnectionTest {
         wire.unsafe().outboundBuffer().setUserDefinedWritability(1, false); // as when the socket takes no more
         connection.write(large);
         assertEquals(List.of("dismiss 1001 NODEDOWN", "lost: it does not read what it is sent"), log);
+    }
+
+    @Test
+    void satelliteThatDoesNotReadItsAnswersIsDisconnected() {
+        begin();
+        wire.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+        connection.received(channel, new Frame.Request(1, new Call.Nodes()));
+        assertEquals(List.of("dismiss 1001 NODEDOWN", "lost: it does not read what it is sent"), log);
+    }
+
+    @Test
+    void answerThatExceedsAFrameIsReplacedByAnError() {
+        begin();
+        connection.send(new Frame.Answer(1, new Result.Value(new CmapValue.BinaryValue(new byte[2 << 20]))));
+        assertTrue(sent(wire).endsWith("too long for a satellite. Use a longer prefix."));
+        assertTrue(connection.isMember());
+    }
+
+    @Test
+    void satelliteThatSendsAMessageInAnotherNodesNameIsDisconnected() {
+        begin();
+        connection.received(channel, new Frame.Delivered(2, ByteBuffer.allocate(32)));
+        assertEquals(
+                List.of(
+                        "dismiss 1001 NODEDOWN",
+                        "lost: it sent a frame that only a parent may send, or repeated its greeting"),
+                log);
+    }
+
+    @Test
+    void oversizedJoinIsNotStored() {
+        greet(Frame.VERSION, "cluster", ID);
+        connection.received(channel, message(new int[1000]));
+        assertEquals(List.of("in vain: it sent a message that is too long for a join"), log);
+    }
+
+    @Test
+    void malformedMessageThatWaitedForTheRingEndsOnlyItsConnection() {
+        begin();
+        ringIsFull = true;
+        connection.received(channel, message(1));
+        connection.received(channel, message());
+        ringIsFull = false;
+        connection.sendWaiting();
+        assertEquals(List.of("message 1", "dismiss 1001 NODEDOWN", "lost: A message of a satellite is empty."), log);
     }
 
     /** Many satellites behind one {@link FanOut}. */

@@ -46,6 +46,21 @@ class SatelliteSettingsTest {
     }
 
     @Test
+    void grantsApplyToEverySatelliteOfTheSection() {
+        SatelliteSettings settings = read(
+                "rack.nodeid=1001", "rack.address=e[1-2]", "rack.cmap_read=*", "rack.cmap_write=shop., orders.open");
+        assertEquals(
+                new Satellite.Grants(List.of(""), List.of("shop.", "orders.open")),
+                satellite(settings, 1002).grants());
+    }
+
+    @Test
+    void emptyGrantAllowsNothing() {
+        SatelliteSettings settings = read("edge.nodeid=1001", "edge.address=10.1.0.9", "edge.cmap_write=");
+        assertEquals(Satellite.Grants.NONE, satellite(settings, 1001).grants());
+    }
+
+    @Test
     void addressesOfVersion6Count() {
         SatelliteSettings settings = read("rack.nodeid=1001", "rack.address=fd00::ffff", "rack.count=2");
         assertEquals(
@@ -68,6 +83,8 @@ class SatelliteSettingsTest {
                 "edge.nodeid=3 edge.address=10.1.0.9 | satellites.edge: nodeid 3 is a node of the ring",
                 "edge.nodeid=65535 edge.count=2 edge.address=10.1.0.9 | satellites.edge: the last nodeid is 65536, expected at most 65535",
                 "edge.nodeid=9 edge.address=10.1.0.9 edge.parents=a | satellites.edge: parents is \"a\", expected node ids",
+                "edge.nodeid=9 edge.address=10.1.0.9 edge.cmap_write=a., | satellites.edge: cmap_write is \"a.,\", expected prefixes of cmap keys such as \"shop.\", or * for all keys",
+                "edge.nodeid=9 edge.address=10.1.0.9 edge.cmap_read=a.* | satellites.edge: cmap_read is \"a.*\", expected prefixes of cmap keys such as \"shop.\", or * for all keys",
                 "a.nodeid=9 a.address=10.1.0.9 b.nodeid=9 b.address=10.1.0.8 | satellites.b: nodeid 9 is satellite a already",
             })
     void whatCannotBeIsLeftOutWithAReason(String lines, String problem) {

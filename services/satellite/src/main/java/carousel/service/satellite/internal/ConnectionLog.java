@@ -1,0 +1,116 @@
+package carousel.service.satellite.internal;
+
+import carousel.satellite.link.CertificateExpiry;
+import carousel.satellite.link.LogBackoff;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which failed calls and expiring certificates of satellites deserve a warning. On the loop only. */
+final class ConnectionLog {
+    /** A satellite that starts together with its parent is unreachable for a while. */
+    private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** Failures that are further apart belong to different outages. */
+    private static final long MAX_FAILURE_GAP_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    /** The failed calls to one satellite. */
+    private static final class Outage {
+        final long startNanos;
+        final LogBackoff authenticationFailures = new LogBackoff();
+        final LogBackoff otherFailures = new LogBackoff();
+        long lastFailureNanos;
+        String reportedReason = "";
+
+        Outage(long startNanos) {
+            this.startNanos = startNanos;
+        }
+    }
+
+    private final LongSupplier nanoTime;
+    private final Consumer<String> warnings;
+    private final Map<Integer, Outage> outages = new HashMap<>();
+    private @Nullable Instant lastExpiryWarning;
+
+    ConnectionLog(LongSupplier nanoTime, Consumer<String> warnings) {
+        this.nanoTime = nanoTime;
+        this.warnings = warnings;
+    }
+
+    /** Reports a rejected key or certificate immediately, and then at growing intervals. */
+    void authenticationFailed(Satellite satellite, String reason) {
+        long now = nanoTime.getAsLong();
+        LogBackoff backoff = outage(satellite, now).authenticationFailures;
+        if (backoff.isDue(now)) {
+            warn(satellite, reason + backoff.takeSkipped());
+        }
+    }
+
+    /** Reports any other reason once, if the outage lasts. */
+    void callFailed(Satellite satellite, String reason) {
+        long now = nanoTime.getAsLong();
+        Outage outage = outage(satellite, now);
+        if (now - outage.startNanos >= GRACE_NANOS
+                && !reason.equals(outage.reportedReason)
+                && outage.otherFailures.isDue(now)) {
+            outage.reportedReason = reason;
+            warn(satellite, reason);
+        }
+    }
+
+    private Outage outage(Satellite satellite, long nowNanos) {
+        Outage outage = outages.get(satellite.nodeId());
+        if (outage == null || nowNanos - outage.lastFailureNanos > MAX_FAILURE_GAP_NANOS) {
+            outage = new Outage(nowNanos);
+            outages.put(satellite.nodeId(), outage);
+        }
+        outage.lastFailureNanos = nowNanos;
+        return outage;
+    }
+
+    private void warn(Satellite satellite, String reason) {
+        warnings.accept("Satellite " + satellite + " cannot be had: " + reason);
+    }
+
+    /** Ends the outage of a satellite. */
+    void joined(Satellite satellite) {
+        outages.remove(satellite.nodeId());
+    }
+
+    /** Forgets earlier warnings, so that the log shows what a reload has not fixed. */
+    void reset() {
+        outages.clear();
+        lastExpiryWarning = null;
+    }
+
+    /** Logs one line a day if certificates of these connections expire soon. */
+    void checkExpiry(Collection<Connection> connections, Instant now) {
+        Instant last = lastExpiryWarning;
+        if (last != null && now.isBefore(last.plus(CertificateExpiry.WARNING_INTERVAL))) {
+            return;
+        }
+        int count = 0;
+        String first = "";
+        Instant earliest = Instant.MAX;
+        for (Connection connection : connections) {
+            CertificateExpiry expiry = connection.expiry();
+            if (expiry != null && expiry.isNear(now)) {
+                count++;
+                if (expiry.notAfter().isBefore(earliest)) {
+                    earliest = expiry.notAfter();
+                    first = connection.satellite() + " will be disconnected: " + expiry.describe(now);
+                }
+            }
+        }
+        if (count > 0) {
+            lastExpiryWarning = now;
+            warnings.accept(
+                    "Satellite " + first + (count == 1 ? "" : " (" + (count - 1) + " more satellites are affected)"));
+        }
+    }
+}

@@ -1,0 +1,189 @@
+package carousel.service.satellite.internal;
+
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
+import carousel.api.cmap.CmapMap;
+import carousel.api.cmap.CmapValue;
+import carousel.satellite.link.Call;
+import carousel.satellite.link.PeerText;
+import carousel.satellite.link.ReadablePrefixes;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Decides what one satellite may request from its parent. A request that is not allowed here is denied. Immutable.
+ *
+ * <p>The protocol has no requests that set votes, operate a quorum device, or kill, stop or reload a node. The cmap is
+ * therefore a satellite's only means to change its parent.
+ */
+final class SatelliteRights {
+    static final int MAX_OWN_KEYS = 256;
+    static final int MAX_OWN_BYTES = 64 << 10;
+
+    /** What Corosync's tools need. The satellite admits local users by {@code uidgid.}. */
+    private static final List<String> READABLE_BY_ALL = List.of(
+            "totem.",
+            "nodelist.",
+            "quorum.",
+            "uidgid.",
+            "runtime.config.",
+            "runtime.members.",
+            "runtime.votequorum.",
+            "runtime.satellite.");
+
+    /** Keys and their locations, and the command lines and environments of programs. No grant covers them. */
+    private static final List<String> SECRETS =
+            List.of("totem.key", "maglev.hash_key", "satellites.", "sam.", "quorum.device.heuristics.");
+
+    /**
+     * Keys that name a program, a file or a recovery action, or that trigger one. No satellite writes them. The
+     * heuristics below {@code quorum.device.} are run by corosync-qdevice, which reads them from the cmap.
+     */
+    private static final List<String> LOCAL_ONLY = List.of(
+            "resources.", "sam.", "maglev.hook", "nozzle.", "quorum.device.", "system.", "satellites.", "totem.key");
+
+    private static final List<String> ALL_KEYS = List.of("");
+
+    private final Satellite satellite;
+    private final boolean hasClusterKey;
+    private final String ownPrefix;
+    private final List<String> writable;
+    private final ReadablePrefixes readable;
+
+    /** @param hasClusterKey whether the satellite authenticated with the cluster key, and so could join the ring */
+    SatelliteRights(Satellite satellite, boolean hasClusterKey) {
+        this.satellite = satellite;
+        this.hasClusterKey = hasClusterKey;
+        ownPrefix = "satellite." + Integer.toUnsignedString(satellite.nodeId()) + ".";
+        writable = hasClusterKey
+                ? ALL_KEYS
+                : Stream.concat(Stream.of(ownPrefix), satellite.grants().write().stream())
+                        .toList();
+        readable = new ReadablePrefixes(
+                Stream.of(READABLE_BY_ALL, satellite.grants().read(), writable)
+                        .flatMap(List::stream)
+                        .distinct()
+                        .toList());
+    }
+
+    Satellite satellite() {
+        return satellite;
+    }
+
+    String ownPrefix() {
+        return ownPrefix;
+    }
+
+    ReadablePrefixes readable() {
+        return readable;
+    }
+
+    /**
+     * Checks a request. The keys that an allowed iteration or tracker yields must still pass {@link #mayRead}.
+     *
+     * @throws CorosyncException ACCESS if the request is denied
+     */
+    void check(Call call) {
+        if (call instanceof Call.Get get) {
+            checkRead(get.key(), mayRead(get.key()));
+        } else if (call instanceof Call.Entries entries) {
+            checkRead(entries.prefix(), mayReadPartOf(entries.map(), entries.prefix()));
+        } else if (call instanceof Call.Track track) {
+            checkRead(track.key(), track.isPrefix() ? mayReadPartOf(track.map(), track.key()) : mayRead(track.key()));
+        } else if (call instanceof Call.Put put) {
+            checkWrite(put.key());
+        } else if (call instanceof Call.Adjust adjust) {
+            checkWrite(adjust.key());
+        } else if (!(call instanceof Call.Untrack
+                || call instanceof Call.Votes
+                || call instanceof Call.Nodes
+                || call instanceof Call.Addresses)) {
+            throw denial("send the request", call.getClass().getSimpleName(), "it is not meant for satellites");
+        }
+    }
+
+    /** Returns whether the satellite may see a key of either map. */
+    boolean mayRead(String key) {
+        return readable.includes(key) && !isWithheld(key);
+    }
+
+    private boolean mayReadPartOf(CmapMap map, String prefix) {
+        return readable.includesPartOf(map, prefix) && !isWithheld(prefix);
+    }
+
+    private boolean isWithheld(String key) {
+        return !hasClusterKey && startsWithAny(key, SECRETS);
+    }
+
+    private void checkRead(String key, boolean isAllowed) {
+        if (!isAllowed) {
+            throw denial(
+                    "read",
+                    key,
+                    isWithheld(key) ? "secrets require the cluster key" : "add a prefix to cmap_read" + whereToGrant());
+        }
+    }
+
+    private void checkWrite(String key) {
+        if (startsWithAny(key, LOCAL_ONLY) || (key.startsWith("logging.") && key.endsWith("logfile"))) {
+            throw denial("write", key, "keys for programs, files and recovery actions are set only on the node itself");
+        }
+        if (isWithheld(key)) {
+            throw denial("write", key, "secrets require the cluster key");
+        }
+        if (!startsWithAny(key, writable)) {
+            throw denial(
+                    "write", key, "use a key below " + ownPrefix + " or add a prefix to cmap_write" + whereToGrant());
+        }
+    }
+
+    private static String whereToGrant() {
+        return " in the satellite's section of the parent's corosync.conf";
+    }
+
+    private static boolean startsWithAny(String key, List<String> prefixes) {
+        return prefixes.stream().anyMatch(key::startsWith);
+    }
+
+    private CorosyncException denial(String action, String object, String reason) {
+        return new CorosyncException(
+                CorosyncStatus.ACCESS,
+                "Satellite " + satellite + " may not " + action + " \"" + PeerText.printable(object) + "\": " + reason
+                        + ".");
+    }
+
+    /** Returns whether a write of this key must pass {@link #checkQuota}. */
+    boolean hasQuota(String key) {
+        return !hasClusterKey && key.startsWith(ownPrefix);
+    }
+
+    /**
+     * Checks that a write does not let the satellite fill its parent's heap.
+     *
+     * @param present the keys below {@link #ownPrefix}
+     * @throws CorosyncException TOO_BIG if the keys would exceed a limit
+     */
+    void checkQuota(Map<String, CmapValue> present, String key, CmapValue value) {
+        Map<String, CmapValue> after = new HashMap<>(present);
+        after.put(key, value);
+        long bytes = after.entrySet().stream()
+                .mapToLong(entry -> entry.getKey().length() + sizeBytes(entry.getValue()))
+                .sum();
+        if (after.size() > MAX_OWN_KEYS || bytes > MAX_OWN_BYTES) {
+            throw new CorosyncException(
+                    CorosyncStatus.TOO_BIG,
+                    "Satellite " + satellite + " may store at most " + MAX_OWN_KEYS + " keys and " + MAX_OWN_BYTES
+                            + " bytes below " + ownPrefix + " Delete keys first.");
+        }
+    }
+
+    private static long sizeBytes(CmapValue value) {
+        if (value instanceof CmapValue.StringValue string) {
+            return string.text().getBytes(StandardCharsets.UTF_8).length;
+        }
+        return value instanceof CmapValue.BinaryValue binary ? binary.bytes().length : Long.BYTES;
+    }
+}

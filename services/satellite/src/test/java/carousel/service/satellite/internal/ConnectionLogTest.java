@@ -1,0 +1,56 @@
+package carousel.service.satellite.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import carousel.itest.doubles.ManualLoop;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ConnectionLogTest {
+    private static final Satellite EDGE = new Satellite(1001, "edge", new InetSocketAddress(0), List.of());
+    private static final String PREFIX = "Satellite 1001 (edge) cannot be had: ";
+
+    private final ManualLoop loop = new ManualLoop();
+    private final List<String> warnings = new ArrayList<>();
+    private final ConnectionLog log = new ConnectionLog(loop::nanoTime, warnings::add);
+
+    private void everySecond(int seconds, Runnable failure) {
+        for (int i = 0; i < seconds; i++) {
+            failure.run();
+            loop.advanceMillis(1000);
+        }
+    }
+
+    @Test
+    void satelliteThatStartsLateCausesNoWarning() {
+        everySecond(20, () -> log.callFailed(EDGE, "refused"));
+        log.joined(EDGE);
+        everySecond(20, () -> log.callFailed(EDGE, "refused"));
+        assertEquals(List.of(), warnings);
+    }
+
+    @Test
+    void lastingOutageIsReportedOncePerReason() {
+        everySecond(3600, () -> log.callFailed(EDGE, "refused"));
+        everySecond(3600, () -> log.callFailed(EDGE, "timed out"));
+        assertEquals(List.of(PREFIX + "refused", PREFIX + "timed out"), warnings);
+    }
+
+    @Test
+    void wrongKeyIsReportedImmediatelyEvenAfterOtherFailures() {
+        log.callFailed(EDGE, "refused");
+        log.authenticationFailed(EDGE, "wrong key");
+        assertEquals(List.of(PREFIX + "wrong key"), warnings);
+    }
+
+    @Test
+    void wrongKeyIsReportedAtGrowingIntervalsAndAgainAfterAReload() {
+        everySecond(3600, () -> log.authenticationFailed(EDGE, "wrong key"));
+        assertEquals(6, warnings.size());
+        log.reset();
+        log.authenticationFailed(EDGE, "wrong key");
+        assertEquals(7, warnings.size());
+    }
+}

@@ -1,0 +1,269 @@
+package carousel.service.satellite.internal;
+
+import static carousel.api.cmap.CmapMap.ICMAP;
+import static carousel.api.cmap.CmapMap.STATS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import carousel.api.CorosyncStatus;
+import carousel.api.cmap.Cmap;
+import carousel.api.cmap.CmapEvent;
+import carousel.api.cmap.CmapMap;
+import carousel.api.cmap.CmapValue;
+import carousel.itest.doubles.ManualLoop;
+import carousel.satellite.link.Call;
+import carousel.satellite.link.Frame;
+import carousel.satellite.link.ReadablePrefixes;
+import carousel.satellite.link.Result;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks the rights where they take effect: in the answers of a parent whose cmap allows everything. */
+class SatelliteRightsTest {
+    private static final CmapValue VALUE = CmapValue.of("value");
+    private static final int ADDED = CmapEvent.Kind.ADD.number();
+    private static final Satellite.Grants EVERYTHING = new Satellite.Grants(List.of(""), List.of(""));
+
+    private final ManualLoop loop = new ManualLoop();
+    private final StoredCmap cmap = new StoredCmap();
+    private final List<Frame> sent = new ArrayList<>();
+    private final Answers restricted = satellite(false, Satellite.Grants.NONE);
+
+    private Answers satellite(boolean hasClusterKey, Satellite.Grants grants) {
+        Satellite satellite = new Satellite(1001, "edge", new InetSocketAddress(0), List.of(), grants);
+        Answers.Services services = new Answers.Services() {
+            @Override
+            public Cmap cmap() {
+                return cmap;
+            }
+        };
+        return new Answers(loop, services, new SatelliteRights(satellite, hasClusterKey), sent::add);
+    }
+
+    private Result ask(Answers answers, Call call) {
+        sent.clear();
+        answers.answer(new Frame.Request(1, call));
+        loop.run();
+        return assertInstanceOf(Frame.Answer.class, sent.get(0)).result();
+    }
+
+    private void assertRefused(CorosyncStatus status, Answers answers, Call call) {
+        assertEquals(
+                status,
+                assertInstanceOf(Result.Refused.class, ask(answers, call), call::toString)
+                        .status());
+    }
+
+    private static List<Call> writes(CmapMap map, String key) {
+        return List.of(new Call.Put(map, key, VALUE), new Call.Adjust(map, key, 1), new Call.Put(map, key, null));
+    }
+
+    private void assertNotWritable(Answers answers, String key) {
+        cmap.written.clear();
+        for (CmapMap map : CmapMap.values()) {
+            writes(map, key).forEach(call -> assertRefused(CorosyncStatus.ACCESS, answers, call));
+        }
+        assertEquals(List.of(), cmap.written);
+    }
+
+    private void assertWritable(Answers answers, String key) {
+        cmap.written.clear();
+        writes(ICMAP, key).forEach(call -> assertEquals(new Result.Done(), ask(answers, call)));
+        assertEquals(List.of(key, key, key), cmap.written);
+    }
+
+    private Set<String> iterate(Answers answers, CmapMap map) {
+        return assertInstanceOf(Result.Keys.class, ask(answers, new Call.Entries(map, "")))
+                .entries()
+                .keySet();
+    }
+
+    /** Returns whether a tracker of all keys reports the key. */
+    private boolean isTracked(Answers answers, String key) {
+        assertEquals(new Result.Done(), ask(answers, new Call.Track(7, ICMAP, "", true, ADDED)));
+        sent.clear();
+        cmap.set(ICMAP, key, VALUE).join();
+        loop.run();
+        answers.close();
+        return !sent.isEmpty();
+    }
+
+    private void assertNotReadable(Answers answers, String key) {
+        assertFalse(isTracked(answers, key));
+        assertFalse(iterate(answers, ICMAP).contains(key));
+        for (CmapMap map : CmapMap.values()) {
+            assertRefused(CorosyncStatus.ACCESS, answers, new Call.Get(map, key));
+            assertRefused(CorosyncStatus.ACCESS, answers, new Call.Entries(map, key));
+            assertRefused(CorosyncStatus.ACCESS, answers, new Call.Track(1, map, key, false, ADDED));
+            assertRefused(CorosyncStatus.ACCESS, answers, new Call.Track(1, map, key, true, ADDED));
+        }
+    }
+
+    private void assertReadable(Answers answers, String key) {
+        assertEquals(
+                List.of(true, true),
+                List.of(isTracked(answers, key), iterate(answers, ICMAP).contains(key)));
+        assertEquals(new Result.Value(VALUE), ask(answers, new Call.Get(ICMAP, key)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "totem.token",
+                "nodelist.node.0.name",
+                "quorum.expected_votes",
+                "quorum.cancel_wait_for_all",
+                "uidgid.uid.65534",
+                "runtime.members.1.status",
+                "runtime.votequorum.two_node"
+            })
+    void allowListIsReadOnly(String key) {
+        assertReadable(restricted, key);
+        assertNotWritable(restricted, key);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "user.key",
+                "logging.debug",
+                "maglev.pool.web.backend.a.address",
+                "runtime.force_gather",
+                "runtime.blackbox.dump_flight_data",
+                "stats.clear.all",
+                "satellite.1002.state",
+                "satellite.10011.state"
+            })
+    void otherKeysNeedTheClusterKeyOrAGrant(String key) {
+        assertNotReadable(restricted, key);
+        assertNotWritable(restricted, key);
+        for (Answers answers : List.of(satellite(true, Satellite.Grants.NONE), satellite(false, EVERYTHING))) {
+            assertReadable(answers, key);
+            assertWritable(answers, key);
+        }
+    }
+
+    @Test
+    void ownPrefixIsReadableAndWritable() {
+        assertReadable(restricted, "satellite.1001.state");
+        assertWritable(restricted, "satellite.1001.state");
+        assertNotWritable(restricted, "satellite.1001");
+    }
+
+    @Test
+    void grantsCoverOnlyTheirPrefixes() {
+        Answers granted = satellite(false, new Satellite.Grants(List.of("shop."), List.of("orders.")));
+        assertReadable(granted, "shop.name");
+        assertNotWritable(granted, "shop.name");
+        assertReadable(granted, "orders.count");
+        assertWritable(granted, "orders.count");
+        assertNotReadable(granted, "shopping.list");
+        Result.Value published =
+                assertInstanceOf(Result.Value.class, ask(granted, new Call.Get(ICMAP, ReadablePrefixes.KEY)));
+        ReadablePrefixes prefixes = ReadablePrefixes.parse(((CmapValue.StringValue) published.value()).text());
+        assertEquals(List.of(true, false), List.of(prefixes.includes("shop.name"), prefixes.includes("shopping.list")));
+    }
+
+    @Test
+    void statisticsNeedAGrant() {
+        cmap.keys.put("stats.srp.mcast_tx", VALUE);
+        cmap.keys.put("stats.ipcs.global.active", VALUE);
+        assertRefused(CorosyncStatus.ACCESS, restricted, new Call.Entries(STATS, ""));
+        assertRefused(CorosyncStatus.ACCESS, restricted, new Call.Track(1, STATS, "", true, ADDED));
+        Answers granted = satellite(false, new Satellite.Grants(List.of("stats.srp."), List.of()));
+        assertEquals(Set.of("stats.srp.mcast_tx"), iterate(granted, STATS));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "logging.logfile",
+                "logging.to_logfile",
+                "logging.logger_subsys.QUORUM.logfile",
+                "logging.logging_daemon.corosync.logfile",
+                "resources.watchdog_device",
+                "resources.process.1.recovery",
+                "resources.process.1.state",
+                "resources.system.memory_used.max",
+                "sam.application.0.command",
+                "maglev.hook",
+                "nozzle.name",
+                "quorum.device.heuristics.exec_check",
+                "system.state_dir",
+                "satellites.cafile",
+                "totem.keyfile"
+            })
+    void noSatelliteNamesProgramsFilesOrRecoveryActions(String key) {
+        assertNotWritable(restricted, key);
+        assertNotWritable(satellite(false, EVERYTHING), key);
+        assertNotWritable(satellite(false, new Satellite.Grants(List.of(), List.of(key))), key);
+        assertNotWritable(satellite(true, EVERYTHING), key);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "sam.application.0.environment.DB_PASSWORD",
+                "sam.application.0.command",
+                "totem.key",
+                "maglev.hash_key",
+                "satellites.secretfile",
+                "quorum.device.heuristics.exec_check"
+            })
+    void secretsRequireTheClusterKey(String key) {
+        assertNotReadable(restricted, key);
+        assertNotReadable(satellite(false, EVERYTHING), key);
+        assertNotWritable(satellite(false, EVERYTHING), key);
+        assertReadable(satellite(true, Satellite.Grants.NONE), key);
+    }
+
+    @Test
+    void pipelinedWritesCannotExceedTheKeyLimit() {
+        cmap.iterationDelay = new CompletableFuture<>();
+        for (int i = 0; i <= SatelliteRights.MAX_OWN_KEYS; i++) {
+            restricted.answer(new Frame.Request(i, new Call.Put(ICMAP, "satellite.1001." + i, VALUE)));
+        }
+        cmap.iterationDelay.complete(null);
+        assertEquals(List.of(), sent, "answers are sent on the loop");
+        loop.run();
+        assertEquals(SatelliteRights.MAX_OWN_KEYS + 1, sent.size());
+        assertEquals(SatelliteRights.MAX_OWN_KEYS, cmap.keys.size());
+        assertRefused(CorosyncStatus.TOO_BIG, restricted, new Call.Put(ICMAP, "satellite.1001.new", VALUE));
+        assertWritable(restricted, "satellite.1001.0");
+        assertWritable(restricted, "satellite.1001.new");
+    }
+
+    @Test
+    void ownKeysAreLimitedInSize() {
+        CmapValue large = new CmapValue.BinaryValue(new byte[SatelliteRights.MAX_OWN_BYTES / 4]);
+        for (int i = 0; i < 3; i++) {
+            assertEquals(new Result.Done(), ask(restricted, new Call.Put(ICMAP, "satellite.1001." + i, large)));
+        }
+        assertRefused(CorosyncStatus.TOO_BIG, restricted, new Call.Put(ICMAP, "satellite.1001.3", large));
+    }
+
+    @Test
+    void pendingRequestsAreLimited() {
+        cmap.iterationDelay = new CompletableFuture<>();
+        Call iteration = new Call.Entries(ICMAP, "totem.");
+        for (int i = 0; i < 1000; i++) {
+            restricted.answer(new Frame.Request(i, iteration));
+        }
+        assertRefused(CorosyncStatus.TRY_AGAIN, restricted, iteration);
+        cmap.iterationDelay.complete(null);
+        loop.run();
+        assertInstanceOf(Result.Keys.class, ask(restricted, iteration));
+    }
+
+    @Test
+    void parentWithoutVotequorumSaysSo() {
+        assertRefused(CorosyncStatus.NOT_SUPPORTED, restricted, new Call.Votes(0));
+    }
+}
