@@ -2,81 +2,107 @@ package carousel.satellite.internal;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.InterfaceConfiguration;
-import carousel.api.node.Node;
+import carousel.api.config.ReloadPlan;
+import carousel.api.service.ClusterService;
+import carousel.api.service.LocalService;
+import carousel.api.service.ServiceContext;
 import carousel.loop.NettyEventLoop;
+import carousel.satellite.link.LinkCredentials;
 import carousel.satellite.link.LinkSecurity;
 import carousel.satellite.link.LinkSockets;
-import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.security.GeneralSecurityException;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
-import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Opens the {@link Entrance} while a node runs: at its address on its first link and that link's port, by TCP. */
-@Component(
-        configurationPolicy = ConfigurationPolicy.IGNORE,
-        service = {},
-        immediate = true)
-public final class Door {
-    private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
+/**
+ * Opens the {@link Entrance} while a node runs: at its address on its first link and that link's port, by TCP. Each
+ * reload gives the entrance the current key or certificates. On the loop only.
+ */
+@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ClusterService.class, immediate = true)
+public final class Door implements LocalService {
+    /** The id of cmap, which a satellite does not run. No service of a user can have it. */
+    private static final int SERVICE_ID = 0;
 
     private final NettyEventLoop loop;
     private final ParentLink parent;
 
-    // On the loop.
+    private @Nullable LinkCredentials credentials;
     private @Nullable Entrance entrance;
-    private boolean closed;
-
-    /** Called by DS when the node runs. */
-    @Activate
-    public Door(@Reference NettyEventLoop loop, @Reference Node node, @Reference SatelliteComponent satellite) {
-        this.loop = loop;
-        this.parent = satellite.parent();
-        var unused = node.configuration().thenAcceptAsync(this::open, loop).exceptionally(e -> {
-            LOG.debug("The node is gone", e);
-            return null;
-        });
-    }
 
     /** Called by DS. */
-    @Deactivate
-    void deactivate() {
-        var unused = loop.tryExecute(() -> {
-            closed = true;
-            Entrance open = entrance;
-            if (open != null) {
-                open.close();
-            }
-        });
+    @Activate
+    public Door(@Reference NettyEventLoop loop, @Reference SatelliteComponent satellite) {
+        this.loop = loop;
+        this.parent = satellite.parent();
     }
 
-    private void open(ClusterConfiguration configuration) {
-        if (closed) {
+    @Override
+    public int id() {
+        return SERVICE_ID;
+    }
+
+    @Override
+    public String name() {
+        return "satellite";
+    }
+
+    @Override
+    public String description() {
+        return "carousel satellite listener";
+    }
+
+    @Override
+    public void attach(ServiceContext node) {
+        ClusterConfiguration configuration = node.control().configuration();
+        LinkCredentials made =
+                new LinkCredentials(loop, LinkSecurity.Role.SATELLITE, security -> use(security, configuration));
+        credentials = made;
+        made.load(configuration);
+    }
+
+    @Override
+    public void configurationReread(ReloadPlan change) {
+        LinkCredentials present = credentials;
+        if (present != null) {
+            present.load(change.next());
+        }
+    }
+
+    @Override
+    public void detach() {
+        LinkCredentials present = credentials;
+        Entrance open = entrance;
+        credentials = null;
+        entrance = null;
+        if (present != null) {
+            present.close();
+        }
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    private void use(LinkSecurity security, ClusterConfiguration configuration) {
+        Entrance open = entrance;
+        if (open != null) {
+            open.replaceSecurity(security);
             return;
         }
         int link = configuration.local().addresses().firstKey();
         InterfaceConfiguration settings = configuration.interfaces().get(link);
         InetSocketAddress place = new InetSocketAddress(
                 configuration.local().addresses().get(link), settings == null ? LinkSockets.PORT : settings.port());
-        try {
-            LinkSecurity security = LinkSecurity.of(configuration, LinkSecurity.Role.SATELLITE);
-            Entrance opened = new Entrance(
-                    loop,
-                    parent,
-                    new Entrance.Identity(
-                            configuration.clusterName(),
-                            configuration.local().nodeId(),
-                            configuration.local().name()));
-            opened.open(loop, place, security);
-            entrance = opened;
-        } catch (IOException | GeneralSecurityException e) {
-            LOG.error("No parent can connect: {}", e.getMessage());
-        }
+        open = new Entrance(
+                loop,
+                parent,
+                new Entrance.Identity(
+                        configuration.clusterName(),
+                        configuration.local().nodeId(),
+                        configuration.local().name()));
+        entrance = open;
+        open.open(loop, place, security);
     }
 }

@@ -6,6 +6,7 @@ import carousel.satellite.link.Frame;
 import carousel.satellite.link.LinkChannel;
 import carousel.satellite.link.LinkSecurity;
 import carousel.satellite.link.LinkSockets;
+import carousel.satellite.link.PeerText;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -15,9 +16,11 @@ import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,17 +62,23 @@ final class Entrance implements LinkChannel.Listener {
     private final Set<LinkChannel> strangers = new HashSet<>();
     private final Queue<LinkChannel> standbys = new ArrayDeque<>();
     private @Nullable Channel door;
+    private @Nullable LinkSecurity security;
     private boolean closed;
 
     Entrance(EventLoop loop, ParentLink parent, Identity identity) {
+        this(loop, parent, identity, LOG::warn);
+    }
+
+    Entrance(EventLoop loop, ParentLink parent, Identity identity, Consumer<String> warnings) {
         this.loop = loop;
         this.parent = parent;
         this.identity = identity;
-        refusals = new Refusals(loop);
+        refusals = new Refusals(loop::nanoTime, warnings);
     }
 
     /** Begins to listen, as soon as the address is there; what comes of it is in the log. */
-    void open(NettyEventLoop netty, InetSocketAddress place, LinkSecurity security) {
+    void open(NettyEventLoop netty, InetSocketAddress place, LinkSecurity firstSecurity) {
+        security = firstSecurity;
         bind(
                 new ServerBootstrap()
                         .group(netty.netty())
@@ -78,7 +87,9 @@ final class Entrance implements LinkChannel.Listener {
                         .childHandler(new ChannelInitializer<Channel>() {
                             @Override
                             protected void initChannel(Channel arriving) {
-                                arrived(arriving, () -> security.newHandler(place));
+                                arrived(
+                                        arriving,
+                                        () -> Objects.requireNonNull(security).newHandler(place));
                             }
                         }),
                 place,
@@ -106,6 +117,15 @@ final class Entrance implements LinkChannel.Listener {
                 .channel();
     }
 
+    /** Uses other credentials from now on, and closes every connection that was made with the previous ones. */
+    void replaceSecurity(LinkSecurity newSecurity) {
+        security = newSecurity;
+        String reason = "the satellite's key or certificates changed";
+        closeAllButParent(reason);
+        parent.disconnect(reason);
+        refusals.reset();
+    }
+
     /** Lets nobody in any more; a parent that is here stays. */
     void close() {
         closed = true;
@@ -113,16 +133,20 @@ final class Entrance implements LinkChannel.Listener {
         if (open != null) {
             var unused = open.close();
         }
-        Set.copyOf(strangers).forEach(stranger -> stranger.close("the satellite stops"));
-        List.copyOf(standbys).forEach(standby -> standby.close("the satellite stops"));
+        closeAllButParent("the satellite stops");
+    }
+
+    private void closeAllButParent(String reason) {
+        Set.copyOf(strangers).forEach(stranger -> stranger.close(reason));
+        List.copyOf(standbys).forEach(standby -> standby.close(reason));
     }
 
     /**
      * Somebody has connected.
      *
-     * @param security makes what seals the connection
+     * @param handlers makes what seals the connection
      */
-    void arrived(Channel arriving, Supplier<ChannelHandler> security) {
+    void arrived(Channel arriving, Supplier<ChannelHandler> handlers) {
         if (closed || !(arriving.remoteAddress() instanceof InetSocketAddress place)) {
             var unused = arriving.close();
             return;
@@ -131,12 +155,12 @@ final class Entrance implements LinkChannel.Listener {
                 .filter(stranger -> place.getAddress().equals(stranger.host()))
                 .count();
         if (fromThere < MOST_FROM_ONE_HOST && strangers.size() < MOST_STRANGERS) {
-            strangers.add(LinkChannel.of(arriving, security.get(), BACKLOG_BYTES, this));
+            strangers.add(LinkChannel.of(arriving, handlers.get(), BACKLOG_BYTES, this));
         } else {
             refusals.tell(
-                    place,
-                    fromThere + " connections from there and " + strangers.size()
-                            + " in all have yet to prove that they have the cluster's key");
+                    place.getAddress(),
+                    "too many handshakes are pending; the limits are " + MOST_FROM_ONE_HOST + " for one host and "
+                            + MOST_STRANGERS + " in total");
             var unused = arriving.close();
         }
     }
@@ -159,15 +183,17 @@ final class Entrance implements LinkChannel.Listener {
         } else if (frame instanceof Frame.ParentHello hello
                 && (strangers.contains(channel) || standbys.remove(channel))) {
             channel.setStandingBy(false);
-            String refusal = refusal(hello);
+            String mismatch = mismatch(hello);
+            String refusal = mismatch == null ? obstacle(hello) : mismatch;
             if (refusal == null) {
                 strangers.remove(channel);
                 channel.send(new Frame.SatelliteHello(
                         Frame.VERSION, identity.cluster(), identity.nodeId(), identity.name()));
                 parent.replaceBy(channel, hello);
             } else {
-                refusals.tell(
-                        "node " + Integer.toUnsignedString(hello.parentId()) + " at " + channel.address(), refusal);
+                if (mismatch != null) {
+                    refusals.tell(channel.host(), mismatch);
+                }
                 channel.refuse(refusal);
             }
         } else {
@@ -175,22 +201,29 @@ final class Entrance implements LinkChannel.Listener {
         }
     }
 
-    /** Why a parent may not have this satellite, or null. */
-    private @Nullable String refusal(Frame.ParentHello hello) {
-        SatelliteRing ring = parent.ring();
-        if (ring == null) {
-            return "the satellite does not run";
-        }
+    /** Returns how the parent's configuration contradicts this satellite's, or null if it does not. */
+    private @Nullable String mismatch(Frame.ParentHello hello) {
         if (hello.version() < Frame.VERSION) {
             return "it speaks version " + hello.version() + ", expected " + Frame.VERSION + " or higher";
         }
         if (!hello.cluster().equals(identity.cluster())) {
-            return "it is of cluster \"" + hello.cluster() + "\", this satellite of \"" + identity.cluster() + "\"";
+            return "it is of cluster \"" + PeerText.printable(hello.cluster()) + "\", this satellite of \""
+                    + identity.cluster() + "\"";
         }
         String own = Integer.toUnsignedString(identity.nodeId());
         if (hello.satelliteId() != identity.nodeId()) {
             return "it looks for satellite " + Integer.toUnsignedString(hello.satelliteId()) + ", this is " + own;
         }
+        return null;
+    }
+
+    /** Returns why a rightful parent cannot have this satellite now, or null if it can. */
+    private @Nullable String obstacle(Frame.ParentHello hello) {
+        SatelliteRing ring = parent.ring();
+        if (ring == null) {
+            return "the satellite does not run";
+        }
+        String own = Integer.toUnsignedString(identity.nodeId());
         return !parent.isThere() || parent.parentId() == hello.parentId() || isBetter(hello, ring)
                 ? null
                 : "satellite " + own + " has a parent, node " + Integer.toUnsignedString(parent.parentId());
@@ -215,10 +248,15 @@ final class Entrance implements LinkChannel.Listener {
     public void closed(LinkChannel channel, String reason) {
         if (parent.isCurrent(channel)) {
             parent.end(reason);
-        } else if (strangers.remove(channel)) {
-            refusals.tell(channel.address(), reason);
+            return;
+        }
+        strangers.remove(channel);
+        standbys.remove(channel);
+        if (channel.hasAuthenticationFailed()) {
+            refusals.tell(channel.host(), reason);
         } else {
-            standbys.remove(channel);
+            // Parents abandon calls routinely, for example while they agree on who gets the satellite.
+            LOG.debug("The connection from {} ended: {}", channel.address(), reason);
         }
     }
 }

@@ -23,6 +23,11 @@ final class OwnProcesses {
 
     private final Map<ByteBuffer, ByteBuffer> joins = new LinkedHashMap<>();
 
+    /** Returns whether a message belongs to the cpg service. */
+    static boolean isForGroups(ByteBuffer message) {
+        return message.remaining() >= RequestHeader.LENGTH && RequestHeader.service(RequestHeader.id(message)) == CPG;
+    }
+
     /** Whether a message of the cpg service only tells how things are, which the parent does for this node. */
     static boolean isList(ByteBuffer message) {
         int function = RequestHeader.function(RequestHeader.id(message));

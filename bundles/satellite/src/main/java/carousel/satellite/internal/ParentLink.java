@@ -2,10 +2,12 @@ package carousel.satellite.internal;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.api.config.AddressText;
 import carousel.satellite.link.Call;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.LinkChannel;
 import carousel.satellite.link.Result;
+import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,16 @@ final class ParentLink {
         default void parentGone() {}
     }
 
+    /**
+     * The nodes that the satellite reaches.
+     *
+     * @param parentAddress the address of the parent, through which it reaches all of them
+     * @param members the members of the parent's ring
+     */
+    record Route(String parentAddress, List<Integer> members) {
+        static final Route NONE = new Route("", List.of());
+    }
+
     /** Changed by any thread. */
     private final List<Follower> followers = new CopyOnWriteArrayList<>();
 
@@ -46,6 +58,9 @@ final class ParentLink {
 
     /** Set on the loop, read by any thread; 0 without a parent. */
     private volatile int parentId;
+
+    /** Set on the loop, read by any thread. */
+    private volatile Route route = Route.NONE;
 
     /** From any thread. */
     void follow(Follower follower) {
@@ -83,6 +98,11 @@ final class ParentLink {
         return parentId;
     }
 
+    /** From any thread. */
+    Route route() {
+        return route;
+    }
+
     /** Whether there is a parent that may go on. */
     boolean isQuorate() {
         return quorate;
@@ -100,14 +120,19 @@ final class ParentLink {
         }
     }
 
-    /** Asks the parent; the result fails with TRY_AGAIN when there is none, or it goes before it answers. */
+    /**
+     * Asks the parent; the result fails with TRY_AGAIN when there is none, or it goes before it answers. To give up, the
+     * caller completes the result on the loop.
+     */
     CompletableFuture<Result> request(Call call) {
         if (channel == null) {
             return CompletableFuture.failedFuture(absence());
         }
         CompletableFuture<Result> result = new CompletableFuture<>();
-        requests.put(++lastRequest, result);
-        send(new Frame.Request(lastRequest, call));
+        int number = ++lastRequest;
+        requests.put(number, result);
+        var unused = result.whenComplete((answer, failure) -> requests.remove(number));
+        send(new Frame.Request(number, call));
         return result;
     }
 
@@ -128,6 +153,8 @@ final class ParentLink {
         channel = accepted;
         parentId = newParentId;
         quorate = hello.quorate();
+        InetAddress host = accepted.host();
+        route = new Route(host == null ? "" : AddressText.of(host), hello.members());
         LOG.info("The parent is node {} at {}", Integer.toUnsignedString(newParentId), accepted.address());
         SatelliteRing present = ring;
         if (present != null) {
@@ -142,6 +169,9 @@ final class ParentLink {
 
     void received(Frame frame) {
         SatelliteRing present = ring;
+        if (frame instanceof Frame.Ring next) {
+            route = new Route(route.parentAddress(), next.members());
+        }
         if (frame instanceof Frame.Delivered || frame instanceof Frame.Ring || frame instanceof Frame.RingDone) {
             if (present != null) {
                 present.received(frame);
@@ -170,6 +200,7 @@ final class ParentLink {
         LOG.warn("The parent, node {}, is gone: {}", Integer.toUnsignedString(parentId), reason);
         channel = null;
         parentId = 0;
+        route = Route.NONE;
         quorate = false;
         List<CompletableFuture<Result>> unanswered = List.copyOf(requests.values());
         requests.clear();
@@ -179,6 +210,15 @@ final class ParentLink {
             present.parentGone();
         }
         followers.forEach(Follower::parentGone);
+    }
+
+    /** Stops using the parent immediately, and sends it the reason. */
+    void disconnect(String reason) {
+        LinkChannel present = channel;
+        if (present != null) {
+            end(reason);
+            present.refuse(reason);
+        }
     }
 
     /** The node stops. */

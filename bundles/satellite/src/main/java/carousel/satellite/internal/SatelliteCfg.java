@@ -4,6 +4,7 @@ import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cfg.Cfg;
 import carousel.api.cfg.CfgTrack;
+import carousel.api.cfg.NodeLink;
 import carousel.api.cfg.NodeState;
 import carousel.api.cfg.ReloadResult;
 import carousel.api.cfg.ShutdownListener;
@@ -12,20 +13,26 @@ import carousel.api.loop.EventLoop;
 import carousel.satellite.link.Call;
 import carousel.satellite.link.Result;
 import java.net.InetAddress;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 
-/** Control of this node alone, as the cfg bundle has it. Only the addresses of the ring's nodes are the parent's to know. */
+/**
+ * Controls this node alone, through the cfg bundle. The addresses of other nodes come from the parent. A member of the
+ * parent's ring counts as connected, because the satellite reaches it through the parent.
+ */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = Cfg.class,
         property = {"service.ranking:Integer=100", "carousel.satellite=true"})
 public final class SatelliteCfg implements Cfg {
     private final Cfg own;
+    private final SatelliteComponent satellite;
     private final ParentLink parent;
     private final Requests requests;
 
@@ -36,6 +43,7 @@ public final class SatelliteCfg implements Cfg {
             @Reference EventLoop loop,
             @Reference SatelliteComponent satellite) {
         this.own = own;
+        this.satellite = satellite;
         parent = satellite.parent();
         requests = new Requests(loop, parent);
     }
@@ -55,17 +63,57 @@ public final class SatelliteCfg implements Cfg {
 
     @Override
     public CompletableFuture<ReloadResult> reload() {
-        return own.reload();
+        return own.reload().thenApply(result -> {
+            satellite.reloaded(result);
+            return result;
+        });
     }
 
     @Override
     public CompletableFuture<List<NodeState>> nodes() {
-        return own.nodes();
+        ParentLink.Route route = parent.route();
+        return own.node(parent.nodeId())
+                .thenApply(local -> Stream.concat(
+                                Stream.of(local), route.members().stream().map(member -> remote(member, local, route)))
+                        .sorted(Comparator.comparing(NodeState::nodeId, Integer::compareUnsigned))
+                        .toList());
     }
 
     @Override
     public CompletableFuture<NodeState> node(int nodeId) {
-        return own.node(nodeId);
+        if (nodeId == parent.nodeId()) {
+            return own.node(nodeId);
+        }
+        ParentLink.Route route = parent.route();
+        CompletableFuture<NodeState> state = own.node(parent.nodeId()).thenApply(local -> remote(nodeId, local, route));
+        if (route.members().contains(nodeId)) {
+            return state;
+        }
+        // Only the parent knows whether this is an absent node or an unknown id.
+        return addresses(nodeId)
+                .thenCompose(known -> state)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        Requests.hasStatus(failure, CorosyncStatus.NOT_EXIST)
+                                ? new CorosyncException(
+                                        CorosyncStatus.FAILED_OPERATION,
+                                        "The parent knows no node " + Integer.toUnsignedString(nodeId) + ".")
+                                : failure));
+    }
+
+    /** Describes another node by the one link that a satellite has: its connection to the parent. */
+    private static NodeState remote(int nodeId, NodeState local, ParentLink.Route route) {
+        boolean isReachable = route.members().contains(nodeId);
+        NodeLink end = local.links().get(0);
+        NodeLink link = new NodeLink(
+                end.linkNumber(),
+                "tls",
+                true,
+                isReachable,
+                false,
+                end.mtuBytes(),
+                end.localAddress(),
+                route.parentAddress());
+        return new NodeState(nodeId, false, isReachable, local.onwireVersion(), List.of(link));
     }
 
     @Override

@@ -12,30 +12,38 @@ import carousel.api.cmap.CmapValue;
 import carousel.api.loop.EventLoop;
 import carousel.satellite.link.Call;
 import carousel.satellite.link.Frame;
+import carousel.satellite.link.ReadablePrefixes;
 import carousel.satellite.link.Result;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The parent's maps. What a satellite has of its own are the keys {@code runtime.satellite.}, by which programs know that it is one. */
+/** The parent's maps, as far as the parent allows, combined with the satellite's {@link OwnKeys}. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = Cmap.class, immediate = true)
 public final class SatelliteCmap implements Cmap, ParentLink.Follower {
-    private static final String OWN = "runtime.satellite.";
+    private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
 
-    /** By which {@code corosync-quorumtool} knows the node that it runs on. */
-    private static final String THIS_NODE = "runtime.votequorum.this_node_id";
+    /** Without this key, {@code corosync-quorumtool} would report that quorum is not configured. */
+    private static final String QUORUM_PROVIDER = "quorum.provider";
+
+    private static final CmapValue VOTEQUORUM = CmapValue.of("corosync_votequorum");
 
     private record Tracked(Call.Track call, OrderedListeners<CmapListener> listeners) {}
 
+    private final SatelliteComponent satellite;
     private final ParentLink parent;
     private final Requests requests;
     private final AtomicInteger lastTrack = new AtomicInteger();
@@ -43,9 +51,16 @@ public final class SatelliteCmap implements Cmap, ParentLink.Follower {
     /** Changed by any thread. */
     private final Map<Integer, Tracked> tracks = new ConcurrentSkipListMap<>();
 
+    /** What the parent lets this satellite read; incomplete while that is unknown. Set on the loop. */
+    private volatile CompletableFuture<ReadablePrefixes> readable = new CompletableFuture<>();
+
+    /** The parent's id as trackers last saw it. On the loop only. */
+    private int announcedParentId;
+
     /** Called by DS. */
     @Activate
     public SatelliteCmap(@Reference EventLoop loop, @Reference SatelliteComponent satellite) {
+        this.satellite = satellite;
         parent = satellite.parent();
         requests = new Requests(loop, parent);
         parent.follow(this);
@@ -57,24 +72,36 @@ public final class SatelliteCmap implements Cmap, ParentLink.Follower {
         parent.unfollow(this);
     }
 
+    private @Nullable ReadablePrefixes readable() {
+        CompletableFuture<ReadablePrefixes> asked = readable;
+        return asked.isDone() ? asked.join() : null;
+    }
+
     private NavigableMap<String, CmapValue> own(CmapMap map, String prefix) {
-        NavigableMap<String, CmapValue> keys = new TreeMap<>();
-        if (map == CmapMap.ICMAP) {
-            CmapValue nodeId = CmapValue.unsigned32(Integer.toUnsignedLong(parent.nodeId()));
-            keys.put(OWN + "nodeid", nodeId);
-            keys.put(THIS_NODE, nodeId);
-            keys.put(OWN + "parent", CmapValue.unsigned32(Integer.toUnsignedLong(parent.parentId())));
-        }
-        keys.keySet().removeIf(key -> !key.startsWith(prefix));
+        NavigableMap<String, CmapValue> keys =
+                OwnKeys.of(parent.nodeId(), parent.parentId(), readable(), satellite.lastReload());
+        keys.keySet().removeIf(key -> !isOwn(map, key) || !key.startsWith(prefix));
         return keys;
+    }
+
+    private static boolean isOwn(CmapMap map, String key) {
+        return map == CmapMap.ICMAP && OwnKeys.isOwn(key);
     }
 
     @Override
     public CompletableFuture<CmapValue> get(CmapMap map, String key) {
-        CmapValue own = own(map, "").get(key);
-        return own != null
-                ? CompletableFuture.completedFuture(own)
-                : requests.ask(new Call.Get(map, key), Result.Value.class, Result.Value::value);
+        if (isOwn(map, key)) {
+            CmapValue own = own(map, key).get(key);
+            return own != null
+                    ? CompletableFuture.completedFuture(own)
+                    : CompletableFuture.failedFuture(
+                            new CorosyncException(CorosyncStatus.NOT_EXIST, "There is no key " + key + "."));
+        }
+        CompletableFuture<CmapValue> value =
+                requests.ask(new Call.Get(map, key), Result.Value.class, Result.Value::value);
+        return map == CmapMap.ICMAP && key.equals(QUORUM_PROVIDER)
+                ? requests.orWithoutParent(value, VOTEQUORUM)
+                : value;
     }
 
     @Override
@@ -91,7 +118,7 @@ public final class SatelliteCmap implements Cmap, ParentLink.Follower {
     }
 
     private CompletableFuture<Void> change(String key, Call call) {
-        return key.startsWith(OWN) || key.equals(THIS_NODE)
+        return OwnKeys.isOwn(key)
                 ? CompletableFuture.failedFuture(
                         new CorosyncException(CorosyncStatus.ACCESS, "Only the node writes the key " + key + "."))
                 : requests.request(call);
@@ -115,11 +142,18 @@ public final class SatelliteCmap implements Cmap, ParentLink.Follower {
     @Override
     public CompletableFuture<NavigableMap<String, CmapValue>> entries(CmapMap map, String prefix) {
         NavigableMap<String, CmapValue> own = own(map, prefix);
+        if (map == CmapMap.ICMAP && prefix.startsWith(OwnKeys.PREFIX)) {
+            return CompletableFuture.completedFuture(own);
+        }
         return requests.ask(new Call.Entries(map, prefix), Result.Keys.class, keys -> {
-            NavigableMap<String, CmapValue> all = new TreeMap<>(keys.entries());
-            all.putAll(own);
-            return all;
-        });
+                    NavigableMap<String, CmapValue> all = new TreeMap<>(keys.entries());
+                    all.keySet().removeIf(key -> isOwn(map, key));
+                    all.putAll(own);
+                    return all;
+                })
+                .exceptionallyCompose(failure -> Requests.hasStatus(failure, CorosyncStatus.ACCESS) && !own.isEmpty()
+                        ? CompletableFuture.completedFuture(own)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     @Override
@@ -134,13 +168,21 @@ public final class SatelliteCmap implements Cmap, ParentLink.Follower {
 
     private CmapTrack track(
             CmapMap map, String key, boolean isPrefix, Set<CmapEvent.Kind> kinds, CmapListener listener) {
+        // The parent decides, but its refusal would come too late for the caller.
+        ReadablePrefixes allowed = readable();
+        if (allowed != null && !(isPrefix ? allowed.includesPartOf(map, key) : allowed.includes(key))) {
+            throw new CorosyncException(
+                    CorosyncStatus.ACCESS,
+                    "This satellite may not read \"" + key + "\": add a prefix to cmap_read in the satellite's section"
+                            + " of the parent's corosync.conf.");
+        }
         int number = lastTrack.incrementAndGet();
         int bits = kinds.stream().mapToInt(CmapEvent.Kind::number).sum();
         OrderedListeners<CmapListener> listeners = new OrderedListeners<>();
         listeners.add(listener, first -> {});
         Tracked tracked = new Tracked(new Call.Track(number, map, key, isPrefix, bits), listeners);
         tracks.put(number, tracked);
-        var unused = requests.request(tracked.call());
+        register(tracked);
         return () -> {
             if (tracks.remove(number) == null) {
                 throw new CorosyncException(CorosyncStatus.BAD_HANDLE, "The track was closed before.");
@@ -150,12 +192,49 @@ public final class SatelliteCmap implements Cmap, ParentLink.Follower {
         };
     }
 
+    private void register(Tracked tracked) {
+        var unused = requests.request(tracked.call()).whenComplete((done, failure) -> {
+            if (failure != null && parent.parentId() != 0) {
+                LOG.warn(
+                        "A program may miss changes of \"{}\": {}",
+                        tracked.call().key(),
+                        Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
+            }
+        });
+    }
+
     /** A new parent knows nothing of what the last one was asked to follow. */
     @Override
     public void parentCame(int parentId) {
-        tracks.values().forEach(tracked -> {
-            var unused = requests.request(tracked.call());
-        });
+        readable = requests.ask(
+                        new Call.Get(CmapMap.ICMAP, ReadablePrefixes.KEY),
+                        Result.Value.class,
+                        answer -> answer.value() instanceof CmapValue.StringValue text
+                                ? ReadablePrefixes.parse(text.text())
+                                : ReadablePrefixes.ALL)
+                .exceptionally(failure -> ReadablePrefixes.ALL);
+        tracks.values().forEach(this::register);
+        announceParent(parentId);
+    }
+
+    @Override
+    public void parentGone() {
+        readable = new CompletableFuture<>();
+        announceParent(0);
+    }
+
+    private void announceParent(int parentId) {
+        CmapEvent event = new CmapEvent(
+                CmapEvent.Kind.MODIFY, OwnKeys.PARENT, OwnKeys.id(parentId), OwnKeys.id(announcedParentId));
+        announcedParentId = parentId;
+        for (Tracked tracked : tracks.values()) {
+            Call.Track call = tracked.call();
+            if (call.map() == CmapMap.ICMAP
+                    && (call.kinds() & event.kind().number()) != 0
+                    && (call.isPrefix() ? OwnKeys.PARENT.startsWith(call.key()) : OwnKeys.PARENT.equals(call.key()))) {
+                tracked.listeners().tell(listener -> listener.changed(event));
+            }
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package carousel.satellite.internal;
 
+import carousel.api.cfg.ReloadResult;
 import carousel.api.knet.Knet;
 import carousel.api.knet.KnetFactory;
 import carousel.api.knet.KnetListener;
@@ -11,6 +12,7 @@ import carousel.api.totem.TotemFactory;
 import carousel.api.totem.TotemListener;
 import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 
@@ -21,6 +23,7 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
         immediate = true)
 public final class SatelliteComponent implements KnetFactory, TotemFactory {
     private final ParentLink parent = new ParentLink();
+    private volatile @Nullable ReloadResult lastReload;
 
     @Override
     public Knet open(KnetSettings settings, EventLoop loop, KnetListener listener) {
@@ -31,6 +34,16 @@ public final class SatelliteComponent implements KnetFactory, TotemFactory {
     public Totem open(
             TotemSettings settings, EventLoop loop, TotemNetwork network, RingStore store, TotemListener listener) {
         return new SatelliteRing(settings.nodeId(), loop, listener, parent);
+    }
+
+    /** Returns the result of this satellite's last reload, or null before the first. */
+    @Nullable
+    ReloadResult lastReload() {
+        return lastReload;
+    }
+
+    void reloaded(ReloadResult result) {
+        lastReload = result;
     }
 
     ParentLink parent() {

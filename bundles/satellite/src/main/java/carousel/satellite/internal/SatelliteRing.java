@@ -262,6 +262,9 @@ final class SatelliteRing implements Totem {
     private void handle(Frame frame) {
         if (frame instanceof Frame.Delivered message) {
             ByteBuffer bytes = message.message();
+            if (!OwnProcesses.isForGroups(bytes)) {
+                return; // whoever has the join secret could otherwise kill or reload this node
+            }
             if (message.senderNodeId() != nodeId || OwnProcesses.isList(bytes) || unreturned.take(bytes)) {
                 delivered++;
                 listener.delivered(MessageGroup.EXECUTIVE, message.senderNodeId(), bytes);

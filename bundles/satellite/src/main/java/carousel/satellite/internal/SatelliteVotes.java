@@ -15,6 +15,7 @@ import carousel.satellite.link.Call;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.Result;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.osgi.service.component.annotations.Activate;
@@ -24,14 +25,25 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 
 /** The votes of the ring's nodes, asked of the parent. A satellite has none, and none to give: they are set on the ring's nodes. */
-@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = Votequorum.class, immediate = true)
+@Component(
+        configurationPolicy = ConfigurationPolicy.IGNORE,
+        service = Votequorum.class,
+        property = "carousel.satellite=true",
+        immediate = true)
 public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLink.Follower {
+    /** A satellite without a parent sees no votes, and so cannot reach even the smallest quorum. */
+    private static final VotequorumInfo WITHOUT_PARENT = new VotequorumInfo(
+            new NodeVotes(0, NodeVotes.State.MEMBER, 0, 0, NodeVotes.DeviceFlags.NONE), 0, 0, 1, Set.of(), 0, "");
+
     private final ParentLink parent;
     private final Requests requests;
     private final OrderedListeners<VotequorumListener> listeners = new OrderedListeners<>();
 
     /** As the parent told it last; set on the loop, read by any thread. */
     private volatile QuorumState state = QuorumState.UNDECIDED;
+
+    /** The ring that listeners were told last. On the loop only. */
+    private RingId announcedRing = RingId.NONE;
 
     /** Called by DS. */
     @Activate
@@ -51,10 +63,9 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
     public CompletableFuture<VotequorumInfo> info(int nodeId) {
         int own = parent.nodeId();
         boolean isOwn = nodeId == 0 || nodeId == own;
-        return requests.ask(
-                new Call.Votes(isOwn ? 0 : nodeId),
-                Result.Votes.class,
-                votes -> isOwn ? withoutVotes(own, votes.info()) : votes.info());
+        CompletableFuture<VotequorumInfo> info =
+                requests.ask(new Call.Votes(isOwn ? 0 : nodeId), Result.Votes.class, Result.Votes::info);
+        return isOwn ? requests.orWithoutParent(info, WITHOUT_PARENT).thenApply(all -> withoutVotes(own, all)) : info;
     }
 
     /** The cluster as the parent sees it, for a node that does not count. */
@@ -79,11 +90,12 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
     @Override
     public void told(Frame frame) {
         if (frame instanceof Frame.Membership membership) {
-            RingId ring = membership.change().ring();
-            List<Integer> members = membership.change().members();
-            listeners.tell(listener -> listener.nodesChanged(ring, members));
+            announce(membership.change().ring(), membership.change().members());
         } else if (frame instanceof Frame.Quorum quorum) {
             state = quorum.state();
+            if (announcedRing.equals(RingId.NONE)) { // a new parent sends no membership until its ring changes
+                announce(quorum.state().ring(), quorum.state().members());
+            }
             var unused = nodes().whenComplete((nodes, failure) -> {
                 if (failure == null) {
                     listeners.tell(
@@ -93,18 +105,25 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
         }
     }
 
+    /** After each change of quorum, {@code corosync-quorumtool -m} waits for this before it prints anything. */
+    private void announce(RingId ring, List<Integer> members) {
+        announcedRing = ring;
+        listeners.tell(listener -> listener.nodesChanged(ring, members));
+    }
+
     @Override
     public void parentGone() {
         state = QuorumState.UNDECIDED;
+        announce(RingId.NONE, List.of());
         listeners.tell(listener -> listener.quorumChanged(false, List.of()));
     }
 
     @Override
     public QuorumTrack track(VotequorumListener listener) {
-        QuorumState now = state;
         AtomicBoolean closed = new AtomicBoolean();
         var unused = nodes().exceptionally(failure -> List.of()).thenAccept(nodes -> {
             if (!closed.get()) {
+                QuorumState now = state;
                 listeners.add(listener, first -> {
                     first.nodesChanged(now.ring(), now.members());
                     first.quorumChanged(now.quorate(), nodes);

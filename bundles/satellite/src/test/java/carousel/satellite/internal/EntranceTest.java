@@ -3,6 +3,7 @@ package carousel.satellite.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.service.RequestHeader;
 import carousel.api.totem.RingId;
 import carousel.api.totem.TotemListener;
 import carousel.loop.internal.NodeEventLoop;
@@ -19,13 +20,16 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -44,7 +48,10 @@ class EntranceTest {
 
     private final NodeEventLoop loop = NodeEventLoop.onNio();
     private final ParentLink parent = new ParentLink();
-    private final Entrance entrance = new Entrance(loop, parent, new Entrance.Identity("cluster", ID, "edge"));
+    private final BlockingQueue<String> warnings = new LinkedBlockingQueue<>();
+    private final List<ByteBuffer> delivered = new CopyOnWriteArrayList<>();
+    private final Entrance entrance =
+            new Entrance(loop, parent, new Entrance.Identity("cluster", ID, "edge"), warnings::add);
     private InetSocketAddress place = new InetSocketAddress(0);
 
     private static byte[] key(int fill) {
@@ -60,9 +67,12 @@ class EntranceTest {
         }
         LinkSecurity security = new LinkSecurity(key(1), LinkSecurity.Role.SATELLITE);
         TotemListener nobody = (TotemListener) Proxy.newProxyInstance(
-                TotemListener.class.getClassLoader(),
-                new Class<?>[] {TotemListener.class},
-                (proxy, method, words) -> null);
+                TotemListener.class.getClassLoader(), new Class<?>[] {TotemListener.class}, (proxy, method, words) -> {
+                    if (method.getName().equals("delivered")) {
+                        delivered.add((ByteBuffer) words[2]);
+                    }
+                    return null;
+                });
         onLoop(() -> {
             new SatelliteRing(ID, loop, nobody, parent).start();
             entrance.open(loop, place, security);
@@ -149,6 +159,46 @@ class EntranceTest {
     void whoHasAnotherKeyIsNotAnswered() throws Exception {
         String told = new Caller(2, hello(2, true, 8, 1, 2)).next();
         assertTrue(told.startsWith("closed: it did not prove that it has this cluster's key"), told);
+        String logged = String.valueOf(warnings.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertTrue(logged.contains("is not let in: it rejected this node's key"), logged);
+    }
+
+    @Test
+    void parentsThatGiveUpOrLoseARaceAreNotReported() throws Exception {
+        new Socket(place.getAddress(), place.getPort()).close();
+        assertLetIn(new Caller(1, hello(2, true, 8, 1, 2, 3)));
+        assertEquals("closed: satellite 1001 has a parent, node 2", new Caller(1, hello(3, true, 8, 1, 2, 3)).next());
+        onLoop(() -> {});
+        assertEquals(List.of(), List.copyOf(warnings));
+    }
+
+    @Test
+    void newKeyClosesAllConnectionsOfTheOldOne() throws Exception {
+        Caller standby = new Caller(1, new Frame.Standby());
+        standby.proven.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        Caller first = new Caller(1, hello(2, true, 8, 1, 2, 3));
+        assertLetIn(first);
+        LinkSecurity next = new LinkSecurity(key(2), LinkSecurity.Role.SATELLITE);
+        onLoop(() -> entrance.replaceSecurity(next));
+        assertEquals(0, parent.parentId());
+        assertEquals("closed: the satellite's key or certificates changed", first.next());
+        assertTrue(standby.next().startsWith("closed: "));
+        assertTrue(new Caller(1, hello(2, true, 8, 1, 2, 3)).next().startsWith("closed: it did not prove"));
+        assertLetIn(new Caller(2, hello(2, true, 8, 1, 2, 3)));
+    }
+
+    @Test
+    void parentDeliversOnlyMessagesOfProcessGroups() {
+        ByteBuffer killNode = RequestHeader.message(1, 1, 32);
+        ByteBuffer groupMessage = RequestHeader.message(OwnProcesses.CPG, 3, 32);
+        onLoop(() -> {
+            parent.received(new Frame.Ring(List.of(), List.of(2), new RingId(2, 8)));
+            parent.received(new Frame.Delivered(2, killNode));
+            parent.received(new Frame.Delivered(2, groupMessage));
+            Objects.requireNonNull(parent.ring()).synchronised();
+        });
+        onLoop(() -> {});
+        assertEquals(List.of(groupMessage), delivered);
     }
 
     /** A parent is replaced only by one whose ring it is not in any more, and that is better off. */

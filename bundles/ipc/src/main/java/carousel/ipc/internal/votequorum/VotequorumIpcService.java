@@ -9,6 +9,7 @@ import carousel.api.quorum.Votequorum;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -20,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Service votequorum for clients of libqb (ipc-wire 11), while the service and a node are there that counts votes: without {@code
- * quorum.provider: corosync_votequorum} there is no socket of that name, as with Corosync.
+ * quorum.provider: corosync_votequorum} there is no socket of that name, as with Corosync. A satellite
+ * always has the socket, because the provider is in its parent's configuration and not in its own.
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
@@ -43,7 +45,7 @@ public final class VotequorumIpcService implements IpcService {
     public VotequorumIpcService(BundleContext bundle, @Reference Votequorum votequorum, @Reference Node node) {
         this.votequorum = votequorum;
         CompletableFuture<Void> decided = node.configuration().thenAccept(configuration -> {
-            if (configuration.quorum().provider() == QuorumConfiguration.Provider.VOTEQUORUM) {
+            if (configuration.quorum().provider() == QuorumConfiguration.Provider.VOTEQUORUM || isSatellite(bundle)) {
                 register(bundle);
             }
         });
@@ -52,6 +54,11 @@ public final class VotequorumIpcService implements IpcService {
             LOG.debug("The node is gone", e);
             return null;
         });
+    }
+
+    private static boolean isSatellite(BundleContext bundle) {
+        ServiceReference<Votequorum> provider = bundle.getServiceReference(Votequorum.class);
+        return provider != null && provider.getProperty("carousel.satellite") != null;
     }
 
     private void register(BundleContext bundle) {

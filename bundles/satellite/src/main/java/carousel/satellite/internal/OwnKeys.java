@@ -1,0 +1,77 @@
+package carousel.satellite.internal;
+
+import carousel.api.cfg.ReloadResult;
+import carousel.api.cmap.CmapValue;
+import carousel.api.config.ConfigurationProblem;
+import carousel.satellite.link.ReadablePrefixes;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The cmap keys that describe the satellite itself. They replace the parent's keys of the same names. */
+final class OwnKeys {
+    static final String PREFIX = "runtime.satellite.";
+    static final String PARENT = PREFIX + "parent";
+
+    /** By which {@code corosync-quorumtool} knows the node that it runs on. */
+    private static final String THIS_NODE = "runtime.votequorum.this_node_id";
+
+    /**
+     * {@code corosync-cfgtool -s} iterates over the nodelist, and takes its first node for the local one unless it finds
+     * the local id. The position is far from those of the ring's nodes, so that programs that count positions from 0, as
+     * Pacemaker does, do not take the satellite for a node of the ring.
+     */
+    private static final String NODELIST_ENTRY = "nodelist.node.65535.nodeid";
+
+    /** Newer versions of {@code corosync-cfgtool -R} take their exit status from the error message. */
+    private static final String RELOAD_ERROR = "config.reload_error_message";
+
+    private static final String RELOAD_STATUS = "config.reload_status";
+    private static final int RELOAD_APPLIED = 1;
+    private static final int RELOAD_REJECTED = 7;
+    private static final int MAX_ERROR_CHARACTERS = 4096;
+
+    private OwnKeys() {}
+
+    /** Returns whether the parent's value of this key is hidden, even while the satellite has none. */
+    static boolean isOwn(String key) {
+        return key.startsWith(PREFIX)
+                || key.equals(THIS_NODE)
+                || key.equals(NODELIST_ENTRY)
+                || key.equals(RELOAD_ERROR)
+                || key.equals(RELOAD_STATUS);
+    }
+
+    /**
+     * Returns all keys.
+     *
+     * @param readable null while unknown
+     * @param lastReload null before the first reload
+     */
+    static NavigableMap<String, CmapValue> of(
+            int nodeId, int parentId, @Nullable ReadablePrefixes readable, @Nullable ReloadResult lastReload) {
+        NavigableMap<String, CmapValue> keys = new TreeMap<>();
+        keys.put(PREFIX + "nodeid", id(nodeId));
+        keys.put(THIS_NODE, id(nodeId));
+        keys.put(NODELIST_ENTRY, id(nodeId));
+        keys.put(PARENT, id(parentId));
+        if (readable != null) {
+            keys.put(ReadablePrefixes.KEY, CmapValue.of(readable.format()));
+        }
+        if (lastReload != null) {
+            keys.put(RELOAD_STATUS, CmapValue.signed32(lastReload.isApplied() ? RELOAD_APPLIED : RELOAD_REJECTED));
+        }
+        if (lastReload != null && !lastReload.isApplied()) {
+            String error = lastReload.problems().stream()
+                    .map(ConfigurationProblem::toString)
+                    .collect(Collectors.joining("; "));
+            keys.put(RELOAD_ERROR, CmapValue.of(error.substring(0, Math.min(error.length(), MAX_ERROR_CHARACTERS))));
+        }
+        return keys;
+    }
+
+    static CmapValue id(int nodeId) {
+        return CmapValue.unsigned32(Integer.toUnsignedLong(nodeId));
+    }
+}
