@@ -10,6 +10,7 @@
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.framework</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.logging</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.text</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
@@ -17,6 +18,17 @@
   </dependencies>
   <build>
     <plugins>
+      <plugin>
+        <!-- The launcher takes a private copy of the settings reader, as the bundles do. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
+        <executions><execution><id>copy-settings-reader</id><phase>prepare-package</phase><goals><goal>unpack-dependencies</goal></goals>
+          <configuration>
+            <includeArtifactIds>carousel.text</includeArtifactIds><includes>carousel/text/*.class</includes>
+            <outputDirectory>${project.build.outputDirectory}</outputDirectory>
+            <overWriteReleases>true</overWriteReleases><overWriteSnapshots>true</overWriteSnapshots>
+          </configuration>
+        </execution></executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <configuration><archive><addMavenDescriptor>false</addMavenDescriptor><manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest></archive></configuration>

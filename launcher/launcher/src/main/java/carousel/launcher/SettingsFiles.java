@@ -1,19 +1,21 @@
 package carousel.launcher;
 
+import carousel.text.SettingsFile;
 import java.io.IOException;
-import java.io.StringReader;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The settings that a distribution brings ({@code defaults}), and the user's own in another folder ({@code etc}), which no update replaces. Earlier
  * versions had put theirs into the latter: what is there as it was then ({@code defaults/earlier}), is not the user's.
  */
 final class SettingsFiles {
+    private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
+
     private final Path defaults;
     private final Path own;
 
@@ -58,25 +60,23 @@ final class SettingsFiles {
     }
 
     private static Properties load(Path file) throws NodeFailure {
-        Properties properties = new Properties();
         try {
-            properties.load(new StringReader(text(Files.readAllBytes(file))));
-        } catch (CharacterCodingException e) {
-            throw new NodeFailure(NodeFailure.OTHER, "the settings in " + file + " are not in UTF-8: save the file so");
+            SettingsFile settings = SettingsFile.read(file, SettingsFiles::property);
+            settings.errors().forEach(error -> LOGGER.error("{}", error));
+            settings.warnings().forEach(warning -> LOGGER.warn("{}", warning));
+            Properties properties = new Properties();
+            settings.values().forEach((key, value) -> properties.setProperty(key, value.toString()));
+            return properties;
         } catch (IOException e) {
             throw unreadable(file, e);
         }
-        return properties;
     }
 
-    /** The text of a file as editors save it: UTF-8, or UTF-16 with its byte-order mark, which would become a part of the first key. */
-    static String text(byte[] content) throws CharacterCodingException {
-        boolean isWide = content.length > 0 && (content[0] & 0xff) >= 0xfe; // bytes that UTF-8 does not have
-        String text = (isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-                .newDecoder()
-                .decode(ByteBuffer.wrap(content))
-                .toString();
-        return text.startsWith("\ufeff") ? text.substring(1) : text;
+    /** The node's own properties are filled in later, so that values can be compared with those of an earlier version. */
+    private static @Nullable String property(String name) {
+        return name.matches("carousel\\.(home|etc|deploy|state|conf|node)")
+                ? "${" + name + "}"
+                : System.getProperty(name);
     }
 
     private static NodeFailure unreadable(Path file, IOException reason) {

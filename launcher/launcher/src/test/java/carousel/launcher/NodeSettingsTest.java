@@ -92,9 +92,24 @@ class NodeSettingsTest {
             assertEquals("2", properties.get("more"), charset.name());
         }
         Files.write(file, text.getBytes(StandardCharsets.ISO_8859_1));
+        assertEquals("B\u00fcro", settings(null, null).frameworkProperties().get("office"));
+        Files.write(file, text.getBytes(StandardCharsets.UTF_16LE));
         NodeFailure failure =
                 assertThrows(NodeFailure.class, () -> settings(null, null).frameworkProperties());
-        assertEquals("the settings in " + file + " are not in UTF-8: save the file so", failure.getMessage());
+        assertEquals(
+                "the settings in " + file + " cannot be read: it contains zero bytes, like UTF-16 without a byte-order"
+                        + " mark; save it as UTF-8",
+                failure.getMessage());
+    }
+
+    @Test
+    void propertiesFollowTheRulesOfAllSettingsFiles() throws Exception {
+        Files.writeString(
+                home.resolve("etc/framework.properties"),
+                "signers = \"${carousel.etc}/s.p12\" \npassword = ${env:NOT_SET_HERE:-a\\\\b}\n");
+        Map<String, String> properties = settings(null, null).frameworkProperties();
+        assertEquals(home + "/etc/s.p12", properties.get("signers"));
+        assertEquals("a\\b", properties.get("password"));
     }
 
     /** Earlier versions had their settings where the user's are, and an update leaves them there. */
