@@ -44,6 +44,7 @@ final class FileParser {
         for (Path extra : parser.uidGidFiles(file)) {
             parser.parse(extra, keys -> new UidGidFileTop(keys, host));
         }
+        problems.acceptExtraSections(parser.keys);
         problems.settle(Release.of(parser.keys));
         return new ParsedFile(file, parser.keys, problems, structureIntact, authkey);
     }

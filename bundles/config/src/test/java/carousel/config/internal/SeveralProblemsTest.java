@@ -47,7 +47,7 @@ class SeveralProblemsTest {
                         "parser error: corosync.conf:10: Can't store key \"x\" into icmap, returned error is"
                                 + " CS_ERR_NAME_TOO_LONG",
                         "parser error: corosync.conf:11: Missing closing brace"),
-                reading.problems("totem {\nword\nip_version: 5\nversion: 2\n} x\n}\n{\na: 1\n}\nx: 1\nfoo {\n"));
+                reading.problems("totem {\nword\nip_version: 5\nversion: 2\n} x\n}\n{\na: 1\n}\nx: 1\nlogging {\n"));
     }
 
     @Test
@@ -161,7 +161,7 @@ class SeveralProblemsTest {
     @Test
     void badLineIsReportedWhereItStands() throws IOException {
         Random random = new Random(2026);
-        List<String> filling = List.of("", "# word", " \t", "other {", "}", "some.key: value", "abc: b c");
+        List<String> filling = List.of("", "# word", " \t", "service {", "}", "some.key: value", "abc: b c");
         for (int round = 0; round < 300; round++) {
             List<String> lines = new ArrayList<>((totem() + NODES).lines().toList());
             int depth = 0;
@@ -171,7 +171,7 @@ class SeveralProblemsTest {
                 if (line.equals("}") && depth == 0) {
                     continue;
                 }
-                depth += line.equals("other {") ? 1 : line.equals("}") ? -1 : 0;
+                depth += line.equals("service {") ? 1 : line.equals("}") ? -1 : 0;
                 before.add(line);
             }
             before.addAll(Collections.nCopies(depth, "}"));

@@ -130,8 +130,12 @@ public final class GrammarParser {
         }
         try {
             open.push(parent.child(path));
-            problems.laterAtLine(file, lineNumber, LaterRule.ofSection(parent.path()));
-            note(Spelling.ofSection(parent.path(), path));
+            LaterRule rule = LaterRule.ofSection(parent.path());
+            problems.laterAtLine(file, lineNumber, rule);
+            String fault = rule == null ? Spelling.ofSection(parent.path(), path) : null;
+            if (fault != null && !(open.element() instanceof IgnoredSection)) {
+                problems.noteSection(path, file, lineNumber, fault);
+            }
         } catch (InvalidLineException e) {
             bad(e.text());
             open.push(new IgnoredSection(parent.path()));
@@ -140,7 +144,10 @@ public final class GrammarParser {
 
     private void item(String key, String value, boolean isSpellingOpen) {
         Section section = open.element();
-        note(Spelling.ofValue(section.path(), value));
+        // The note would quote the cluster key.
+        if (!join(section.path(), key).equals(ConfigurationKeys.PRIVATE_KEY)) {
+            note(Spelling.ofValue(section.path(), value));
+        }
         if (isTooLong(join(section.path(), key))) {
             bad("New key makes total cmap path too long");
             return;

@@ -7,16 +7,28 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** The keys that some version of Corosync, or corosync-qdevice, or this node alone (sam) acts on, by section; X stands for a number. */
+/**
+ * The keys that some version of Corosync, corosync-qdevice, a management tool such as pcs, or Carousel acts on, by section. X stands for a number,
+ * and NAME for a name that the user chooses.
+ */
 final class KnownKeys {
     private static final String HEURISTICS = "quorum.device.heuristics";
     private static final String APPLICATION = "sam.application";
+    private static final String ENVIRONMENT = APPLICATION + ".environment";
+    private static final String SATELLITE = "satellites.NAME";
+    private static final Pattern NAMED_SATELLITE = Pattern.compile("satellites\\.[^.]+");
 
-    /** Sections with commands, which have a notation of their own. */
-    private static final Set<String> COMMANDS = Set.of(HEURISTICS, APPLICATION);
+    /** The load balancer's parser reports the unknown keys and sections below this one. */
+    private static final String MAGLEV = "maglev";
+
+    /** Sections with commands, which have a notation of their own, or with values that may be secrets. */
+    private static final Set<String> COMMANDS = Set.of(HEURISTICS, APPLICATION, ENVIRONMENT, MAGLEV);
 
     /** Sections whose keys are the user's own, beside those that mean something. */
-    private static final Set<String> OPEN = Set.of("nodelist.node", HEURISTICS);
+    private static final Set<String> OPEN = Set.of("nodelist.node", HEURISTICS, ENVIRONMENT, MAGLEV);
+
+    /** Sections of Corosync 1 and 2 that distributions still ship, and the one in which libsam keeps its keys. */
+    private static final Set<String> IGNORED = Set.of("service", "aisexec", "amf", "event", "resources.process");
 
     private static final String LOG_TARGETS = "to_stderr to_logfile to_file to_syslog logfile logfile_priority"
             + " syslog_facility syslog_priority syslog_level debug";
@@ -27,7 +39,7 @@ final class KnownKeys {
         section("", "compatibility");
         section(
                 "totem",
-                "version corosync_release cluster_name config_version transport ip_version ip_dscp link_mode nodeid clear_node_high_bit netmtu threads"
+                "version corosync_release extra_sections cluster_name cluster_uuid config_version transport ip_version ip_dscp link_mode nodeid clear_node_high_bit netmtu threads"
                         + " crypto_model crypto_cipher crypto_hash crypto_type crypto_accept secauth keyfile key"
                         + " token token_warning token_coefficient token_retransmit token_retransmits_before_loss_const hold"
                         + " join send_join consensus merge downcheck fail_recv_const fail_to_recv_const seqno_unchanged_const"
@@ -69,6 +81,10 @@ final class KnownKeys {
                 "name command class arguments class_path java_options folder health interval start_timeout recovery quorum cmap"
                         + " warn_signal stop_timeout restart_pause restart_longest_pause restart_settling restart_limit"
                         + " final_statuses spare");
+        section(ENVIRONMENT, "");
+        section("satellites", "secretfile certfile keyfile cafile");
+        section(SATELLITE, "nodeid address port count parents cmap_read cmap_write");
+        section(MAGLEV, "");
         section("nozzle", "name ipaddr ipprefix macaddr");
         section("pload", "count size start");
         section("qb", "ipc_type");
@@ -80,9 +96,18 @@ final class KnownKeys {
         KEYS.put(path, keys.isEmpty() ? Set.of() : new TreeSet<>(List.of(keys.split(" ", -1))));
     }
 
-    /** Whether the section is Corosync's; the top of the file counts as one. */
+    private static String withPlaceholder(String path) {
+        return NAMED_SATELLITE.matcher(path).matches() ? SATELLITE : path;
+    }
+
+    /** Whether the section is known; the top of the file counts as one. */
     static boolean isSection(String path) {
-        return KEYS.containsKey(path);
+        return KEYS.containsKey(withPlaceholder(path));
+    }
+
+    /** Whether the section is neither a mistake nor checked. */
+    static boolean isIgnored(String path) {
+        return IGNORED.contains(path) || path.startsWith(MAGLEV + ".");
     }
 
     /** Whether people may put keys of their own into the section. */
@@ -97,7 +122,7 @@ final class KnownKeys {
 
     /** The keys of a section of Corosync. */
     static Set<String> keys(String path) {
-        return KEYS.getOrDefault(path, Set.of());
+        return KEYS.getOrDefault(withPlaceholder(path), Set.of());
     }
 
     /** Whether the key means something in the section. */

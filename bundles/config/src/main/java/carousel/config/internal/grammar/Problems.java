@@ -5,7 +5,9 @@ import carousel.api.config.ConfigurationProblem;
 import carousel.api.config.ConfigurationProblem.Speaker;
 import carousel.api.node.ExitStatus;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Gathers what is wrong, so that one reading reports everything. */
@@ -25,6 +27,9 @@ public final class Problems {
 
     /** What a reader of the file should know: behind the problems if there are any, else warnings. */
     private final List<String> notes = new ArrayList<>();
+
+    /** The section that each note about an unknown section names. */
+    private final Map<String, String> sectionsByNote = new HashMap<>();
 
     /** How many would not be, if a bundle came that offers what is asked for. */
     private int awaiting;
@@ -136,6 +141,24 @@ public final class Problems {
     /** Adds a {@link #note} on one line. */
     void noteAtLine(String lineFile, int line, String sentence) {
         note(lineFile + ":" + line + ": " + sentence);
+    }
+
+    /** Adds a {@link #note} on the line that opens an unknown section. */
+    void noteSection(String section, String lineFile, int line, String sentence) {
+        if (notes.size() < MAX_PROBLEMS) {
+            sectionsByNote.put(lineFile + ":" + line + ": " + sentence, section);
+            noteAtLine(lineFile, line, sentence);
+        }
+    }
+
+    /** Removes the notes about the sections that {@code totem.extra_sections} lists, which may come after them in the file. */
+    public void acceptExtraSections(ConfigurationKeys keys) {
+        List<String> extra = List.of(keys.text(Spelling.EXTRA_SECTIONS, "").split("[ ,\t]+", -1));
+        sectionsByNote.forEach((note, section) -> {
+            if (extra.contains(section)) {
+                notes.remove(note);
+            }
+        });
     }
 
     public List<String> notes() {

@@ -3,13 +3,20 @@ package carousel.config.internal.grammar;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds keys and sections that Corosync stores without acting on them, because they are mistyped or stand in the wrong place. What
- * belongs to others is no mistake: sections of other names, and what people add to a node.
+ * Finds keys and sections that Corosync stores without acting on them, because they are unknown, mistyped or in the wrong place. The
+ * keys inside an unknown section and what people add to a node are not checked.
  */
 final class Spelling {
+    /** The key that lists the top-level sections which other programs or the user's own bundles read. */
+    static final String EXTRA_SECTIONS = "totem.extra_sections";
+
+    /** Features whose settings are in a file of their own. */
+    private static final Set<String> WITH_SETTINGS_FILE = Set.of("administration", "console", "metrics", "notify");
+
     private Spelling() {}
 
     /** What is wrong with a key, null when nothing is. */
@@ -59,7 +66,7 @@ final class Spelling {
 
     /** What is wrong with the name of a section, null when nothing is. */
     static @Nullable String ofSection(String parent, String path) {
-        if (KnownKeys.isSection(path) || !KnownKeys.isSection(parent)) {
+        if (KnownKeys.isSection(path) || KnownKeys.isIgnored(path) || !KnownKeys.isSection(parent)) {
             return null;
         }
         String name = lastName(path);
@@ -74,7 +81,17 @@ final class Spelling {
                 .map(Spelling::lastName)
                 .toList();
         String near = nearest(name, siblings);
-        return near == null ? null : "the section " + path + " is unknown to Corosync; did you mean " + near + "?";
+        if (near != null) {
+            return "the section " + path + " is unknown to Corosync; did you mean " + near + "?";
+        }
+        return KnownKeys.isOpen(parent) ? null : "the section " + path + " is unknown and has no effect" + advice(path);
+    }
+
+    private static String advice(String unknownSection) {
+        if (WITH_SETTINGS_FILE.contains(unknownSection)) {
+            return "; its settings belong in etc/carousel." + unknownSection + ".cfg";
+        }
+        return unknownSection.contains(".") ? "" : "; if another program reads it, list it in " + EXTRA_SECTIONS;
     }
 
     private static String parents(List<String> paths) {

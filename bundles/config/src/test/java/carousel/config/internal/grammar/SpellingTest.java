@@ -70,11 +70,59 @@ class SpellingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"service", "aisexec", "amf", "event", "pacemaker", "pcs", "proxmox", "carousel", "cluster", "db"
-            })
-    void sectionsOfOthersAreNoMistake(String name) {
+    @ValueSource(strings = {"service", "aisexec", "amf", "event", "sam", "satellites", "maglev"})
+    void sectionsOfOldCorosyncAndOfCarouselAreKnown(String name) {
         assertNull(Spelling.ofSection("", name));
+    }
+
+    @Test
+    void namesUnknownSections() {
+        assertEquals(
+                "the section notify is unknown and has no effect; its settings belong in etc/carousel.notify.cfg",
+                Spelling.ofSection("", "notify"));
+        assertEquals(
+                "the section db is unknown and has no effect; if another program reads it, list it in"
+                        + " totem.extra_sections",
+                Spelling.ofSection("", "db"));
+        assertEquals("the section sam.shop is unknown and has no effect", Spelling.ofSection("sam", "sam.shop"));
+        assertNull(Spelling.ofSection("maglev", "maglev.vip"));
+        assertNull(Spelling.ofSection("satellites", "satellites.node"));
+        assertNull(Spelling.ofSection("sam.application", "sam.application.environment"));
+    }
+
+    @Test
+    void checksTheKeysOfASatelliteWhateverItsName() {
+        assertNull(Spelling.ofKey("satellites.edge", "address"));
+        assertEquals(
+                "satellites.edge.parent is unknown to Corosync; did you mean parents?",
+                Spelling.ofKey("satellites.edge", "parent"));
+    }
+
+    @Test
+    void knowsTheKeysThatPcsCrmshAndProxmoxWrite() throws Exception {
+        String file = totem(
+                        "cluster_name: demo",
+                        "cluster_uuid: 0123456789abcdef0123456789abcdef",
+                        "config_version: 3",
+                        "ip_version: ipv4-6",
+                        "link_mode: passive",
+                        "clear_node_high_bit: yes",
+                        "block_unlisted_ips: yes",
+                        "interface {",
+                        "linknumber: 0",
+                        "knet_link_priority: 5",
+                        "}")
+                + NODES
+                + "logging {\nfunction_name: on\ntimestamp: on\nlogger_subsys {\nsubsys: QUORUM\ndebug: off\n}\n}\n";
+        assertEquals(List.of(), new Reading(folder).read(file).warnings());
+    }
+
+    @Test
+    void doesNotQuoteSecretsThatLookLikeComments() throws Exception {
+        String secret = "hush #" + "k".repeat(128);
+        String file =
+                totem("key: " + secret) + NODES + "sam {\napplication {\nenvironment {\nA: " + secret + "\n}\n}\n}\n";
+        assertEquals(List.of(), new Reading(folder).read(file).warnings());
     }
 
     @Test
@@ -122,7 +170,8 @@ class SpellingTest {
         Reading reading = new Reading(folder);
         assertEquals(
                 List.of(reading.file() + ":3: totem.tokken is unknown to Corosync; did you mean token?"),
-                reading.read(totem("tokken: 1000") + NODES + "pacemaker {\ntokken: 1\n}\n")
+                reading.read(totem("tokken: 1000", "extra_sections: db, pacemaker") + NODES
+                                + "pacemaker {\ntokken: 1\n}\n")
                         .warnings());
         assertEquals(
                 List.of(
