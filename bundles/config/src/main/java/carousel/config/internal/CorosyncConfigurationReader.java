@@ -1,16 +1,20 @@
 package carousel.config.internal;
 
 import carousel.api.cmap.CmapValue;
+import carousel.api.compression.CompressionProvider;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationReader;
 import carousel.api.config.ReloadPlan;
+import carousel.api.crypto.CryptoProvider;
+import carousel.api.knet.KnetFactory;
 import carousel.api.os.HostNames;
 import carousel.api.transport.TransportProvider;
 import carousel.config.internal.check.ConfigurationCheck;
 import carousel.config.internal.check.LocalName;
 import carousel.config.internal.check.NameLookup;
 import carousel.config.internal.check.NameTable;
+import carousel.config.internal.check.OfferedModels;
 import carousel.config.internal.grammar.ConfigurationKeys;
 import carousel.config.internal.grammar.InvalidLineException;
 import carousel.config.internal.grammar.KeyRules;
@@ -27,6 +31,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -39,6 +45,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class CorosyncConfigurationReader implements ConfigurationReader {
     private static final String STARTS_ANOTHER = "starts another one";
+    private static final String KNET_BUNDLE = "carousel.knet";
     private static final Path DEFAULT_AUTHKEY = Path.of("/etc/corosync/authkey");
 
     /** What Corosync takes for {@code knet_transport}, whether a bundle offers it or not. */
@@ -57,6 +64,12 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
 
     /** What bundles offer; a name as often as it is offered. */
     private final List<String> offeredTransports = new CopyOnWriteArrayList<>();
+
+    private final List<String> cryptoModels = new CopyOnWriteArrayList<>();
+    private final List<String> compressionModels = new CopyOnWriteArrayList<>();
+
+    /** Whether the node has the link manager that uses the models. A satellite shares the ring's section totem, but needs none of them. */
+    private volatile boolean needsModels;
 
     /** Reads for this machine. */
     @Activate
@@ -91,6 +104,67 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
         offeredTransports.add(name);
     }
 
+    @Reference(
+            cardinality = ReferenceCardinality.MULTIPLE,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    void bindCrypto(CryptoProvider provider) {
+        cryptoModels.add(provider.model());
+    }
+
+    void unbindCrypto(CryptoProvider provider) {
+        cryptoModels.remove(provider.model());
+    }
+
+    @Reference(
+            cardinality = ReferenceCardinality.MULTIPLE,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    void bindCompression(CompressionProvider provider) {
+        compressionModels.add(provider.model());
+    }
+
+    void unbindCompression(CompressionProvider provider) {
+        compressionModels.remove(provider.model());
+    }
+
+    @Reference(
+            service = KnetFactory.class,
+            cardinality = ReferenceCardinality.MULTIPLE,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    void bindLinkManager(ServiceReference<KnetFactory> factory) {
+        Bundle bundle = factory.getBundle();
+        if (bundle != null && KNET_BUNDLE.equals(bundle.getSymbolicName())) {
+            requireModels();
+        }
+    }
+
+    void unbindLinkManager(ServiceReference<KnetFactory> factory) {
+        // The node stays the same kind of node while its link manager is being replaced.
+    }
+
+    /** Rejects a configuration from now on if no bundle offers its crypto or compression model. */
+    void requireModels() {
+        needsModels = true;
+    }
+
+    /** @param running the configuration that is being changed, or null at a start */
+    private void checkModels(ClusterConfiguration next, @Nullable ClusterConfiguration running)
+            throws ConfigurationException {
+        if (needsModels) {
+            OfferedModels offered = new OfferedModels(cryptoModels, compressionModels);
+            requireProviders(next.file(), (running == null ? offered : offered.withThoseOf(running)).missing(next));
+        }
+    }
+
+    /** Throws if there are messages about missing providers. A starting node then waits for the bundles in deploy and tries once more. */
+    static void requireProviders(Path file, List<String> missing) throws ConfigurationException {
+        Problems problems = new Problems(file.toString());
+        missing.forEach(problems::awaitingProvider);
+        problems.throwIfAny();
+    }
+
     private SortedSet<String> transports() {
         SortedSet<String> transports = new TreeSet<>(TRANSPORTS);
         transports.addAll(offeredTransports);
@@ -116,11 +190,13 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
 
     private ClusterConfiguration check(Path file, LocalName localName, boolean start) throws ConfigurationException {
         ParsedFile parsed = parse(file);
-        return Draft.await(new NameTable(), lookup, names -> {
+        ClusterConfiguration configuration = Draft.await(new NameTable(), lookup, names -> {
             Problems problems = parsed.problems();
             Problems startProblems = start ? problems : new Problems(file.toString());
             return check(parsed, parsed.keys(), localName, names, transports(), problems, startProblems);
         });
+        checkModels(configuration, null);
+        return configuration;
     }
 
     @Override
@@ -144,6 +220,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
         ClusterConfiguration read = check(parsed, keys, localName, names, transports(running), problems, startProblems);
         ConfigurationComparison comparison = new ConfigurationComparison(running, read);
         comparison.validate(problems);
+        checkModels(read, running);
         return comparison.change(notices);
     }
 
@@ -193,6 +270,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
                 .withKey(running.key());
         ConfigurationComparison comparison = new ConfigurationComparison(running, next);
         comparison.validate(problems);
+        checkModels(next, running);
         return comparison.change(List.of());
     }
 

@@ -1,0 +1,97 @@
+package carousel.config.internal;
+
+import static carousel.config.internal.Verdicts.HOST;
+import static carousel.config.internal.Verdicts.NODES;
+import static carousel.config.internal.Verdicts.totem;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.cmap.CmapValue;
+import carousel.api.compression.CompressionProvider;
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.ConfigurationException;
+import carousel.api.crypto.CryptoProvider;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node rejects a crypto or compression model that none of its bundles offers. */
+class ModelsTest {
+    private static final String ZSTD = "knet_compression_model: zstd";
+
+    @TempDir
+    Path folder;
+
+    private Reading reading;
+    private CorosyncConfigurationReader reader;
+
+    @BeforeEach
+    void setUp() throws IOException {
+        reading = new Reading(folder);
+        reader = reading.reader();
+        reader.requireModels();
+        Files.write(reading.authkey(), Reading.key(256));
+    }
+
+    /** The reader calls no other method than {@code model}. */
+    private static <T> T provider(Class<T> type, String model) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> model));
+    }
+
+    private Path write(String... totemLines) throws IOException {
+        return Files.writeString(reading.file(), (totem(totemLines) + NODES).replace(HOST, "here"));
+    }
+
+    private static void assertAwaitsProvider(String expected, Executable reading) {
+        ConfigurationException refusal = assertThrows(ConfigurationException.class, reading);
+        assertTrue(refusal.isAwaitingProvider());
+        assertEquals(8, refusal.exitStatus());
+        assertTrue(refusal.problems().get(0).text().contains(expected), refusal::toString);
+    }
+
+    @Test
+    void startReloadAndKeyChangeRejectAMissingCompressionModel() throws Exception {
+        reader.bindCompression(provider(CompressionProvider.class, "zlib"));
+        ClusterConfiguration running = reader.read(write(), null);
+        Path file = write(ZSTD);
+        String expected = "'zstd', which no bundle of this node offers; deploy its provider, or use one of zlib";
+        assertAwaitsProvider(expected, () -> reader.read(file, null));
+        assertAwaitsProvider(expected, () -> reader.reread(running, null));
+        assertAwaitsProvider(
+                expected, () -> reader.change(running, null, "totem.knet_compression_model", CmapValue.of("zstd")));
+    }
+
+    @Test
+    void reloadStaysPossibleWhileTheProviderInUseIsAway() throws Exception {
+        CompressionProvider zstd = provider(CompressionProvider.class, "zstd");
+        reader.bindCompression(zstd);
+        ClusterConfiguration running = reader.read(write(ZSTD), null);
+        reader.unbindCompression(zstd);
+        Path file = write(ZSTD, "token: 4000");
+        assertFalse(reader.reread(running, null).isEmpty());
+        assertAwaitsProvider("zstd", () -> reader.read(file, null));
+    }
+
+    @Test
+    void anyCryptoProviderServesEveryModel() throws Exception {
+        Path file = write("secauth: on", "crypto_model: gcrypt");
+        assertAwaitsProvider("no bundle of this node offers a crypto model", () -> reader.read(file, null));
+        reader.bindCrypto(provider(CryptoProvider.class, "openssl"));
+        assertEquals("gcrypt", reader.read(file, null).keys().get("totem.crypto_model"));
+    }
+
+    @Test
+    void nodeWithoutTheLinkManagerNeedsNoModels() throws Exception {
+        assertEquals(
+                2,
+                reading.reader().read(write("secauth: on", ZSTD), null).nodes().size());
+    }
+}
