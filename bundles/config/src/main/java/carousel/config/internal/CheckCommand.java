@@ -3,132 +3,167 @@ package carousel.config.internal;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
+import carousel.api.node.ExitStatus;
+import carousel.api.transport.TransportProvider;
 import carousel.config.internal.check.Links;
-import carousel.config.internal.grammar.FileNames;
-import java.io.File;
+import carousel.config.internal.grammar.Release;
+import carousel.config.internal.installation.Installation;
+import carousel.config.internal.installation.MissingBundles;
+import carousel.config.internal.installation.SettingsCheck;
+import carousel.config.internal.installation.Validators;
 import java.io.PrintStream;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The program behind {@code carousel check}: reads a file as {@code corosync -t} does and names every problem. Needs nothing but
- * this bundle and the API on its class path.
+ * The program behind {@code carousel check}: reads corosync.conf as {@code corosync -t} does, checks it against the bundles of the distribution,
+ * checks the settings files, and names every problem. It needs only this bundle and the API on its class path.
  */
 public final class CheckCommand {
     private static final int MISUSE = 1;
 
-    /** The property with the folders of the node's bundles, parted as a class path is. */
-    private static final String BUNDLES = "carousel.bundles";
-
-    private static final Pattern UNKNOWN_TRANSPORT = Pattern.compile("'([^']+)', " + Links.OFFERED_BY_NONE);
-    private static final String DEFAULT_FILE = "/etc/corosync/corosync.conf";
+    private static final Pattern UNKNOWN_TRANSPORT =
+            Pattern.compile("knet_transport .* '([^']+)', " + Links.OFFERED_BY_NONE);
 
     private static final String USAGE = """
             carousel check [--node NAME] [--transport NAME]... [FILE]
-            Reads a corosync.conf as "corosync -t" does, and names all problems at once. Nothing is started and nothing written.
+            Checks corosync.conf and the settings files of this distribution, and names all problems. Nothing is started or written.
 
-              FILE          the file, /etc/corosync/corosync.conf unless given
+              FILE          the corosync.conf; the default is /etc/corosync/corosync.conf
               -c FILE       the same, as corosync takes it
               --node NAME   look for the local node by this name instead of the host name
               --transport NAME
-                            take this for knet_transport, too, as a node does that has a bundle which offers it; what the bundles
-                            in the folders "bundles" and "deploy" offer is known
+                            also accept this knet_transport, as if a bundle offered it
+              --etc DIRECTORY, --deploy DIRECTORY, --state DIRECTORY
+                            the directories of the node, as for carousel-node
+              --strict      exit with status 8 if there is a warning
 
-            Not checked, as with corosync -t: system.priority, the section quorum, whether the addresses are this machine's.
-            With crypto the key file must be there, with logfile its folder.
+            A mistake that "corosync -t" accepts is a warning: in the sections quorum, sam, satellites, maglev, nozzle and resources, in
+            system.priority, and in the settings files. A transport, crypto model or compression model that no bundle offers is an error.
+            With crypto the key file must exist, with logfile its directory. Whether the addresses are this machine's is not checked.
 
-            Exit status: 0 good, 1 wrong use, 7 section logging, 8 everything else.
+            Exit status: 0 good, 1 usage error, 7 section logging, 8 everything else.
             """;
 
     private final CorosyncConfigurationReader reader;
+    private final Path home;
     private final PrintStream output;
     private final PrintStream errors;
+    private final List<String> warnings = new ArrayList<>();
 
-    CheckCommand(CorosyncConfigurationReader reader, PrintStream output, PrintStream errors) {
+    /** @param home the directory of the distribution */
+    CheckCommand(CorosyncConfigurationReader reader, Path home, PrintStream output, PrintStream errors) {
         this.reader = reader;
+        this.home = home;
         this.output = output;
         this.errors = errors;
     }
 
-    /** Ends with the status of the check. */
+    /** Exits with the status of the check. The system property {@code carousel.home} names the distribution. */
     public static void main(String[] arguments) {
         PrintStream errors = new PrintStream(System.err, true, Charset.defaultCharset());
-        CorosyncConfigurationReader reader = new CorosyncConfigurationReader();
-        String folders = System.getProperty(BUNDLES, "");
-        BundledTransports.in(Pattern.compile(File.pathSeparator, Pattern.LITERAL)
-                        .splitAsStream(folders)
-                        .map(Path::of)
-                        .toList())
-                .forEach(reader::offerTransport);
-        System.exit(new CheckCommand(reader, System.out, errors).run(arguments));
+        Path home = Path.of(System.getProperty("carousel.home", "")).toAbsolutePath();
+        System.exit(new CheckCommand(new CorosyncConfigurationReader(), home, System.out, errors).run(arguments));
     }
 
     int run(String... arguments) {
-        String file = null;
-        String node = null;
-        for (int i = 0; i < arguments.length; i++) {
-            switch (arguments[i]) {
-                case "--help", "-h" -> {
-                    output.print(USAGE);
-                    return 0;
-                }
-                case "-c", "--node", "--transport" -> {
-                    if (i + 1 == arguments.length) {
-                        return misuse(arguments[i] + " needs a value");
-                    }
-                    String value = arguments[++i];
-                    if (arguments[i - 1].equals("--node")) {
-                        node = value;
-                    } else if (arguments[i - 1].equals("--transport")) {
-                        reader.offerTransport(value);
-                    } else if (file == null) {
-                        file = value;
-                    } else {
-                        return misuse("one file at a time");
-                    }
-                }
-                default -> {
-                    if (arguments[i].startsWith("-")) {
-                        return misuse("there is no option " + arguments[i]);
-                    }
-                    if (file != null) {
-                        return misuse("one file at a time");
-                    }
-                    file = arguments[i];
-                }
+        CheckOptions options;
+        try {
+            options = CheckOptions.parse(home, arguments);
+        } catch (IllegalArgumentException e) {
+            errors.println("carousel check: " + e.getMessage() + " (\"carousel check --help\" says how)");
+            return MISUSE;
+        }
+        if (options.isHelp()) {
+            output.print(USAGE);
+            return 0;
+        }
+        try {
+            check(options);
+        } catch (ConfigurationException e) {
+            printProblems(e);
+            printWarnings();
+            ConfigurationProblem first = e.problems().get(0);
+            return exitWith(e.exitStatus(), first.line() > 0 ? first.file() + ":" + first.line() : first.file());
+        }
+        printWarnings();
+        if (options.isStrict() && !warnings.isEmpty()) {
+            return exitWith(ExitStatus.CONFIGURATION, options.file().toString());
+        }
+        errors.println("Corosync Cluster Engine exiting normally");
+        return 0;
+    }
+
+    private void check(CheckOptions options) throws ConfigurationException {
+        Installation installation = new Installation(options.directories(), warnings::add);
+        try (Validators validators = new Validators(installation)) {
+            try {
+                checkConfiguration(options, installation, validators);
+            } finally {
+                warnings.addAll(SettingsCheck.run(installation, validators, options.file(), options.node()));
             }
         }
-        String name = file == null ? DEFAULT_FILE : file;
-        Path path = FileNames.path(name);
-        return path == null ? misuse("\"" + name + "\" is no path of a file") : check(path, node);
     }
 
-    private int misuse(String sentence) {
-        errors.println("carousel check: " + sentence + " (\"carousel check --help\" says how)");
-        return MISUSE;
-    }
-
-    private int check(Path file, @Nullable String node) {
-        try {
-            ClusterConfiguration configuration = reader.check(file, node);
-            configuration.warnings().forEach(warning -> errors.println("warning: " + warning));
-            errors.println("Corosync Cluster Engine exiting normally");
-            return 0;
-        } catch (ConfigurationException e) {
-            e.problems().forEach(errors::println);
-            e.problems().stream()
-                    .map(problem -> UNKNOWN_TRANSPORT.matcher(problem.text()))
-                    .filter(Matcher::find)
-                    .map(matcher -> "--transport " + matcher.group(1) + " checks as with a bundle that offers it")
-                    .distinct()
-                    .forEach(errors::println);
-            ConfigurationProblem first = e.problems().get(0);
-            String place = first.line() > 0 ? first.file() + ":" + first.line() : first.file();
-            errors.println("Corosync Cluster Engine exiting with status " + e.exitStatus() + " at " + place + ".");
-            return e.exitStatus();
+    private void checkConfiguration(CheckOptions options, Installation installation, Validators validators)
+            throws ConfigurationException {
+        Set<String> transports = installation.offers(TransportProvider.NAMESPACE, "name");
+        transports.addAll(options.transports());
+        transports.forEach(reader::offerTransport);
+        ClusterConfiguration configuration = reader.check(options.file(), options.node());
+        warnings.addAll(configuration.warnings());
+        checkStart(options, configuration);
+        MissingBundles missing = new MissingBundles(installation, configuration);
+        warnings.addAll(missing.warnings(transports));
+        warnings.addAll(validators.ofSections(configuration));
+        if (missing.usesKnet() && leavesEncryptionToTheRelease(configuration.keys())) {
+            output.println("note: the file has no crypto_cipher and no crypto_hash, so this node does not encrypt."
+                    + " Corosync releases after " + Release.NEWEST + " encrypt with the same file, and form no ring"
+                    + " with this node. Set both keys, or name the release of the daemons in " + Release.KEY + ".");
         }
+        CorosyncConfigurationReader.requireProviders(options.file(), missing.errors());
+    }
+
+    /** Reports what a start rejects although {@code corosync -t} accepts it. */
+    private void checkStart(CheckOptions options, ClusterConfiguration accepted) {
+        try {
+            reader.read(options.file(), options.node());
+        } catch (ConfigurationException e) {
+            e.problems().stream()
+                    .filter(problem -> !accepted.warnings().contains(problem.text()))
+                    .forEach(problem -> warnings.add("a node does not start with this file: " + problem));
+        }
+    }
+
+    private static boolean leavesEncryptionToTheRelease(Map<String, String> keys) {
+        return !keys.containsKey("totem.crypto_cipher")
+                && !keys.containsKey("totem.crypto_hash")
+                && !keys.containsKey(Release.KEY)
+                && !"on".equals(keys.get("totem.secauth"));
+    }
+
+    private void printProblems(ConfigurationException refusal) {
+        refusal.problems().forEach(errors::println);
+        refusal.problems().stream()
+                .map(problem -> UNKNOWN_TRANSPORT.matcher(problem.text()))
+                .filter(Matcher::find)
+                .map(matcher -> "--transport " + matcher.group(1) + " checks as with a bundle that offers it")
+                .distinct()
+                .forEach(errors::println);
+    }
+
+    private void printWarnings() {
+        warnings.forEach(warning -> errors.println("warning: " + warning));
+    }
+
+    private int exitWith(int status, String place) {
+        errors.println("Corosync Cluster Engine exiting with status " + status + " at " + place + ".");
+        return status;
     }
 }

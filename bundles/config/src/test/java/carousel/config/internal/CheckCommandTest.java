@@ -12,11 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
-import java.util.jar.Attributes;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +31,7 @@ class CheckCommandTest {
     }
 
     private int check(String... arguments) {
-        return new CheckCommand(reading.reader(), new PrintStream(output, true), new PrintStream(errors, true))
+        return new CheckCommand(reading.reader(), folder, new PrintStream(output, true), new PrintStream(errors, true))
                 .run(arguments);
     }
 
@@ -51,8 +46,28 @@ class CheckCommandTest {
 
     @Test
     void goodFile() throws Exception {
-        assertEquals(0, check(write(totem() + NODES)));
+        assertEquals(0, check("--transport", "udp", write(totem() + NODES)));
         assertEquals("Corosync Cluster Engine exiting normally\n", errors());
+    }
+
+    @Test
+    void notesThatTheNextCorosyncEncryptsAFileWithoutCryptoKeys() throws Exception {
+        assertEquals(0, check(write(totem("crypto_cipher: none", "crypto_hash: none") + NODES)));
+        assertEquals(0, check(write(totem("corosync_release: 3.1.7") + NODES)));
+        assertEquals("", output.toString(StandardCharsets.UTF_8));
+        assertEquals(0, check("--strict", "--transport", "udp", write(totem() + NODES)));
+        assertTrue(output.toString(StandardCharsets.UTF_8).contains("releases after 3.1.10 encrypt"));
+        assertEquals(List.of(), reading.read(totem() + NODES).warnings(), "a node's log does not have the note");
+    }
+
+    @Test
+    void warnsAboutWhatOnlyAStartRejectsAndFailsForItIfStrict() throws Exception {
+        String file = write(totem() + NODES + "quorum {\nprovider: votequorum\n}\n");
+        assertEquals(0, check("--transport=udp", file));
+        assertTrue(
+                errors().startsWith("warning: a node does not start with this file: Quorum provider: votequorum"),
+                errors());
+        assertEquals(8, check("--transport=udp", "--strict", file));
     }
 
     @Test
@@ -76,26 +91,6 @@ class CheckCommandTest {
                 --transport quick checks as with a bundle that offers it
                 Corosync Cluster Engine exiting with status 8 at corosync.conf.
                 """, errors());
-    }
-
-    @Test
-    void transportsOfBundlesAreFoundInTheirFolders() throws Exception {
-        Path bundles = Files.createDirectory(folder.resolve("bundles"));
-        bundle(bundles.resolve("udp.jar"), "osgi.service;objectClass:List<String>=\"a,b\",carousel.transport;name=udp");
-        bundle(bundles.resolve("two.jar"), "carousel.transport;x=1;name:String=\"tcp\", carousel.transport;name=quick");
-        bundle(bundles.resolve("other.jar"), "carousel.crypto;name=rot13");
-        bundle(bundles.resolve("plain.jar"), null);
-        Files.writeString(bundles.resolve("broken.jar"), "x");
-        assertEquals(Set.of("udp", "tcp", "quick"), BundledTransports.in(List.of(bundles, folder.resolve("deploy"))));
-    }
-
-    private static void bundle(Path file, @Nullable String capabilities) throws IOException {
-        Manifest manifest = new Manifest();
-        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
-        if (capabilities != null) {
-            manifest.getMainAttributes().putValue("Provide-Capability", capabilities);
-        }
-        new JarOutputStream(Files.newOutputStream(file), manifest).close();
     }
 
     @Test
@@ -139,6 +134,7 @@ class CheckCommandTest {
         assertEquals(1, check("-x"));
         assertEquals(1, check("--node"));
         assertEquals(1, check("a", "b"));
+        assertEquals(1, check("--etc", folder.resolve("none").toString()));
         assertEquals(1, check("a\0b"));
         assertEquals("", output.toString(StandardCharsets.UTF_8));
     }

@@ -1,0 +1,104 @@
+package carousel.config.internal;
+
+import carousel.config.internal.grammar.FileNames;
+import carousel.config.internal.installation.Installation.Directories;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The command line of {@code carousel check}.
+ *
+ * @param transports the names given with {@code --transport}
+ * @param isStrict whether a warning makes the check fail
+ */
+record CheckOptions(
+        Path file,
+        @Nullable String node,
+        List<String> transports,
+        Directories directories,
+        boolean isStrict,
+        boolean isHelp) {
+    private static final Path DEFAULT_FILE = Path.of("/etc/corosync/corosync.conf");
+
+    /**
+     * Parses the arguments.
+     *
+     * @param home the directory of the distribution
+     * @throws IllegalArgumentException for a usage error, with the message for the user
+     */
+    static CheckOptions parse(Path home, String... arguments) {
+        List<Path> files = new ArrayList<>();
+        List<String> transports = new ArrayList<>();
+        String node = null;
+        Path etc = home.resolve("etc");
+        Path deploy = home.resolve("deploy");
+        Path state = home.resolve("state");
+        boolean isStrict = false;
+        boolean isHelp = false;
+        Deque<String> rest = new ArrayDeque<>(List.of(arguments));
+        while (!rest.isEmpty() && !isHelp) {
+            String argument = rest.pop();
+            if (argument.matches("--(node|transport|etc|deploy|state|process-name)=.*")) {
+                rest.push(argument.substring(argument.indexOf('=') + 1));
+                argument = argument.substring(0, argument.indexOf('='));
+            }
+            switch (argument) {
+                case "--help", "-h" -> isHelp = true;
+                case "--strict" -> isStrict = true;
+                case "-c" -> files.add(path(value(argument, rest)));
+                case "--node" -> node = value(argument, rest);
+                case "--transport" -> transports.add(value(argument, rest));
+                case "--etc" -> etc = directory(argument, rest);
+                case "--deploy" -> deploy = directory(argument, rest);
+                case "--state" -> state = path(value(argument, rest)).toAbsolutePath();
+                // "carousel-node -t" passes on its whole command line.
+                case "--process-name" -> value(argument, rest);
+                default -> {
+                    if (argument.startsWith("-")) {
+                        throw new IllegalArgumentException("there is no option " + argument);
+                    }
+                    files.add(path(argument));
+                }
+            }
+        }
+        if (files.size() > 1) {
+            throw new IllegalArgumentException("one file at a time");
+        }
+        return new CheckOptions(
+                files.isEmpty() ? DEFAULT_FILE : files.get(0),
+                node,
+                transports,
+                new Directories(home, etc, deploy, state),
+                isStrict,
+                isHelp);
+    }
+
+    private static String value(String option, Deque<String> rest) {
+        if (rest.isEmpty()) {
+            throw new IllegalArgumentException(option + " needs a value");
+        }
+        return rest.pop();
+    }
+
+    /** A misspelt directory would otherwise pass as one without mistakes. */
+    private static Path directory(String option, Deque<String> rest) {
+        Path directory = path(value(option, rest)).toAbsolutePath();
+        if (!Files.isDirectory(directory)) {
+            throw new IllegalArgumentException(option + " " + directory + " is not a directory");
+        }
+        return directory;
+    }
+
+    private static Path path(String name) {
+        Path path = FileNames.path(name);
+        if (path == null) {
+            throw new IllegalArgumentException("\"" + name + "\" is no path of a file");
+        }
+        return path;
+    }
+}

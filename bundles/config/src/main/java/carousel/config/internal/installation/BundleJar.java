@@ -1,0 +1,89 @@
+package carousel.config.internal.installation;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.jar.Attributes;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a bundle declares about itself. None of its code runs to find that out.
+ *
+ * @param capabilities the header {@code Provide-Capability}
+ * @param pids the configurations that its components read
+ */
+record BundleJar(Path file, String symbolicName, String capabilities, Set<String> pids) {
+    private static final int MAX_DESCRIPTION_BYTES = 1 << 20;
+    private static final Pattern COMPONENT = Pattern.compile("<(?:\\w+:)?component\\s[^>]*>");
+
+    /** Returns null for a file that a node does not take for a bundle either. */
+    static @Nullable BundleJar read(Path file) {
+        try (JarFile jar = new JarFile(file.toFile(), false)) {
+            Manifest manifest = jar.getManifest();
+            Attributes headers = manifest == null ? new Attributes() : manifest.getMainAttributes();
+            String name = headers.getValue("Bundle-SymbolicName");
+            if (name == null) {
+                return null;
+            }
+            return new BundleJar(
+                    file,
+                    name.split(";", 2)[0].strip(),
+                    Objects.requireNonNullElse(headers.getValue("Provide-Capability"), ""),
+                    headers.getValue("Service-Component") == null ? Set.of() : pids(jar));
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
+    private static Set<String> pids(JarFile jar) throws IOException {
+        Set<String> pids = new HashSet<>();
+        for (JarEntry entry : Collections.list(jar.entries())) {
+            if (entry.getName().endsWith(".xml")) {
+                try (InputStream in = jar.getInputStream(entry)) {
+                    String description = new String(in.readNBytes(MAX_DESCRIPTION_BYTES), StandardCharsets.UTF_8);
+                    COMPONENT.matcher(description).results().forEach(tag -> pids.addAll(pids(tag.group())));
+                }
+            }
+        }
+        return pids;
+    }
+
+    private static List<String> pids(String componentTag) {
+        if (attribute(componentTag, "configuration-policy").equals("ignore")) {
+            return List.of();
+        }
+        String named = attribute(componentTag, "configuration-pid");
+        return List.of((named.isEmpty() ? attribute(componentTag, "name") : named).split("\\s+", -1));
+    }
+
+    private static String attribute(String tag, String name) {
+        Matcher value =
+                Pattern.compile("\\s" + name + "\\s*=\\s*[\"']([^\"']*)").matcher(tag);
+        return value.find() ? value.group(1).strip() : "";
+    }
+
+    /** Returns an attribute of each capability in a namespace, as {@code udp} for {@code carousel.transport;name=udp}. */
+    List<String> offers(String namespace, String attribute) {
+        Matcher values = Pattern.compile("(?:^|,)\\s*" + Pattern.quote(namespace) + "\\s*;[^,]*?\\b" + attribute
+                        + "(?::[\\w<>]+)?\\s*=\\s*(?:\"([^\"]*)\"|([^,;\\s]+))")
+                .matcher(capabilities);
+        List<String> offers = new ArrayList<>();
+        while (values.find()) {
+            offers.addAll(List.of(
+                    Objects.requireNonNullElse(values.group(1), values.group(2)).split(",", -1)));
+        }
+        return offers;
+    }
+}

@@ -1,0 +1,113 @@
+package carousel.config.internal.installation;
+
+import carousel.api.os.FileErrors;
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** The bundles and settings files that a node would start with. */
+public final class Installation {
+    /**
+     * The directories of a node, as the options of {@code carousel-node} name them.
+     *
+     * @param home the distribution
+     */
+    public record Directories(Path home, Path etc, Path deploy, Path state) {}
+
+    private final Directories directories;
+    private final List<BundleJar> distributed;
+    private final List<BundleJar> deployed;
+    private final List<Path> settingsFiles = new ArrayList<>();
+
+    /**
+     * Reads the directories. One that does not exist counts as empty.
+     *
+     * @param warnings receives a message for each directory that cannot be read
+     */
+    public Installation(Directories directories, Consumer<String> warnings) {
+        this.directories = directories;
+        distributed = bundles(listed(directories.home.resolve("bundles"), warnings));
+        // Hot deployment treats the two directories alike.
+        Stream.of(directories.etc, directories.deploy)
+                .distinct()
+                .forEach(directory -> settingsFiles.addAll(files(directory, warnings)));
+        deployed = bundles(settingsFiles);
+        settingsFiles.removeIf(Installation::isJar);
+    }
+
+    /** An update leaves the jars of the older version behind; the file LIST names those that count. */
+    private static List<Path> listed(Path directory, Consumer<String> warnings) {
+        Path list = directory.resolve("LIST");
+        if (Files.exists(list)) {
+            try {
+                return Files.readAllLines(list).stream().map(directory::resolve).toList();
+            } catch (IOException e) {
+                warnings.accept(list + " cannot be read: " + FileErrors.reason(e));
+            }
+        }
+        return files(directory, warnings);
+    }
+
+    private static List<Path> files(Path directory, Consumer<String> warnings) {
+        List<Path> files = new ArrayList<>();
+        if (!Files.notExists(directory)) {
+            try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+                entries.forEach(files::add);
+            } catch (IOException | DirectoryIteratorException e) {
+                warnings.accept(directory + " is not checked, because it cannot be read: " + FileErrors.reason(e));
+            }
+        }
+        files.sort(null);
+        return files;
+    }
+
+    private static boolean isJar(Path file) {
+        return file.toString().endsWith(".jar");
+    }
+
+    private static List<BundleJar> bundles(List<Path> files) {
+        return files.stream()
+                .filter(Installation::isJar)
+                .map(BundleJar::read)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    Directories directories() {
+        return directories;
+    }
+
+    /** Returns the bundles of the distribution, without those that the user deployed. */
+    List<BundleJar> distributed() {
+        return distributed;
+    }
+
+    Stream<BundleJar> bundles() {
+        return Stream.concat(distributed.stream(), deployed.stream());
+    }
+
+    /** Returns all files in {@code etc} and {@code deploy} that are not jars. */
+    List<Path> settingsFiles() {
+        return settingsFiles;
+    }
+
+    boolean has(String symbolicName) {
+        return bundles().anyMatch(bundle -> bundle.symbolicName().equals(symbolicName));
+    }
+
+    /** Returns the values that an attribute has in the capabilities of a namespace, such as the names of all transports. */
+    public SortedSet<String> offers(String namespace, String attribute) {
+        SortedSet<String> offers = new TreeSet<>();
+        bundles().forEach(bundle -> offers.addAll(bundle.offers(namespace, attribute)));
+        return offers;
+    }
+}

@@ -1,0 +1,148 @@
+package carousel.config.internal.installation;
+
+import carousel.api.os.FileErrors;
+import carousel.config.internal.installation.Installation.Directories;
+import carousel.text.SettingsFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the settings files of an installation with the reader and the parsers that a node uses. */
+public final class SettingsCheck {
+    private static final String EXTENSION = ".cfg";
+    private static final String FRAMEWORK = "framework.properties";
+    private static final Pattern SYSTEM_PROPERTY = Pattern.compile("-D([^=\\s]+)=(\\S*)");
+
+    /** Endings that editors add or that people choose by mistake. Copies such as NAME.cfg.bak are deliberate. */
+    private static final Pattern MISNAMED =
+            Pattern.compile("(carousel\\.[a-z]+)(\\.(conf|properties|ini|txt|CFG|cfg\\.txt))?");
+
+    private final Installation installation;
+    private final Directories directories;
+    private final Validators validators;
+
+    /** What a reference in a value can name. */
+    private final Map<String, String> properties = new HashMap<>();
+
+    private final List<String> messages = new ArrayList<>();
+
+    private SettingsCheck(Installation installation, Validators validators) {
+        this.installation = installation;
+        this.directories = installation.directories();
+        this.validators = validators;
+    }
+
+    /**
+     * Returns a message for each mistake.
+     *
+     * @param configuration the corosync.conf that is checked
+     * @param nodeName the option {@code --node}, or null
+     */
+    public static List<String> run(
+            Installation installation, Validators validators, Path configuration, @Nullable String nodeName) {
+        SettingsCheck check = new SettingsCheck(installation, validators);
+        check.defineProperties(configuration, nodeName);
+        check.read(check.directories.etc().resolve("start-levels.properties"));
+        installation.settingsFiles().forEach(check::check);
+        return check.messages;
+    }
+
+    /** Collects the properties from the same places as the start script and the launcher. */
+    private void defineProperties(Path configuration, @Nullable String nodeName) {
+        defineSystemProperties(jvmOptions() + "\n" + Objects.requireNonNullElse(System.getenv("CAROUSEL_OPTS"), ""));
+        properties.put("carousel.home", directories.home().toString());
+        properties.put("carousel.etc", directories.etc().toString());
+        properties.put("carousel.deploy", directories.deploy().toString());
+        properties.put("carousel.state", directories.state().toString());
+        properties.put("carousel.conf", configuration.toString());
+        if (nodeName != null) {
+            properties.put("carousel.node", nodeName);
+        }
+        for (Path directory : List.of(directories.home().resolve("defaults"), directories.etc())) {
+            SettingsFile framework = read(directory.resolve(FRAMEWORK));
+            if (framework != null) {
+                framework.values().forEach((key, value) -> properties.put(key, value.toString()));
+            }
+        }
+    }
+
+    private String jvmOptions() {
+        Path own = directories.etc().resolve("jvm.options");
+        Path file = Files.exists(own) ? own : directories.home().resolve("defaults/jvm.options");
+        try {
+            return Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
+        } catch (IOException e) {
+            messages.add(file + " cannot be read: " + FileErrors.reason(e));
+            return "";
+        }
+    }
+
+    private void defineSystemProperties(String options) {
+        options.lines()
+                .filter(line -> !line.strip().startsWith("#"))
+                .flatMap(line -> SYSTEM_PROPERTY.matcher(line).results())
+                .forEach(option -> properties.put(option.group(1), option.group(2)));
+    }
+
+    /** Returns null if the file does not exist or cannot be read. */
+    private @Nullable SettingsFile read(Path file) {
+        if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            return null;
+        }
+        try {
+            SettingsFile settings =
+                    SettingsFile.read(file, name -> properties.getOrDefault(name, System.getProperty(name)));
+            messages.addAll(settings.errors());
+            messages.addAll(settings.warnings());
+            return settings;
+        } catch (IOException e) {
+            messages.add(file + " cannot be read: " + FileErrors.reason(e));
+            return null;
+        }
+    }
+
+    private void check(Path file) {
+        String name = file.getFileName().toString();
+        Matcher misnamed = MISNAMED.matcher(name);
+        if (name.endsWith(EXTENSION)) {
+            // FACTORY-NAME.cfg configures an instance of a factory.
+            checkSettings(
+                    file, name.substring(0, name.length() - EXTENSION.length()).split("-", 2)[0]);
+        } else if (misnamed.matches() && isRead(misnamed.group(1))) {
+            messages.add(file + " has no effect: the node reads " + misnamed.group(1) + EXTENSION);
+        }
+    }
+
+    private void checkSettings(Path file, String pid) {
+        if (!isRead(pid)) {
+            messages.add(file + " has no effect: no bundle of this node declares the configuration " + pid
+                    + "; correct the name of the file, or deploy its bundle");
+        }
+        SettingsFile settings = read(file);
+        if (settings != null) {
+            validators
+                    .ofSettings(pid, settings.values(), directories.etc())
+                    .forEach(message -> messages.add(file + ": " + message));
+        }
+    }
+
+    private boolean isRead(String pid) {
+        return installation.bundles().anyMatch(bundle -> bundle.pids().contains(pid) || isNamedAfter(pid, bundle));
+    }
+
+    /** A bundle that registers a managed service declares its PID nowhere, but usually derives it from its own name. Carousel's do not. */
+    private static boolean isNamedAfter(String pid, BundleJar bundle) {
+        String name = bundle.symbolicName();
+        return !pid.matches("carousel(\\..*)?") && ((pid + ".").startsWith(name + ".") || name.startsWith(pid + "."));
+    }
+}

@@ -1,0 +1,20 @@
+package carousel.service.quorum.internal;
+
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.QuorumConfiguration;
+import carousel.api.config.SectionValidator;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reports for {@code carousel check} which options of the section {@code quorum} votequorum disables because they conflict. */
+public final class QuorumValidator implements SectionValidator {
+    @Override
+    public List<String> validate(ClusterConfiguration configuration) {
+        List<String> messages = new ArrayList<>();
+        QuorumConfiguration quorum = configuration.quorum();
+        if (quorum.provider() == QuorumConfiguration.Provider.VOTEQUORUM) {
+            VoteRules.of(quorum, configuration.local().nodeId(), message -> messages.add("quorum: " + message));
+        }
+        return messages;
+    }
+}

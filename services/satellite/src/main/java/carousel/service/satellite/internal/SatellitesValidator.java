@@ -1,0 +1,26 @@
+package carousel.service.satellite.internal;
+
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.SectionValidator;
+import carousel.satellite.link.LinkSecurity;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Validates the section {@code satellites} of a parent, and the key or certificates that it needs, for {@code carousel check}. */
+public final class SatellitesValidator implements SectionValidator {
+    @Override
+    public List<String> validate(ClusterConfiguration configuration) {
+        SatelliteSettings settings = SatelliteSettings.of(configuration);
+        List<String> messages = new ArrayList<>(settings.problems());
+        if (!settings.satellites().isEmpty()) {
+            try {
+                LinkSecurity.of(configuration, LinkSecurity.Role.PARENT);
+            } catch (IOException | GeneralSecurityException e) {
+                messages.add("satellites: this node cannot be a parent: " + e.getMessage());
+            }
+        }
+        return messages;
+    }
+}
