@@ -30,7 +30,9 @@ public interface Cpg {
      * @param request the group and how to join it
      * @param listener told of messages and changes, one at a time and in order
      * @throws carousel.api.CorosyncException LIBRARY when the bundle has stopped; for a process id that was given, EXIST when
-     *     that process is in the group already and TRY_AGAIN while its leave is on its way
+     *     that process is in the group already and TRY_AGAIN while its leave is on its way. ACCESS for an
+     *     application that joins an {@link InternalGroup} with a process id from 2<sup>30</sup> to 2<sup>31</sup>-1.
+     *     INVALID_PARAM for an {@link InternalGroupListener} with an ordinary group or a given process id
      */
     CpgSession join(JoinRequest request, GroupListener listener);
 

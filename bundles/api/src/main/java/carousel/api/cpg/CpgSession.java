@@ -1,5 +1,7 @@
 package carousel.api.cpg;
 
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import org.osgi.annotation.versioning.ProviderType;
@@ -36,6 +38,16 @@ public interface CpgSession extends AutoCloseable {
      *     group changed between the pieces of a message longer than {@link Cpg#MAX_ATOMIC_MESSAGE_BYTES}: nobody gets it then
      */
     CompletableFuture<Void> multicast(ByteBuffer message);
+
+    /**
+     * Sends a message to the observers of an {@link InternalGroup} instead of its participants. The sender appears with
+     * process id 0. The result is that of {@link #multicast}. It also fails with NOT_SUPPORTED if this session is not a
+     * participant, and with TOO_BIG above {@link Cpg#MAX_ATOMIC_MESSAGE_BYTES}.
+     */
+    default CompletableFuture<Void> multicastToObservers(ByteBuffer message) {
+        return CompletableFuture.failedFuture(new CorosyncException(
+                CorosyncStatus.NOT_SUPPORTED, "Only a service in an internal group can send to its observers."));
+    }
 
     /**
      * Sends a message at once or not at all: on the node's loop only, for those who live there. Nothing waits, no result is made. Messages that

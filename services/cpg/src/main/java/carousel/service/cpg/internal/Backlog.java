@@ -31,13 +31,18 @@ final class Backlog {
         waitingBytes.addAndGet(bytes);
     }
 
-    /** Whether no session of the node sends for now: a node that sends to itself is not faster than its listeners. */
+    /** Returns the backlog of one group's listeners above which the group's local senders pause. */
+    long pauseBytes() {
+        return heapBytes / 32;
+    }
+
+    /** Returns whether all listeners together exceed {@link #pauseBytes}, so that some group might. */
     boolean isHigh() {
-        if (waitingBytes.get() <= heapBytes / 32) {
+        if (waitingBytes.get() <= pauseBytes()) {
             return false;
         }
         wasHigh.set(true);
-        return waitingBytes.get() > heapBytes / 32; // a listener that was done in between has not seen the flag
+        return waitingBytes.get() > pauseBytes(); // a listener that was done in between has not seen the flag
     }
 
     /** Whether {@link #isHigh} has stopped somebody since the last call. */

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * downlist 5:     u32 old members @16, u32 left nodes @24, u32 node ids[384] @32                         1568 bytes
  * partial 6:      name @16, u32 msglen (total) @152, u32 fraglen @160, u32 pid @168, u32 type @176, source @184, data @200
  * </pre>
+ *
+ * <p>Carousel sets bit 0 of the down list's padding at 20 to declare that it reserves process ids for its services (see
+ * {@link Participants}). A daemon sends zeros there and does not read them.
  */
 final class CpgMessages {
     static final int SERVICE_ID = 2;
@@ -58,6 +61,8 @@ final class CpgMessages {
     private static final int MCAST_PID = 160;
     private static final int MCAST_SOURCE = 168;
     private static final int DOWNLIST_OLD_MEMBERS = 16;
+    private static final int DOWNLIST_FLAGS = 20;
+    private static final int RESERVES_PROCESS_IDS = 1;
     private static final int DOWNLIST_LEFT = 24;
     private static final int DOWNLIST_IDS = 32;
     private static final int DOWNLIST_LENGTH = 1568;
@@ -119,6 +124,10 @@ final class CpgMessages {
             at += Integer.BYTES;
         }
         return message;
+    }
+
+    static ByteBuffer withReservedProcessIds(ByteBuffer downList) {
+        return downList.putInt(DOWNLIST_FLAGS, RESERVES_PROCESS_IDS);
     }
 
     /** A buffer whose header {@link #putMcast} fills again and again. */
@@ -300,6 +309,10 @@ final class CpgMessages {
         return number == Reason.PROCDOWN.number()
                 ? Reason.PROCDOWN
                 : number == Reason.NODEDOWN.number() ? Reason.NODEDOWN : Reason.LEAVE;
+    }
+
+    static boolean reservesProcessIds(ByteBuffer downList) {
+        return (downList.getInt(downList.position() + DOWNLIST_FLAGS) & RESERVES_PROCESS_IDS) != 0;
     }
 
     static int joinListEntries(ByteBuffer message) {

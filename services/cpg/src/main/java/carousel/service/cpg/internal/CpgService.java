@@ -7,6 +7,8 @@ import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
+import carousel.api.cpg.InternalGroup;
+import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.cpg.RingListener;
 import carousel.api.loop.LoopTimer;
@@ -91,7 +93,7 @@ final class CpgService implements ClusterService {
             if (stopped != null) {
                 throw new CorosyncException(CorosyncStatus.LIBRARY, stopped.reason());
             }
-            int processId = request.processId() == 0 ? freeProcessId(request.group()) : request.processId();
+            int processId = processId(request, listener instanceof InternalGroupListener);
             requireAbsent(request.group(), processId);
             session = new Session(this, request, processId, listener, executor);
             sessions.add(session);
@@ -100,8 +102,28 @@ final class CpgService implements ClusterService {
         return session;
     }
 
-    private int freeProcessId(GroupName name) {
-        int processId = (int) ProcessHandle.current().pid();
+    /** Other nodes recognise this node's services by their process ids, so no other session may get such an id. */
+    private int processId(JoinRequest request, boolean isService) {
+        GroupName name = request.group();
+        boolean isInternal = InternalGroup.named(name).isPresent();
+        if (isService && (!isInternal || request.processId() != 0)) {
+            throw new CorosyncException(
+                    CorosyncStatus.INVALID_PARAM,
+                    "An InternalGroupListener cannot join group " + name
+                            + ": it needs an internal group and no given process id. Use a GroupListener.");
+        }
+        int processId = request.processId() == 0 ? freeProcessId(name, isService) : request.processId();
+        if (isInternal && !isService && Participants.isServiceProcessId(processId)) {
+            throw new CorosyncException(
+                    CorosyncStatus.ACCESS,
+                    "Process id " + processId + " is reserved for the node's own services in group " + name
+                            + ". Use the real process id or another group.");
+        }
+        return processId;
+    }
+
+    private int freeProcessId(GroupName name, boolean isService) {
+        int processId = (int) ProcessHandle.current().pid() + (isService ? Participants.FIRST_SERVICE_PROCESS_ID : 0);
         while (ownSession(name, processId) != null) {
             processId += PROCESS_ID_STEP;
         }
@@ -371,13 +393,22 @@ final class CpgService implements ClusterService {
             case NONE -> false;
             case JOINING -> session.state == Session.State.JOINED;
             case PENDING -> !session.isPending();
-            case BACKLOG -> !backlog.isHigh();
+            case BACKLOG -> !isPaused(session);
             case RING -> ringHasRoom;
         };
         if (gone && !session.isClosed()) {
             session.refusal = Session.Refusal.NONE;
             session.mailbox.post(0, session.listener::sendQueueAvailable);
         }
+    }
+
+    /** Returns whether a session must wait for slow local listeners of its own group. */
+    boolean isPaused(Session sender) {
+        if (!backlog.isHigh()) {
+            return false;
+        }
+        Group group = groups.find(sender.name());
+        return group != null && group.backlogBytes(sender) > backlog.pauseBytes();
     }
 
     /** Sends a message at once, or tells why that is not possible now. */
@@ -395,7 +426,7 @@ final class CpgService implements ClusterService {
         if (session.isPending()) {
             return Session.Refusal.PENDING;
         }
-        if (backlog.isHigh()) {
+        if (isPaused(session)) {
             return Session.Refusal.BACKLOG;
         }
         return attached.isSynchronised() && sender.offer(attached, session, message)
@@ -411,9 +442,9 @@ final class CpgService implements ClusterService {
     }
 
     /** The group's changes so far; 0 for one without members. */
-    long changesOf(GroupName name) {
-        Group group = groups.find(name);
-        return group == null ? 0 : group.changes();
+    long changesOf(Session session) {
+        Group group = groups.find(session.name());
+        return group == null ? 0 : group.changes(session);
     }
 
     Iterable<Session> sessions() {
@@ -439,7 +470,8 @@ final class CpgService implements ClusterService {
             case CpgMessages.JOINLIST -> sync.joinListReceived(senderNodeId, message);
             case CpgMessages.MCAST -> delivery.multicastReceived(senderNodeId, message);
             case CpgMessages.PARTIAL -> delivery.partReceived(senderNodeId, message, deliveries);
-            default -> {} // down lists inform only: each node acts on its own view (totem-protocol 13)
+            case CpgMessages.DOWNLIST -> sync.downListReceived(senderNodeId, message);
+            default -> {} // the old form of the down list has no effect
         }
         relay.delivered(function, senderNodeId, message);
     }

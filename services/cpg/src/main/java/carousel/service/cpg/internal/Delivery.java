@@ -57,6 +57,11 @@ final class Delivery {
         GroupMember from = sender(node, CpgMessages.processId(CpgMessages.MCAST, message));
         int at = message.position() + CpgMessages.MCAST_HEADER;
         int length = message.limit() - at;
+        if (group.isInternal()) {
+            flush(); // a parcel goes to all sessions of a group, so these messages cannot be packed
+            deliver(group, from, copy(message, at, length), Long.MAX_VALUE);
+            return;
+        }
         boolean isCopyWanted = false;
         for (int i = 0; i < here.size(); i++) {
             Session session = here.get(i);
@@ -127,6 +132,10 @@ final class Delivery {
         if (group == null || !group.members().contains(from) || group.sessions().isEmpty()) {
             return; // services reference 2.2: long messages are refused before the join
         }
+        if (group.isInternal() && group.sessions().stream().noneMatch(session -> group.reaches(from, session))) {
+            group.dropAssembly(from);
+            return;
+        }
         int type = CpgMessages.fragmentType(message);
         Group.Assembly assembly = type == CpgMessages.FIRST
                 ? group.startAssembly(from, CpgMessages.totalLength(message), now)
@@ -145,20 +154,31 @@ final class Delivery {
             if (whole != null) {
                 deliver(group, from, whole, assembly.startedAt());
             }
-        } else if (groups.assembledBytes() > backlog.limitBytes()) {
+        } else {
+            limitAssemblies();
+        }
+    }
+
+    /** Ends the sessions of the group that uses the most memory, which need not be the one that got the last piece. */
+    private void limitAssemblies() {
+        while (groups.assembledBytes() > backlog.limitBytes()) {
+            Group group = groups.withMostAssembledBytes();
+            GroupMember from = group.largestAssemblySender();
             for (Session session : group.sessions()) {
-                expel(
-                        session,
-                        "The unfinished long messages of group " + group.name() + " have more than "
-                                + (backlog.limitBytes() >> 20) + " MiB, three eighths of the Java heap.");
+                if (group.reaches(from, session)) {
+                    expel(
+                            session,
+                            "The unfinished long messages of group " + group.name() + " have more than "
+                                    + (backlog.limitBytes() >> 20) + " MiB, three eighths of the Java heap.");
+                }
             }
-            group.dropAssemblies();
+            group.dropAssemblies(from);
         }
     }
 
     private void deliver(Group group, GroupMember from, byte[] whole, long startedAt) {
         for (Session session : group.sessions()) {
-            if (session.joinedAt >= startedAt) {
+            if (session.joinedAt >= startedAt || !group.reaches(from, session)) {
                 continue;
             }
             if (session.isInLine() && session.mailbox.enter()) {

@@ -4,9 +4,14 @@ import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupChange.Changed;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
+import carousel.api.cpg.InternalGroup;
+import carousel.api.cpg.InternalGroupChange;
+import carousel.api.cpg.InternalGroupListener;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +28,29 @@ final class Group {
     private List<Integer> satellites = List.of();
     private long satellitesAt = -1;
 
-    Group(GroupName name) {
+    /** Null for an ordinary group. */
+    private final @Nullable ParticipantView view;
+
+    Group(GroupName name, Participants participants) {
         this.name = name;
         text = name.toString();
+        view = InternalGroup.named(name)
+                .map(internal -> new ParticipantView(internal, participants))
+                .orElse(null);
+    }
+
+    boolean isInternal() {
+        return view != null;
+    }
+
+    /** Returns whether a local session receives the messages of a sender. */
+    boolean reaches(GroupMember sender, Session session) {
+        return (view != null && session.isService()) ? view.reachesService(sender) : reachesClients(sender);
+    }
+
+    /** Returns whether applications and satellites receive the messages of a sender. */
+    boolean reachesClients(GroupMember sender) {
+        return view == null || !view.includes(sender);
     }
 
     GroupName name() {
@@ -41,8 +66,8 @@ final class Group {
     }
 
     /** Number of changes of membership so far: a long message whose pieces span one is given up (services 2.1). */
-    long changes() {
-        return changes;
+    long changes(Session sender) {
+        return (view != null && sender.isService()) ? view.changes() : changes;
     }
 
     boolean hasMemberOn(int nodeId) {
@@ -62,6 +87,17 @@ final class Group {
         return satellites;
     }
 
+    /** Returns the bytes queued for the listeners that may slow a sender down. A service never waits for observers. */
+    long backlogBytes(Session sender) {
+        long sum = 0;
+        for (Session session : sessions) {
+            if (session.isService() || !sender.isService()) {
+                sum += session.mailbox.waitingBytes();
+            }
+        }
+        return sum;
+    }
+
     boolean isEmpty() {
         return members.isEmpty() && sessions.isEmpty();
     }
@@ -73,8 +109,26 @@ final class Group {
             assemblies.remove(changed.member());
         }
         GroupChange change = new GroupChange(text, members.list(), left, joined);
+        InternalGroupChange internal = view == null ? null : view.apply(change);
         for (Session session : sessions) {
-            session.mailbox.post(0, () -> session.listener.membershipChanged(change));
+            if (internal != null && session.listener instanceof InternalGroupListener service) {
+                session.mailbox.post(0, () -> service.groupChanged(internal));
+            } else {
+                session.mailbox.post(0, () -> session.listener.membershipChanged(change));
+            }
+        }
+    }
+
+    /** Notifies the services if a new ring has changed which of the same members are participants. */
+    void reviewParticipants() {
+        if (view == null) {
+            return;
+        }
+        InternalGroupChange change = view.apply(new GroupChange(text, members.list(), List.of(), List.of()));
+        for (Session session : sessions) {
+            if (change.changesParticipants() && session.listener instanceof InternalGroupListener service) {
+                session.mailbox.post(0, () -> service.groupChanged(change));
+            }
         }
     }
 
@@ -108,8 +162,18 @@ final class Group {
         assemblies.remove(sender);
     }
 
-    void dropAssemblies() {
-        assemblies.clear();
+    /** Drops all unfinished messages, but keeps those of participants if an observer has exceeded the limit. */
+    void dropAssemblies(GroupMember cause) {
+        ParticipantView internal = view;
+        assemblies
+                .keySet()
+                .removeIf(sender -> internal == null || internal.includes(cause) == internal.includes(sender));
+    }
+
+    /** Returns the sender of the largest unfinished message. There must be one. */
+    GroupMember largestAssemblySender() {
+        return Collections.max(assemblies.entrySet(), Comparator.comparingInt(entry -> entry.getValue().length))
+                .getKey();
     }
 
     /** Bytes of long messages that are not complete. */

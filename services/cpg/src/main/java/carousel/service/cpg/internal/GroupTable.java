@@ -3,6 +3,8 @@ package carousel.service.cpg.internal;
 import carousel.api.cpg.GroupName;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -11,7 +13,12 @@ import org.jspecify.annotations.Nullable;
 /** Every group that has members or sessions here; on the loop only. */
 final class GroupTable {
     private final TreeMap<GroupName, Group> groups = new TreeMap<>();
+    private final Participants participants = new Participants();
     private @Nullable Group last;
+
+    Participants participants() {
+        return participants;
+    }
 
     @Nullable
     Group find(GroupName name) {
@@ -33,7 +40,7 @@ final class GroupTable {
     }
 
     Group make(GroupName name) {
-        return groups.computeIfAbsent(name, Group::new);
+        return groups.computeIfAbsent(name, unused -> new Group(name, participants));
     }
 
     void forgetIfEmpty(Group group) {
@@ -50,6 +57,11 @@ final class GroupTable {
             sum += group.assembledBytes();
         }
         return sum;
+    }
+
+    /** Returns the group with the most bytes of unfinished long messages. There must be a group. */
+    Group withMostAssembledBytes() {
+        return Collections.max(groups.values(), Comparator.comparingLong(Group::assembledBytes));
     }
 
     void forEach(Consumer<Group> action) {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -38,6 +39,9 @@ final class MembershipSync {
     private final TreeSet<Integer> left = new TreeSet<>();
 
     private final Map<GroupName, ListedMembers> joinLists = new TreeMap<>();
+    /** The nodes whose down list of this round declares reserved process ids. */
+    private final Set<Integer> reserving = new TreeSet<>();
+
     private boolean downListSent;
     /** Lists of processes that are still to be sent, this node's and its satellites'. */
     private final Queue<JoinList> unsent = new ArrayDeque<>();
@@ -79,7 +83,8 @@ final class MembershipSync {
     /** Sends the two lists; false when the ring wants to be asked again. */
     boolean process(ServiceContext context) {
         if (!downListSent) {
-            downListSent = context.multicast(CpgMessages.downList(activated.size(), left), NOTHING);
+            downListSent = context.multicast(
+                    CpgMessages.withReservedProcessIds(CpgMessages.downList(activated.size(), left)), NOTHING);
             if (!downListSent) {
                 return false;
             }
@@ -106,6 +111,13 @@ final class MembershipSync {
         CpgMessages.joinLists(processes).forEach(list -> unsent.add(new JoinList(node, list)));
     }
 
+    /** Reads only the flag: about lost nodes each node acts on its own view (totem-protocol 13). */
+    void downListReceived(int node, ByteBuffer message) {
+        if (CpgMessages.reservesProcessIds(message)) {
+            reserving.add(node);
+        }
+    }
+
     void joinListReceived(int node, ByteBuffer message) {
         if (node == MemberLists.SENDER) {
             MemberLists.forEach(message, listedIn(CpgMessages.group(message))::add);
@@ -123,14 +135,19 @@ final class MembershipSync {
 
     void abort() {
         joinLists.clear();
+        reserving.clear();
         downListSent = false;
     }
 
     /** Everybody has sent theirs. */
     void activate() {
+        ServiceContext context = service.context();
+        groups.participants()
+                .ringActivated(members, reserving, node -> context == null ? Set.of() : context.servicesOf(node));
         groups.forEach(this::dropLostNodes);
         groups.forEach(this::dropUnlistedProcesses);
         joinLists.forEach(this::addListedProcesses);
+        groups.forEach(Group::reviewParticipants);
         groups.forEach(groups::forgetIfEmpty);
         activated = members;
         activatedRing = ring;

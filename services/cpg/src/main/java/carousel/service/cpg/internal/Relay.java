@@ -30,6 +30,9 @@ final class Relay implements GroupRelay {
     /** A group that nobody is in. What this node says there only marks a place in the order of the ring. */
     private static final GroupName MARKS = GroupName.of("carousel marks");
 
+    /** The most processes of one satellite in all groups. Every node of the ring keeps them in memory. */
+    static final int MAX_PROCESSES = 100_000;
+
     /** One satellite. */
     private static final class Satellite {
         /** Processes whose join was sent, and no leave. */
@@ -170,6 +173,9 @@ final class Relay implements GroupRelay {
         if (ring == null || satellite == null || !satellite.isAdmitted) {
             return false;
         }
+        if (function == CpgMessages.PROCJOIN && satellite.processes.size() >= MAX_PROCESSES) {
+            throw SatelliteMessages.refusal("a join beyond the limit of " + MAX_PROCESSES + " processes");
+        }
         boolean isBehind = satellite.returnMark != 0 || sender.hasFirstWords();
         if (isBehind || !ring.isSynchronised() || !ring.multicastAs(nodeId, message, NOTHING)) {
             refused = true;
@@ -230,7 +236,7 @@ final class Relay implements GroupRelay {
             return;
         }
         RelayListener present = carrier;
-        List<Integer> who = who(function, message);
+        List<Integer> who = who(function, senderNodeId, message);
         if (present != null && !who.isEmpty()) {
             present.delivered(who, senderNodeId, message);
         }
@@ -259,7 +265,9 @@ final class Relay implements GroupRelay {
     }
 
     private boolean isMark(ByteBuffer message) {
-        if (CpgMessages.nameLength(message) != MARKS.length()
+        // A local client can join the group of the marks, but never with process id 0.
+        if (CpgMessages.processId(CpgMessages.MCAST, message) != 0
+                || CpgMessages.nameLength(message) != MARKS.length()
                 || !CpgMessages.group(message).equals(MARKS)) {
             return false;
         }
@@ -308,15 +316,22 @@ final class Relay implements GroupRelay {
     }
 
     /** Everybody knows all members, but hears only what is said in groups of its own. */
-    private List<Integer> who(int function, ByteBuffer message) {
+    private List<Integer> who(int function, int senderNodeId, ByteBuffer message) {
         return switch (function) {
             case CpgMessages.MCAST, CpgMessages.PARTIAL -> {
                 Group group = groups.find(message);
-                yield group == null ? List.of() : group.nodesAmong(admitted, changes);
+                yield (group == null || isForServicesOnly(group, function, senderNodeId, message))
+                        ? List.of()
+                        : group.nodesAmong(admitted, changes);
             }
             case CpgMessages.PROCJOIN, CpgMessages.PROCLEAVE -> admitted;
             default -> List.of();
         };
+    }
+
+    private static boolean isForServicesOnly(Group group, int function, int senderNodeId, ByteBuffer message) {
+        return group.isInternal()
+                && !group.reachesClients(new GroupMember(senderNodeId, CpgMessages.processId(function, message)));
     }
 
     void ringChanging(List<Integer> transitional, List<Integer> members, RingId ring) {

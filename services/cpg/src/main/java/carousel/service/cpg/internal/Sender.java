@@ -61,9 +61,7 @@ final class Sender {
     }
 
     private void sendAll(ServiceContext ring, List<Session> sessions) {
-        if (!sendFirstWords(ring)
-                || !sendJoinsAndLeaves(ring, sessions)
-                || service.backlog().isHigh()) {
+        if (!sendFirstWords(ring) || !sendJoinsAndLeaves(ring, sessions)) {
             return;
         }
         // One message of each session in turn, from where the ring stopped us: none can starve the others.
@@ -74,7 +72,7 @@ final class Sender {
             Session session = all[turn];
             Session.Pending first =
                     session.state == Session.State.JOINED && !session.isClosed() ? session.first() : null;
-            if (first == null) {
+            if (first == null || service.isPaused(session)) {
                 idle++;
             } else if (send(ring, session, first)) {
                 idle = 0;
@@ -139,17 +137,26 @@ final class Sender {
         if (request.sizeBytes() > Cpg.MAX_ATOMIC_MESSAGE_BYTES) {
             return sendPieces(ring, session, request);
         }
-        boolean isTaken = offer(ring, session, request.message);
+        boolean isTaken = request.isForObservers
+                ? sendToObservers(ring, session, request.message)
+                : offer(ring, session, request.message);
         if (isTaken) {
             done(session, request);
         }
         return isTaken;
     }
 
+    /** Process id 0 is no participant's, so every node treats the message as one among observers. */
+    private static boolean sendToObservers(ServiceContext ring, Session session, ByteBuffer message) {
+        ByteBuffer header = CpgMessages.newMcastHeader();
+        CpgMessages.putMcast(header, session.name(), new GroupMember(ring.nodeId(), 0), message.remaining());
+        return ring.multicast(header, message);
+    }
+
     private boolean sendPieces(ServiceContext ring, Session session, Session.Pending request) {
         GroupMember self = session.self();
         int length = request.sizeBytes();
-        long changes = service.changesOf(session.name());
+        long changes = service.changesOf(session);
         if (request.sentBytes > 0 && request.groupChanges != changes) {
             // An empty beginning takes the place of the pieces that receivers hold: they would wait for the rest for
             // ever.

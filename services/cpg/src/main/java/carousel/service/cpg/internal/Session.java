@@ -8,6 +8,7 @@ import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
+import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.loop.EventLoop;
 import java.nio.ByteBuffer;
@@ -53,10 +54,12 @@ final class Session implements CpgSession {
     /** A message that waits for the ring, how much of it was sent, and its result. Run, it tells the result. */
     static final class Pending extends CompletableFuture<Void> implements Runnable {
         final ByteBuffer message;
+        final boolean isForObservers;
         int sentBytes;
         long groupChanges;
 
-        Pending(ByteBuffer message) {
+        Pending(ByteBuffer message, boolean isForObservers) {
+            this.isForObservers = isForObservers;
             this.message = message;
         }
 
@@ -141,6 +144,11 @@ final class Session implements CpgSession {
         return CpgMessages.putMcastLength(header, lengthBytes);
     }
 
+    /** Returns whether this is the node's own service in an internal group. */
+    boolean isService() {
+        return listener instanceof InternalGroupListener;
+    }
+
     boolean wantsCurrentRing() {
         return currentRing;
     }
@@ -181,6 +189,27 @@ final class Session implements CpgSession {
 
     @Override
     public CompletableFuture<Void> multicast(ByteBuffer message) {
+        return enqueue(message, false);
+    }
+
+    @Override
+    public CompletableFuture<Void> multicastToObservers(ByteBuffer message) {
+        if (!isService()) {
+            return CpgSession.super.multicastToObservers(message);
+        }
+        return message.remaining() > Cpg.MAX_ATOMIC_MESSAGE_BYTES
+                ? CompletableFuture.failedFuture(tooBig(message))
+                : enqueue(message, true);
+    }
+
+    private static CorosyncException tooBig(ByteBuffer message) {
+        return new CorosyncException(
+                CorosyncStatus.TOO_BIG,
+                "A message of " + message.remaining() + " bytes is offered, expected at most "
+                        + Cpg.MAX_ATOMIC_MESSAGE_BYTES + ".");
+    }
+
+    private CompletableFuture<Void> enqueue(ByteBuffer message, boolean isForObservers) {
         String over = overBecause;
         if (over != null) {
             return CompletableFuture.failedFuture(refusal(over));
@@ -192,7 +221,7 @@ final class Session implements CpgSession {
                     "The session of group " + name + " has " + MAX_PENDING_MESSAGES
                             + " messages waiting for the ring already."));
         }
-        Pending request = new Pending(message.slice());
+        Pending request = new Pending(message.slice(), isForObservers);
         pending.add(request);
         service.wake();
         if (overBecause != null) { // since the check above: nobody might look at the queue any more
@@ -204,10 +233,7 @@ final class Session implements CpgSession {
     @Override
     public boolean offer(ByteBuffer message) {
         if (message.remaining() > Cpg.MAX_ATOMIC_MESSAGE_BYTES) {
-            throw new CorosyncException(
-                    CorosyncStatus.TOO_BIG,
-                    "A message of " + message.remaining() + " bytes is offered, expected at most "
-                            + Cpg.MAX_ATOMIC_MESSAGE_BYTES + ".");
+            throw tooBig(message);
         }
         String over = overBecause;
         if (over != null) {

@@ -115,7 +115,7 @@ class CpgLongMessageTest {
 
     @Test
     void unfinishedLongMessageIsForgottenWithTheLastSession() {
-        Group group = new Group(GroupName.of("g"));
+        Group group = new Group(GroupName.of("g"), new Participants());
         Session session = one.service.join(JoinRequest.of("g"), new Notes(), Runnable::run);
         group.sessions().add(session);
         GroupMember sender = new GroupMember(2, 9);

@@ -28,6 +28,20 @@ final class FakeRing {
     /** What a node believes to have, so that its limits are soon reached. */
     static final long HEAP_BYTES = 64 << 20;
 
+    /** The software that a node appears to run, judging by its messages of a synchronisation. */
+    enum Software {
+        CAROUSEL(Set.of(0, 1, 2, 3, 5)),
+        OLD_CAROUSEL(Set.of(0, 1, 2, 3, 5, 8, 33)),
+        DAEMON(Set.of(0, 2, 3, 5));
+
+        @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable
+        private final Set<Integer> services;
+
+        Software(Set<Integer> services) {
+            this.services = services;
+        }
+    }
+
     /** One node. */
     final class Node implements ServiceContext, EventLoop {
         final int id;
@@ -35,6 +49,7 @@ final class FakeRing {
         private final Queue<Runnable> tasks = new ArrayDeque<>();
         private @Nullable Ring ring;
         private boolean processing;
+        Software software = Software.CAROUSEL;
         int messagesAllowed = Integer.MAX_VALUE;
         /** The rings since the last activation and what happens there: alike for nodes that stay together. */
         String phase = "none";
@@ -72,6 +87,12 @@ final class FakeRing {
         }
 
         @Override
+        public Set<Integer> servicesOf(int nodeId) {
+            Node member = ring == null ? null : ring.members.get(nodeId);
+            return member == null ? Set.of() : member.software.services;
+        }
+
+        @Override
         public boolean isSynchronised() {
             return ring != null && ring.synchronised;
         }
@@ -96,7 +117,11 @@ final class FakeRing {
             if (message.remaining() > Totem.MAX_MESSAGE_BYTES) {
                 throw new IllegalArgumentException("message of " + message.remaining() + " bytes");
             }
-            current.order.add(new Sent(sender, id, message));
+            Sent sent = new Sent(sender, id, message);
+            if (software != Software.CAROUSEL && function(sent) == CpgMessages.DOWNLIST) {
+                message.putInt(20, 0); // the padding in which Carousel sets its flag
+            }
+            current.order.add(sent);
             return true;
         }
 

@@ -1,0 +1,44 @@
+package carousel.api.cpg;
+
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * The process groups through which Carousel's own services cooperate.
+ *
+ * <p>A member of such a group is either a participant or an observer. A participant is a service that joined with an
+ * {@link InternalGroupListener} on a Carousel node of the ring. Every other member is an observer: clients of the IPC
+ * server, the shell, applications, and all members on satellites and on Corosync daemons. Observers can exchange
+ * messages with each other, but participants neither receive their messages nor wait for them. A Carousel node does not
+ * pass the messages of participants on to its clients and satellites.
+ *
+ * <p>Nodes of releases before 0.3.0 do not mark their services, so all members on such a node are participants.
+ */
+public enum InternalGroup {
+    /** The load balancers agree on their configuration and on the health of backends. */
+    LOAD_BALANCER("maglev"),
+    /** The parents assign the satellites among themselves. */
+    SATELLITES("carousel/satellites"),
+    /** The consoles exchange reports, actions and logs. */
+    CONSOLE("carousel.console"),
+    /** The nodes with the administration key exchange commands and bundles. */
+    ADMINISTRATION("carousel.administration");
+
+    private final String groupName;
+
+    InternalGroup(String groupName) {
+        this.groupName = groupName;
+    }
+
+    /** Returns the internal group with this name, or an empty result for the name of an ordinary group. */
+    public static Optional<InternalGroup> named(GroupName name) {
+        return Arrays.stream(values())
+                .filter(group -> GroupName.of(group.groupName).equals(name))
+                .findFirst();
+    }
+
+    /** Returns the name under which the group is joined. */
+    public String groupName() {
+        return groupName;
+    }
+}

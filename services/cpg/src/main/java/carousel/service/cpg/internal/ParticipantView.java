@@ -1,0 +1,85 @@
+package carousel.service.cpg.internal;
+
+import carousel.api.cpg.GroupChange;
+import carousel.api.cpg.GroupChange.Changed;
+import carousel.api.cpg.GroupChange.Reason;
+import carousel.api.cpg.GroupMember;
+import carousel.api.cpg.InternalGroup;
+import carousel.api.cpg.InternalGroupChange;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Separates the participants of one internal group from its observers. On the loop only. */
+final class ParticipantView {
+    private static final Logger LOG = LoggerFactory.getLogger("CPG");
+
+    private final InternalGroup group;
+    private final Participants participants;
+    private List<GroupMember> announced = List.of();
+    private long changes;
+    private boolean hasWarned;
+
+    ParticipantView(InternalGroup group, Participants participants) {
+        this.group = group;
+        this.participants = participants;
+    }
+
+    boolean includes(GroupMember member) {
+        return participants.includes(member);
+    }
+
+    /** Returns how often the participants have changed. */
+    long changes() {
+        return changes;
+    }
+
+    /** Returns whether a local service receives a sender's message, and logs the first one that it does not. */
+    boolean reachesService(GroupMember sender) {
+        if (includes(sender)) {
+            return true;
+        }
+        if (!hasWarned && sender.processId() != 0) { // 0 is a service that addresses the observers
+            hasWarned = true;
+            LOG.warn(
+                    "Member {} sends to the internal group {} but is not a service of a Carousel node, so this node's"
+                            + " service ignores its messages. Applications should use another group name."
+                            + " Further such members are not logged.",
+                    sender,
+                    group.groupName());
+        }
+        return false;
+    }
+
+    /** Derives the participants' change from a change of the whole group. Must be called once for each change. */
+    InternalGroupChange apply(GroupChange all) {
+        List<GroupMember> before = announced;
+        List<GroupMember> now = all.members().stream().filter(this::includes).toList();
+        List<Changed> left = before.stream()
+                .filter(member -> !now.contains(member))
+                .map(member -> withReason(member, all.left(), Reason.NODEDOWN))
+                .toList();
+        List<Changed> joined = now.stream()
+                .filter(member -> !before.contains(member)
+                        || all.joined().stream().map(Changed::member).anyMatch(member::equals))
+                .map(member -> withReason(member, all.joined(), Reason.NODEUP))
+                .toList();
+        announced = now;
+        InternalGroupChange change = new InternalGroupChange(
+                new GroupChange(all.group(), now, left, joined),
+                all,
+                now.stream().anyMatch(participants::isOnOldNode));
+        if (change.changesParticipants()) {
+            changes++;
+        }
+        return change;
+    }
+
+    /** A member that a new ring has only classified differently has no reason of its own. */
+    private static Changed withReason(GroupMember member, List<Changed> reported, Reason otherwise) {
+        return reported.stream()
+                .filter(changed -> changed.member().equals(member))
+                .findFirst()
+                .orElseGet(() -> new Changed(member, otherwise));
+    }
+}
