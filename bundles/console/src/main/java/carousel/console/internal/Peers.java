@@ -5,12 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupChange;
-import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
-import carousel.api.cpg.JoinRequest;
-import carousel.api.totem.RingId;
+import carousel.api.cpg.InternalGroup;
+import carousel.api.cpg.InternalGroupListener;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -28,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * Calls between the consoles of a ring, through a process group. Unlike with questions to a whole group, each node's answer counts by itself: one that hangs, or a
  * member that only listens, holds up nothing. A message is its {@link Kind} (1 byte), the node that it is for (4; 0 for all), the call's number (8), and a body.
  */
-final class Peers implements GroupListener, AutoCloseable {
-    static final String GROUP = "carousel.console";
+final class Peers implements InternalGroupListener, AutoCloseable {
+    static final String GROUP = InternalGroup.CONSOLE.groupName();
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
     private static final int ALL = 0;
     private static final int HEAD_BYTES = 13;
@@ -71,7 +69,6 @@ final class Peers implements GroupListener, AutoCloseable {
     private final Map<Long, Call> calls = new ConcurrentHashMap<>();
     private final CompletableFuture<CpgSession> session = new CompletableFuture<>();
     private volatile Set<Integer> nodes = Set.of();
-    private volatile List<Integer> ring = List.of();
 
     /** @param firstNumber above those of the console that ran here before, whose answers may still come */
     Peers(Local local, Executor answering, long firstNumber) {
@@ -81,7 +78,7 @@ final class Peers implements GroupListener, AutoCloseable {
     }
 
     void join(Cpg cpg) {
-        session.complete(cpg.join(JoinRequest.of(GROUP).withCurrentRing(), this));
+        session.complete(cpg.join(GROUP, this));
     }
 
     private int self() {
@@ -132,8 +129,7 @@ final class Peers implements GroupListener, AutoCloseable {
     @Override
     public void delivered(GroupMember sender, ByteBuffer message) {
         int from = sender.nodeId();
-        // A satellite can join any group, but has no say in the ring.
-        if (message.remaining() < HEAD_BYTES || from == self() || !ring.contains(from)) {
+        if (message.remaining() < HEAD_BYTES || from == self()) {
             return;
         }
         ByteBuffer bytes = message.slice();
@@ -196,11 +192,6 @@ final class Peers implements GroupListener, AutoCloseable {
                 call.answer().completeExceptionally(new Refusal("Node " + call.nodeId() + " left before it answered."));
             }
         }
-    }
-
-    @Override
-    public void ringChanged(RingId id, List<Integer> members) {
-        ring = members;
     }
 
     @Override

@@ -2,9 +2,10 @@ package carousel.service.satellite.internal;
 
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.CpgSession;
-import carousel.api.cpg.GroupChange;
-import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
+import carousel.api.cpg.InternalGroup;
+import carousel.api.cpg.InternalGroupChange;
+import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.loop.EventLoop;
 import carousel.service.satellite.internal.RosterMessage.Kind;
@@ -18,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The group of all parents, in which they keep the roster. On the loop only. */
-final class Parents implements GroupListener, AutoCloseable {
-    private static final String GROUP = "carousel/satellites";
+final class Parents implements InternalGroupListener, AutoCloseable {
+    private static final String GROUP = InternalGroup.SATELLITES.groupName();
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
 
     /** Whoever acts on the roster. */
@@ -89,11 +90,16 @@ final class Parents implements GroupListener, AutoCloseable {
 
     /** Whoever is new knows nothing, and those who were apart know different things. */
     @Override
-    public void membershipChanged(GroupChange change) {
-        List<Integer> present =
-                change.members().stream().map(GroupMember::nodeId).distinct().toList();
-        roster.parents(present, !change.joined().isEmpty());
-        if (!change.joined().isEmpty() && present.contains(nodeId)) {
+    public void groupChanged(InternalGroupChange change) {
+        if (!change.concernsParticipants()) {
+            return;
+        }
+        List<Integer> present = change.participants().members().stream()
+                .map(GroupMember::nodeId)
+                .distinct()
+                .toList();
+        roster.parents(present, change.startsStateExchange());
+        if (change.startsStateExchange() && present.contains(nodeId)) {
             sayState();
         }
         owner.changed();
