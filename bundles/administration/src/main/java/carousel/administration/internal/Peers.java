@@ -6,6 +6,8 @@ import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
+import carousel.api.cpg.InternalGroup;
+import carousel.api.cpg.InternalGroupListener;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -35,8 +37,8 @@ import org.slf4j.LoggerFactory;
  * incarnation and rising numbers, so a recorded message is worth nothing, also after a restart. A node challenges a newcomer before it answers the newcomer's
  * challenge; so whoever is my peer has my proof before my first request.
  */
-final class Peers implements GroupListener, AutoCloseable {
-    static final String GROUP = "carousel.administration";
+final class Peers implements InternalGroupListener, AutoCloseable {
+    static final String GROUP = InternalGroup.ADMINISTRATION.groupName();
 
     private static final Logger LOG = LoggerFactory.getLogger("ADMIN");
     private static final Reply GONE = Reply.failed("the node has left");
@@ -200,6 +202,14 @@ final class Peers implements GroupListener, AutoCloseable {
             }
             return;
         }
+        try {
+            received(session.self(), listener, sender, message);
+        } catch (BufferUnderflowException e) {
+            LOG.warn("Dropped a truncated message of member {} of the group {}", sender, GROUP);
+        }
+    }
+
+    private void received(GroupMember self, Listener receiver, GroupMember sender, ByteBuffer message) {
         Stamp stamp = Stamp.read(message);
         ByteBuffer body = Wire.bytes(message);
         switch (body.getInt()) {
@@ -207,13 +217,13 @@ final class Peers implements GroupListener, AutoCloseable {
             case PROOF -> {
                 if (challenged.remove(sender, body.getLong())) {
                     lastHeard.put(sender, stamp);
-                    listener.arrived(sender);
+                    receiver.arrived(sender);
                 }
             }
             case REQUEST -> {
                 if (admit(sender, stamp)
-                        && Wire.list(Wire.bytes(body), Wire::member).contains(session.self())) {
-                    requested(listener, sender, stamp, body);
+                        && Wire.list(Wire.bytes(body), Wire::member).contains(self)) {
+                    requested(receiver, sender, stamp, body);
                 }
             }
             case REPLY -> {
@@ -245,7 +255,7 @@ final class Peers implements GroupListener, AutoCloseable {
         }
     }
 
-    /** Joins again: a flood of a stranger's messages may have ended the session. */
+    /** Joins again after the cpg service has ended the session, for example because its backlog was too large. */
     @Override
     public synchronized void ended(String reason) {
         if (session == null) {

@@ -99,7 +99,12 @@ sealed interface Request {
     static Request read(ByteBuffer bytes) {
         String kind = Wire.text(bytes);
         return switch (kind) {
-            case "begin" -> new Begin((Deployed) Entry.read(Wire.bytes(bytes)));
+            case "begin" -> {
+                if (!(Entry.read(Wire.bytes(bytes)) instanceof Deployed bundle)) {
+                    throw new IllegalArgumentException("a trial must begin with a bundle, not a setting");
+                }
+                yield new Begin(bundle);
+            }
             case "piece" -> new Piece(Wire.bytes(bytes));
             case "check" -> new Check();
             case "apply" -> new Apply();
