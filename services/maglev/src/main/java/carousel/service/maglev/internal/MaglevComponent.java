@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
@@ -44,7 +45,7 @@ public final class MaglevComponent {
     private final ExecutorService hookThread = thread("maglev-hook");
     private final Installer installer =
             new Installer(thread, new Announcer(hookThread, System::nanoTime, HOOK_PATIENCE));
-    private final MaglevService service = new MaglevService(installer);
+    private final MaglevService service = new MaglevService(installer, ForkJoinPool.commonPool());
     private final TunPlane tun = new TunPlane(System::nanoTime);
     private final ServiceRegistration<ClusterService> registration;
     private final ServiceRegistration<DataPlane> plane;

@@ -3,21 +3,29 @@ package carousel.service.maglev.internal;
 import carousel.api.cmap.CmapValue;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.FakeNode;
+import carousel.itest.doubles.KeysAlone;
 import carousel.service.maglev.internal.control.Announcer;
 import carousel.service.maglev.internal.control.Installer;
 import carousel.service.maglev.internal.control.MaglevService;
 import carousel.service.maglev.internal.control.Network;
 import carousel.service.maglev.internal.plane.MemoryPlane;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 
 /** The service of a node that is alone, with a plane in memory. */
 final class TestBalancer implements AutoCloseable {
-    final FakeNode node = new FakeNode(1, null);
+    final FakeNode node = new FakeNode(1, KeysAlone.of(Path.of("corosync.conf"), Map.of())) {
+        @Override
+        public Path stateDirectory() {
+            return Path.of("/nonexistent"); // the tests set the hash key
+        }
+    };
     final FakeIcmap map = new FakeIcmap();
     final MemoryPlane plane = new MemoryPlane(node.loop::nanoTime);
     final Installer installer =
             new Installer(Runnable::run, new Announcer(Runnable::run, node.loop::nanoTime, Duration.ofSeconds(10)));
-    final MaglevService service = new MaglevService(installer);
+    final MaglevService service = new MaglevService(installer, Runnable::run);
 
     TestBalancer() {
         installer.add(plane, 0, 1);

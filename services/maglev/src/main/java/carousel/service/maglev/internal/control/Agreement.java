@@ -67,8 +67,11 @@ final class Agreement {
 
     private boolean isUnderstood = true;
 
-    /** All in the group; any program may join it. */
+    /** The participants of the group. */
     private List<GroupMember> members = List.of();
+
+    /** The members that {@link #view} is computed from. Balancers of release 0.2.0 include the observers. */
+    private List<GroupMember> viewMembers = List.of();
 
     private final Votes votes = new Votes();
 
@@ -143,24 +146,46 @@ final class Agreement {
         return isWaiting;
     }
 
-    /** The group's members are others now. */
-    void membershipChanged(List<GroupMember> now, boolean somebodyCame) {
+    /**
+     * Applies a membership change.
+     *
+     * @param now the participants
+     * @param commonView the participants, and the observers if some participant counts them
+     */
+    void membershipChanged(List<GroupMember> now, List<GroupMember> commonView, boolean somebodyCame) {
         members = List.copyOf(now);
+        viewMembers = List.copyOf(commonView);
         votes.keep(now);
         if (somebodyCame || states != null) {
             states = new HashMap<>();
-            long ageMillis = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - sinceNanos);
             group.accept(Messages.encode(new State(
-                    view(), agreed.epoch(), agreed.version(), ageMillis, agreed.keys(), agreed.steps(), own)));
+                    view(), agreed.epoch(), agreed.version(), ageMillis(), agreed.keys(), agreed.steps(), own)));
         } else {
             become(agreed.at(agreed.epoch() + EPOCHS_PER_VIEW));
             count();
         }
     }
 
+    /** Returns a state message without keys, backends and findings, which observers must not read. */
+    ByteBuffer publicState() {
+        return Messages.encode(new State(
+                view(),
+                agreed.epoch(),
+                agreed.version(),
+                ageMillis(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                Findings.NOTHING));
+    }
+
+    private long ageMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - sinceNanos);
+    }
+
     /** Who leaves the group for good knows of no members. */
     void left() {
         members = List.of();
+        viewMembers = List.of();
         states = null;
         votes.keep(List.of());
     }
@@ -168,7 +193,7 @@ final class Agreement {
     /** The same number for the same members on every Java. */
     private int view() {
         int view = 1;
-        for (GroupMember member : members) {
+        for (GroupMember member : viewMembers) {
             view = 31 * (31 * view + member.nodeId()) + member.processId();
         }
         return view;
@@ -185,8 +210,11 @@ final class Agreement {
             apply(sender, message.get());
         } else if (message.get() instanceof State state && state.view() == view()) {
             awaited.put(sender, state);
-            if (awaited.size() == members.size()) {
+            if (awaited.size() == viewMembers.size()) {
                 settle(awaited);
+            } else if (awaited.size() == members.size()) {
+                // Old balancers would wait for the observers. This message ends the exchange for all at the same point.
+                group.accept(Messages.encode(new Settle(view())));
             }
         } else if (message.get() instanceof Health health) {
             awaited.computeIfPresent(sender, (member, state) -> with(state, health.findings()));

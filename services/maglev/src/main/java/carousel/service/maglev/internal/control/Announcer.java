@@ -1,6 +1,7 @@
 package carousel.service.maglev.internal.control;
 
 import carousel.api.config.AddressText;
+import carousel.api.process.ChildProcesses;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -127,7 +128,7 @@ public final class Announcer {
     /** Why the command has failed; empty when it has not. */
     private String run(List<String> command) {
         try {
-            Process process = new ProcessBuilder(command)
+            Process process = ChildProcesses.builder(command)
                     .redirectInput(new File("/dev/null"))
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)

@@ -6,15 +6,17 @@ import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.Icmap;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.CpgSession;
-import carousel.api.cpg.GroupChange;
-import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
+import carousel.api.cpg.InternalGroup;
+import carousel.api.cpg.InternalGroupChange;
+import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.service.maglev.internal.control.Configuration.PoolPlan;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -30,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * This node's part in the group, from its first key {@code maglev.} on: brings the wishes in its map to the others, and what all agree on to map, health
  * checks and data planes. To be used on the loop.
  */
-final class Balancer implements GroupListener, Agreement.Listener {
-    static final String GROUP = "maglev";
+final class Balancer implements InternalGroupListener, Agreement.Listener {
+    static final String GROUP = InternalGroup.LOAD_BALANCER.groupName();
 
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
@@ -43,7 +45,7 @@ final class Balancer implements GroupListener, Agreement.Listener {
     /** Planes that do not follow try again after so many. */
     private static final int LOOKS_PER_RETRY = 10;
 
-    /** How long states are awaited of members that may be other programs. */
+    /** How long states are awaited. A participant on a node of release 0.2.0 may be a silent client. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final String HASH_KEY = "hash_key";
@@ -61,6 +63,7 @@ final class Balancer implements GroupListener, Agreement.Listener {
     private final LoopTimer proposal;
     private final LoopTimer look;
     private final LoopTimer patience;
+    private final LoopTimer stateForObservers;
     private final CmapTrack track;
     private @Nullable Agreement agreement;
     private @Nullable CpgSession session;
@@ -97,9 +100,9 @@ final class Balancer implements GroupListener, Agreement.Listener {
         proposal = loop.newTimer(this::propose);
         look = loop.newTimer(this::lookAround);
         patience = loop.newTimer(this::settle);
+        stateForObservers = loop.newTimer(this::sendStateToObservers);
         track = map.trackAll(
                 MapKeys.PREFIX, EnumSet.allOf(CmapEvent.Kind.class), loop, event -> proposal.start(GATHER_NANOS));
-        installer.announcer().use(keys.hook());
         if (!keys.read().isEmpty()) {
             join();
         }
@@ -154,16 +157,28 @@ final class Balancer implements GroupListener, Agreement.Listener {
     }
 
     @Override
-    public void membershipChanged(GroupChange change) {
+    public void groupChanged(InternalGroupChange change) {
         Agreement with = agreement;
         if (with == null || isStopped) {
             return;
         }
-        if (change.members().stream().noneMatch(member -> member.nodeId() == nodeId)) {
+        List<GroupMember> balancers = change.participants().members();
+        if (balancers.stream().noneMatch(member -> member.nodeId() == nodeId)) {
             with.left();
-        } else {
-            with.membershipChanged(change.members(), !change.joined().isEmpty());
+        } else if (change.concernsParticipants()) {
+            with.membershipChanged(balancers, change.commonView(), change.startsStateExchange());
             patience.start(PATIENCE_NANOS);
+        } else if (!change.all().joined().isEmpty() && !stateForObservers.isRunning()) {
+            stateForObservers.start(GATHER_NANOS); // the delay limits the traffic that observers can cause
+        }
+    }
+
+    /** A program that joins the group to find the balancers waits for a state message from each. */
+    private void sendStateToObservers() {
+        Agreement with = agreement;
+        CpgSession group = session;
+        if (with != null && group != null) {
+            var unused = group.multicastToObservers(with.publicState()); // no balancer depends on it
         }
     }
 
@@ -187,7 +202,6 @@ final class Balancer implements GroupListener, Agreement.Listener {
 
     /** Brings what somebody wrote into the map to the others, when it goes together. */
     private void propose() {
-        installer.announcer().use(keys.hook());
         Agreement with = agreement;
         SortedMap<String, String> wished = keys.read();
         if (with == null || session == null) {
@@ -317,6 +331,7 @@ final class Balancer implements GroupListener, Agreement.Listener {
         proposal.cancel();
         look.cancel();
         patience.cancel();
+        stateForObservers.cancel();
         health.stop();
         ramps.stop();
         handover.stop();

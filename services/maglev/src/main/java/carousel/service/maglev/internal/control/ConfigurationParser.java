@@ -125,7 +125,8 @@ final class ConfigurationParser {
         try {
             return HashKey.parse(digits);
         } catch (IllegalArgumentException e) {
-            throw Keys.wrong("hash_key", digits, "32 hexadecimal digits");
+            // The value is left out because a mistyped key is still nearly the secret.
+            throw new ConfigurationProblemException("maglev.hash_key is invalid, expected 32 hexadecimal digits.");
         }
     }
 

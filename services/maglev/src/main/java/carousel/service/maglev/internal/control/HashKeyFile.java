@@ -10,6 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,18 +26,36 @@ final class HashKeyFile {
     private final Path file;
     private final Executor threads;
 
-    /** @param threads for writing, which the loop does not wait for */
+    /** The key in the file, or null if there is none yet. */
+    private @Nullable String kept;
+
+    /**
+     * Reads the file, and so must not be called on the loop.
+     *
+     * @param threads for writing, which the loop does not wait for
+     */
     HashKeyFile(Path stateDirectory, Executor threads) {
         file = stateDirectory.resolve(NAME);
         this.threads = threads;
+        kept = read(file);
     }
 
-    /** The key of before, or a fresh one, which is kept. */
+    /** Returns the stored key, or a fresh one, which is then stored. Does not touch the disk on the calling thread. */
     String key(Supplier<String> fresh) {
+        if (kept != null) {
+            return kept;
+        }
+        String made = fresh.get();
+        kept = made;
+        threads.execute(() -> write(made));
+        return made;
+    }
+
+    private static @Nullable String read(Path file) {
         try {
-            String kept = Files.readString(file).strip();
-            if (KEY.matcher(kept).matches()) {
-                return kept;
+            String key = Files.readString(file).strip();
+            if (KEY.matcher(key).matches()) {
+                return key;
             }
             LOG.warn("{} is not 32 hexadecimal digits and is written anew; flows may move.", file);
         } catch (NoSuchFileException e) {
@@ -44,9 +63,7 @@ final class HashKeyFile {
         } catch (IOException e) {
             LOG.warn("{} cannot be read, so flows may move: {}", file, FileErrors.reason(e));
         }
-        String made = fresh.get();
-        threads.execute(() -> write(made));
-        return made;
+        return null;
     }
 
     private void write(String key) {

@@ -125,6 +125,10 @@ final class Keys {
         return words;
     }
 
+    static boolean isWellFormed(String key) {
+        return KEY.matcher(key).matches();
+    }
+
     boolean has(String key) {
         return values.containsKey(key);
     }
@@ -132,7 +136,7 @@ final class Keys {
     /** Refuses a key that nobody has asked for: it is mistyped. */
     void checkAllRead() throws ConfigurationProblemException {
         for (String key : values.keySet()) {
-            if (!read.contains(key) || !KEY.matcher(key).matches()) {
+            if (!read.contains(key) || !isWellFormed(key)) {
                 throw new ConfigurationProblemException(
                         "The key " + PREFIX + shown(key) + " is unknown; docs/maglev.md lists all.");
             }

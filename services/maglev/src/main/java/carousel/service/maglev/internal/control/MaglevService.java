@@ -1,18 +1,22 @@
 package carousel.service.maglev.internal.control;
 
 import carousel.api.cmap.Icmap;
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.ReloadPlan;
 import carousel.api.cpg.Cpg;
 import carousel.api.quorum.Quorum;
 import carousel.api.service.LocalService;
 import carousel.api.service.ServiceContext;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +32,7 @@ public final class MaglevService implements LocalService {
     private static final long PATIENCE_SECONDS = 5;
 
     private final Installer installer;
+    private final Executor disk;
     private final SecureRandom random = new SecureRandom();
     private volatile @Nullable Icmap map;
     private volatile @Nullable Cpg cpg;
@@ -39,9 +44,18 @@ public final class MaglevService implements LocalService {
     private @Nullable Balancer balancer;
     private @Nullable NetworkProber prober;
 
-    /** @param installer has the data planes */
-    public MaglevService(Installer installer) {
+    /** Null until the file has been read. */
+    private @Nullable Supplier<String> ownHashKey;
+
+    /**
+     * Creates a service that is not attached to a node yet.
+     *
+     * @param installer has the data planes
+     * @param disk runs the tasks that read and write files, which the loop must not do
+     */
+    public MaglevService(Installer installer, Executor disk) {
         this.installer = installer;
+        this.disk = disk;
     }
 
     /** There is a map. */
@@ -96,7 +110,8 @@ public final class MaglevService implements LocalService {
         ServiceContext node = context;
         Icmap keys = map;
         Cpg groups = cpg;
-        if (node == null || keys == null || groups == null) {
+        Supplier<String> hashKey = ownHashKey;
+        if (node == null || keys == null || groups == null || hashKey == null) {
             return;
         }
         try {
@@ -107,8 +122,7 @@ public final class MaglevService implements LocalService {
             LOG.error("Backends cannot be asked, and nothing is balanced; restart the node: {}", e.getMessage());
             return;
         }
-        balancer = new Balancer(
-                node.nodeId(), node.loop(), keys, groups, this::isQuorate, () -> hashKey(node), installer, prober);
+        balancer = new Balancer(node.nodeId(), node.loop(), keys, groups, this::isQuorate, hashKey, installer, prober);
     }
 
     private boolean isQuorate() {
@@ -116,8 +130,20 @@ public final class MaglevService implements LocalService {
         return votes == null || !votes.state().provided() || votes.state().quorate();
     }
 
-    private String hashKey(ServiceContext node) {
-        return new HashKeyFile(node.control().stateDirectory(), ForkJoinPool.commonPool()).key(this::newHashKey);
+    private void readHashKey(ServiceContext node, Path stateDirectory) {
+        HashKeyFile file = new HashKeyFile(stateDirectory, disk);
+        String fresh = newHashKey();
+        var unused = node.loop().tryExecute(() -> {
+            if (node.equals(context)) {
+                ownHashKey = () -> file.key(() -> fresh);
+                restart();
+            }
+        });
+    }
+
+    /** The hook runs as root, so it is read from this node's configuration and never from the map or the group. */
+    private void useHook(ClusterConfiguration configuration) {
+        installer.announcer().use(configuration.keys().getOrDefault(MapKeys.PREFIX + MapKeys.HOOK, ""));
     }
 
     private String newHashKey() {
@@ -198,12 +224,20 @@ public final class MaglevService implements LocalService {
     @Override
     public void attach(ServiceContext node) {
         context = node;
-        restart();
+        useHook(node.control().configuration());
+        Path stateDirectory = node.control().stateDirectory();
+        disk.execute(() -> readHashKey(node, stateDirectory));
+    }
+
+    @Override
+    public void configurationChanged(ReloadPlan change) {
+        useHook(change.next());
     }
 
     @Override
     public void detach() {
         context = null;
+        ownHashKey = null;
         end();
     }
 }

@@ -2,6 +2,7 @@ package carousel.service.maglev.internal.control;
 
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.Icmap;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -12,13 +13,21 @@ import java.util.TreeMap;
 final class MapKeys {
     static final String PREFIX = "maglev.";
 
-    /** Of this node alone, and written by its file alone: else whoever may write to the map, or talk in the group, could have programs run as root. */
-    private static final String HOOK = "hook";
+    /** The key that names a program, which runs as root. It is never sent to other nodes or accepted from them. */
+    static final String HOOK = "hook";
 
     private final Icmap map;
 
     MapKeys(Icmap map) {
         this.map = map;
+    }
+
+    /** Returns whether a key from another node may be adopted. It must not name a program, and must fit into the map. */
+    static boolean isShareable(String key, String value) {
+        return !key.equals(HOOK)
+                && Keys.isWellFormed(key)
+                && value.indexOf('\0') < 0
+                && value.getBytes(StandardCharsets.UTF_8).length <= Icmap.MAX_VALUE_BYTES;
     }
 
     /** All that the nodes agree on, without the prefix. */
@@ -27,12 +36,6 @@ final class MapKeys {
         map.entries(PREFIX).forEach((key, value) -> keys.put(key.substring(PREFIX.length()), value.toString()));
         keys.remove(HOOK);
         return keys;
-    }
-
-    /** The program that announces addresses; empty for none. */
-    String hook() {
-        CmapValue program = map.get(PREFIX + HOOK);
-        return program == null ? "" : program.toString();
     }
 
     /** What has to change to make one set of keys the other. */

@@ -156,7 +156,7 @@ final class Messages {
         output.writeBoolean(findings.isComplete());
     }
 
-    /** Empty for bytes that are no such message: anybody may join a group. */
+    /** Returns an empty result for a malformed message. Omits the keys that {@link MapKeys#isShareable} rejects. */
     static Optional<Message> decode(ByteBuffer message) {
         byte[] bytes = new byte[message.remaining()];
         message.get(message.position(), bytes);
@@ -197,7 +197,11 @@ final class Messages {
     private static SortedMap<String, String> texts(DataInputStream input) throws IOException {
         SortedMap<String, String> texts = new TreeMap<>();
         for (int left = input.readInt(); left > 0; left--) {
-            texts.put(text(input), text(input));
+            String key = text(input);
+            String value = text(input);
+            if (MapKeys.isShareable(key, value)) {
+                texts.put(key, value);
+            }
         }
         return texts;
     }
@@ -220,7 +224,10 @@ final class Messages {
         SortedMap<String, Optional<String>> changes = new TreeMap<>();
         for (int left = input.readInt(); left > 0; left--) {
             String key = text(input);
-            changes.put(key, input.readBoolean() ? Optional.of(text(input)) : Optional.empty());
+            Optional<String> value = input.readBoolean() ? Optional.of(text(input)) : Optional.empty();
+            if (MapKeys.isShareable(key, value.orElse(""))) {
+                changes.put(key, value);
+            }
         }
         return changes;
     }

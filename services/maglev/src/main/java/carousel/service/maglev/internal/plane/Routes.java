@@ -1,6 +1,7 @@
 package carousel.service.maglev.internal.plane;
 
 import carousel.api.maglev.ForwardingState;
+import carousel.api.process.ChildProcesses;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Inet6Address;
@@ -9,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -56,7 +58,7 @@ final class Routes {
     private static void run(String commands) throws IOException {
         Process process;
         try {
-            process = new ProcessBuilder("ip", "-batch", "-")
+            process = ChildProcesses.builder(List.of("ip", "-batch", "-"))
                     .redirectErrorStream(true)
                     .start();
         } catch (IOException e) {

@@ -52,7 +52,7 @@ class AgreementTest {
     private static void meet(boolean somebodyCame, Member... members) {
         List<GroupMember> ids = ids(members);
         for (Member member : members) {
-            member.agreement.membershipChanged(ids, somebodyCame);
+            member.agreement.membershipChanged(ids, ids, somebodyCame);
         }
         deliver(members);
     }
@@ -152,8 +152,8 @@ class AgreementTest {
         Member first = new Member(1, "1500");
         Member second = new Member(2, "1500");
         List<GroupMember> ids = ids(first, second);
-        first.agreement.membershipChanged(ids, true);
-        second.agreement.membershipChanged(ids, true);
+        first.agreement.membershipChanged(ids, ids, true);
+        second.agreement.membershipChanged(ids, ids, true);
         first.agreement.report(new Findings(DEAD, true));
         assertFalse(first.agreement.isSettled());
         deliver(first, second);
@@ -162,13 +162,30 @@ class AgreementTest {
         assertEquals(first.agreement.agreed(), second.agreement.agreed());
     }
 
+    /** An old balancer counts the observer, so it must be told that the exchange is over. */
+    @Test
+    void silentObserverDelaysNeitherOldNorNewBalancers() throws ConfigurationProblemException {
+        Member current = new Member(1, "1500");
+        Member old = new Member(2, "1500");
+        meet(true, current, old);
+        List<GroupMember> all = List.of(current.id, old.id, new GroupMember(1001, 7));
+        current.agreement.membershipChanged(ids(current, old), all, true);
+        old.agreement.membershipChanged(all, all, true);
+        deliver(current, old);
+        assertTrue(current.agreement.isSettled() && old.agreement.isSettled());
+        old.wish("1400");
+        deliver(current, old);
+        assertEquals("1400", current.mtu());
+        assertEquals(old.agreement.agreed(), current.agreement.agreed());
+    }
+
     @Test
     void memberThatSpeaksLateIsCountedFromThenOn() throws ConfigurationProblemException {
         Member first = new Member(1, "1500");
         Member late = new Member(2, "1500");
         List<GroupMember> ids = ids(first, late);
-        first.agreement.membershipChanged(ids, true);
-        late.agreement.membershipChanged(ids, true);
+        first.agreement.membershipChanged(ids, ids, true);
+        late.agreement.membershipChanged(ids, ids, true);
         List<ByteBuffer> held = List.copyOf(late.said);
         late.said.clear();
         assertTrue(first.agreement.settle());

@@ -120,7 +120,7 @@ class ConfigurationParserTest {
                 "pool.web.backend.10.77.0.11.weight: 2 | The pool web has the backend 10.77.0.11 twice; name it once.",
                 "pool.web.check: none-such | maglev.pool.web.check is \"none-such\", expected none or the name of a section in maglev.check.",
                 "check.web.type: tcp | maglev.check.web.port is \"0\", expected a number from 1 to 65535.",
-                "hash_key: 0011 | maglev.hash_key is \"0011\", expected 32 hexadecimal digits.",
+                "hash_key: 0011 | maglev.hash_key is invalid, expected 32 hexadecimal digits.",
                 "device: a/b | maglev.device is \"a/b\", expected 1 to 15 letters, digits, _ or -.",
                 "connections: 1000000 | maglev.connections is \"1000000\", expected a power of two.",
                 "tunnel.a: 1.2.3.4 | maglev.tunnel.a is \"1.2.3.4\", expected the id of a node and an IPv4 address.",

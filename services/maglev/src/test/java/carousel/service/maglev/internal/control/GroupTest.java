@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.cpg.GroupMember;
 import carousel.api.maglev.Backend;
 import carousel.itest.doubles.ManualLoop;
 import java.util.ArrayList;
@@ -35,6 +36,48 @@ class GroupTest {
         assertEquals(3, cluster.node(1).state().balancers().backends().size());
         var agreed = cluster.node(1).balancer.agreed();
         assertEquals(Map.of(), agreed == null ? null : agreed.steps(), "steps are taken without the lowest node");
+    }
+
+    @Test
+    void observersThatKeepJoiningDelayNoChange() {
+        cluster.start();
+        cluster.node(2).set("mtu", "1400");
+        for (int i = 0; i < 30; i++) {
+            cluster.network.observe(new GroupMember(1001, 100 + i));
+            loop.advanceMillis(10);
+        }
+        assertEquals(1400, cluster.node(1).state().settings().mtuBytes());
+        long epoch = cluster.node(1).state().epoch();
+        cluster.network.observe(new GroupMember(1001, 99));
+        loop.advanceMillis(200);
+        assertEquals(epoch, cluster.node(1).state().epoch(), "no new exchange of states");
+        cluster.assertAllEqual();
+    }
+
+    /** A client on an old node is a participant, and an old balancer passes on whatever a client has sent it. */
+    @Test
+    void stateOfAnotherNodeCannotSetTheHookOrBreakTheMap() {
+        cluster.start();
+        cluster.node(1).set("hook", "/own");
+        loop.advanceMillis(200);
+        cluster.isQuorate = false; // so that no balancer corrects the keys before the test looks
+        SortedMap<String, String> keys = new TreeMap<>(TestCluster.keys());
+        keys.putAll(Map.of("hook", "/foreign", "no key", "1", "long", "x".repeat(20_000), "mtu", "1400"));
+        cluster.network.joinAndAnswer(
+                4,
+                message -> Messages.decode(message)
+                        .filter(Messages.State.class::isInstance)
+                        .map(Messages.State.class::cast)
+                        .filter(state -> state.version() < 99)
+                        .map(state -> Messages.encode(
+                                new Messages.State(state.view(), 0, 99, 0, keys, new TreeMap<>(), Findings.NOTHING))));
+        loop.advanceMillis(500);
+        assertEquals("1400", String.valueOf(cluster.node(2).map.get("maglev.mtu")), "the state was adopted");
+        assertEquals("/own", String.valueOf(cluster.node(1).map.get("maglev.hook")));
+        assertNull(cluster.node(2).map.get("maglev.hook"));
+        assertNull(cluster.node(2).map.get("maglev.long"));
+        var agreed = cluster.node(2).balancer.agreed();
+        assertTrue(agreed != null && !agreed.keys().containsKey("hook"), "it is not passed on to old nodes either");
     }
 
     /** A node that starts alone has many events before it finds the others; its file counts nothing all the same. */

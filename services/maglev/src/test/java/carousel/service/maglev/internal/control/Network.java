@@ -8,18 +8,23 @@ import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
+import carousel.api.cpg.InternalGroupChange;
+import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.cpg.RingListener;
 import carousel.itest.doubles.ManualLoop;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /** One process group over nodes whose ring can be parted: each part delivers everything in one order. */
 public final class Network {
@@ -61,9 +66,30 @@ public final class Network {
         loop.execute(() -> listener.ended("it fell behind"));
     }
 
-    /** A program that is no balancer, and says nothing. */
+    /** An observer joins, which leaves the participants as they are. */
+    void observe(GroupMember observer) {
+        sessions.forEach((node, session) -> {
+            List<GroupMember> all = new ArrayList<>(members(node));
+            all.add(observer);
+            InternalGroupChange change = new InternalGroupChange(
+                    new GroupChange("maglev", members(node), List.of(), List.of()),
+                    new GroupChange("maglev", all, List.of(), List.of(new Changed(observer, Reason.JOIN))),
+                    false);
+            loop.execute(() -> ((InternalGroupListener) session.listener).groupChanged(change));
+        });
+    }
+
+    /** A client on an old node, which counts as a participant, and sends nothing. */
     void joinSilently(int nodeId) {
         change(() -> sessions.put(nodeId, new Session(nodeId, (sender, message) -> {})), Reason.JOIN);
+    }
+
+    /** A participant that answers the messages it receives. */
+    void joinAndAnswer(int nodeId, Function<ByteBuffer, Optional<ByteBuffer>> answers) {
+        GroupListener listener = (sender, message) -> answers.apply(message).ifPresent(answer -> {
+            var unused = Objects.requireNonNull(sessions.get(nodeId)).multicast(answer);
+        });
+        change(() -> sessions.put(nodeId, new Session(nodeId, listener)), Reason.JOIN);
     }
 
     private void change(Runnable what, Reason reason) {
@@ -100,8 +126,9 @@ public final class Network {
                         .filter(member -> !before.contains(member))
                         .map(member -> new Changed(member, joined))
                         .toList());
-        GroupListener listener = listener(node);
-        loop.execute(() -> listener.membershipChanged(change));
+        if (listener(node) instanceof InternalGroupListener service) {
+            loop.execute(() -> service.groupChanged(new InternalGroupChange(change, change, false)));
+        }
     }
 
     private final class Session implements CpgSession {
