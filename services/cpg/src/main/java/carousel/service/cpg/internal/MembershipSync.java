@@ -142,8 +142,10 @@ final class MembershipSync {
     /** Everybody has sent theirs. */
     void activate() {
         ServiceContext context = service.context();
+        // A satellite does not get the real lists of the ring. Its parent has already filtered what it receives.
+        List<Integer> classified = members.contains(service.nodeId()) ? members : List.of();
         groups.participants()
-                .ringActivated(members, reserving, node -> context == null ? Set.of() : context.servicesOf(node));
+                .ringActivated(classified, reserving, node -> context == null ? Set.of() : context.servicesOf(node));
         groups.forEach(this::dropLostNodes);
         groups.forEach(this::dropUnlistedProcesses);
         joinLists.forEach(this::addListedProcesses);

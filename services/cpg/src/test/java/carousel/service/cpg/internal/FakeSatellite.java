@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +89,12 @@ final class FakeSatellite implements ServiceContext {
         parent = null;
         ringChanging(List.of(id), List.of(id), new RingId(id, ++ringsAlone));
         ringChanged();
+    }
+
+    /** A satellite repeats its own service list in the name of each ring member. */
+    @Override
+    public Set<Integer> servicesOf(int nodeId) {
+        return Set.of(1, 2);
     }
 
     CpgSession join(String group, GroupListener listener) {

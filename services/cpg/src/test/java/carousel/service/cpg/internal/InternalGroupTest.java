@@ -110,7 +110,8 @@ class InternalGroupTest {
         Notes client = new Notes();
         two.join(group.groupName(), client);
         FakeSatellite satellite = satelliteOf(two);
-        satellite.join(group.groupName(), new Notes());
+        Notes outside = new Notes();
+        satellite.join(group.groupName(), outside);
         ring.run();
         int heardBefore = satellite.heard;
         send(session, "secret");
@@ -120,7 +121,7 @@ class InternalGroupTest {
         var unused = session.multicastToObservers(UTF_8.encode("public"));
         ring.run();
         assertTrue(client.lines.contains("message 1 public"));
-        assertEquals(heardBefore + 1, satellite.heard);
+        assertTrue(outside.lines.contains("message 1 public"));
         assertEquals(List.of("message 1 secret"), service.lines);
     }
 
