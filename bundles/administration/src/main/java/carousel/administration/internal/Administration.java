@@ -64,6 +64,7 @@ public final class Administration implements ConfigurationListener {
                     @Nullable
                     UnaryOperator<String> signatures) {
         this.context = context;
+        Settings.unknownKeys(properties).forEach(problem -> LOG.warn("etc/{}.cfg: {}.", Settings.PID, problem));
         try {
             Settings settings = Settings.of(
                     properties, Path.of(Objects.requireNonNullElse(context.getProperty("carousel.etc"), "etc")));
