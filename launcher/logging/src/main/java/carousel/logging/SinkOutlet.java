@@ -1,6 +1,9 @@
 package carousel.logging;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 
 /** Gives lines to a sink and keeps account of those that it loses, for instance because a disk is full. */
 final class SinkOutlet {
@@ -50,6 +53,18 @@ final class SinkOutlet {
         }
     }
 
+    /** The message of a file system exception is often only the name of the file. */
+    private static String describe(Throwable failure) {
+        if (failure instanceof NoSuchFileException) {
+            return "No such file or directory";
+        }
+        if (failure instanceof AccessDeniedException) {
+            return "Permission denied";
+        }
+        String reason = failure instanceof FileSystemException file ? file.getReason() : failure.getMessage();
+        return reason == null ? failure.getClass().getSimpleName() : reason;
+    }
+
     private void failed(Throwable reason) {
         boolean first = lost == 0;
         lost += unflushed;
@@ -58,7 +73,7 @@ final class SinkOutlet {
             report.say(
                     this,
                     LogPriority.ERROR,
-                    "The log cannot write to " + sink.name() + ": " + reason.getMessage()
+                    "The log cannot write to " + sink.name() + ": " + describe(reason)
                             + ". Lines for it are lost until it can.");
         }
     }
