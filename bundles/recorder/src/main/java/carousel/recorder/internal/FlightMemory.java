@@ -1,24 +1,19 @@
 package carousel.recorder.internal;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Where a recording takes its memory from. For the log's thread only. */
+/** Stores the segments of a recording. They are numbered from 0 and have the same size. For the log's thread only. */
 interface FlightMemory extends AutoCloseable {
-    /** Memory that ends with the process. */
-    FlightMemory VOLATILE = new FlightMemory() {
-        @Override
-        public ByteBuffer segment(int number, int sizeBytes) {
-            return ByteBuffer.allocateDirect(sizeBytes);
-        }
+    /**
+     * Stores the head of a segment and its records up to its position.
+     *
+     * @param storedBytes how much of the segment has been stored before; only the head has changed in that part
+     */
+    void store(int number, ByteBuffer segment, int storedBytes);
 
-        @Override
-        public void close() {
-            // the collector's
-        }
-    };
-
-    /** Memory for the segment of this number, from 0 on, full of zeros; all have the same size. */
-    ByteBuffer segment(int number, int sizeBytes);
+    /** Returns a segment that was stored, in the machine's byte order. */
+    ByteBuffer load(int number, int sizeBytes) throws IOException;
 
     /** The recording is over, and was not left behind by the end of a process. */
     @Override

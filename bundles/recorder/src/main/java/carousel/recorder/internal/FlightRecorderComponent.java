@@ -63,7 +63,7 @@ public final class FlightRecorderComponent implements FlightRecorder {
             var unused = log.record(null);
             return log.behind(before::close);
         }
-        FlightMemory memory = FlightMemory.VOLATILE;
+        FlightMemory memory = new VolatileFlightMemory();
         Path folder = state;
         if (folder != null) {
             var unused = log.behind(() -> saveWhatWasLeft(folder));

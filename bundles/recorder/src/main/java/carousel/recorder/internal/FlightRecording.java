@@ -7,10 +7,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.WritableByteChannel;
 import java.util.ArrayDeque;
-import java.util.List;
 
 /**
- * The last lines of the log, in at most 8 MiB of memory outside the heap, in the form in which they go to a file. Memory is taken
+ * The last lines of the log, in at most 8 MiB of a {@link FlightMemory}, in the form in which they go to a file. Memory is taken
  * when it is needed, in segments ({@link FlightSegment}); when all are full the oldest is forgotten. For the log's thread only.
  */
 final class FlightRecording implements LogSink, FlightRecords {
@@ -25,8 +24,16 @@ final class FlightRecording implements LogSink, FlightRecords {
     private final int segmentBytes;
     private long sequence;
 
-    /** The oldest first; the last one is written to. */
-    private final ArrayDeque<ByteBuffer> segments = new ArrayDeque<>();
+    private record Full(int number, int recordBytes) {}
+
+    /** The segments before the current one, the oldest first. */
+    private final ArrayDeque<Full> full = new ArrayDeque<>();
+
+    /** The segment that is written to. Its records reach the memory at the next flush. */
+    private final ByteBuffer current;
+
+    private int currentNumber;
+    private int storedBytes;
 
     FlightRecording(FlightMemory memory) {
         this(memory, CAPACITY_BYTES / SEGMENT_BYTES, SEGMENT_BYTES);
@@ -37,6 +44,9 @@ final class FlightRecording implements LogSink, FlightRecords {
         this.memory = memory;
         this.maxSegments = maxSegments;
         this.segmentBytes = segmentBytes;
+        current = ByteBuffer.allocateDirect(segmentBytes).order(ByteOrder.nativeOrder());
+        FlightSegment.begin(current, ++sequence);
+        storedBytes = current.position();
     }
 
     @Override
@@ -47,42 +57,54 @@ final class FlightRecording implements LogSink, FlightRecords {
     @Override
     public void write(LogLine line) {
         for (ByteBuffer bytes : record.encode(line)) {
-            FlightSegment.add(segmentFor(bytes.remaining()), bytes, line.epochMillis());
+            if (current.remaining() < bytes.remaining()) {
+                beginSegment();
+            }
+            FlightSegment.add(current, bytes, line.epochMillis());
         }
     }
 
-    private ByteBuffer segmentFor(int lengthBytes) {
-        ByteBuffer segment = segments.peekLast();
-        if (segment == null || segment.remaining() < lengthBytes) {
-            segment = segments.size() < maxSegments
-                    ? memory.segment(segments.size(), segmentBytes).order(ByteOrder.nativeOrder())
-                    : segments.removeFirst();
-            FlightSegment.begin(segment, ++sequence);
-            segments.addLast(segment);
+    private void beginSegment() {
+        flush();
+        full.addLast(new Full(currentNumber, storedBytes - FlightSegment.HEAD_BYTES));
+        currentNumber =
+                full.size() < maxSegments ? full.size() : full.removeFirst().number();
+        FlightSegment.begin(current, ++sequence);
+        storedBytes = current.position();
+        memory.store(currentNumber, current, storedBytes); // The old head must not describe new records.
+    }
+
+    @Override
+    public void flush() {
+        if (storedBytes < current.position()) {
+            memory.store(currentNumber, current, storedBytes);
+            storedBytes = current.position();
         }
-        return segment;
     }
 
     @Override
     public int lengthBytes() {
-        return segments.stream()
-                .mapToInt(segment -> segment.position() - FlightSegment.HEAD_BYTES)
-                .sum();
+        return full.stream().mapToInt(Full::recordBytes).sum() + current.position() - FlightSegment.HEAD_BYTES;
     }
 
     @Override
     public void writeTo(WritableByteChannel channel) throws IOException {
-        for (ByteBuffer segment : List.copyOf(segments)) {
-            ByteBuffer written = FlightSegment.records(segment);
-            while (written.hasRemaining()) {
-                channel.write(written);
-            }
+        for (Full segment : full) {
+            ByteBuffer stored = memory.load(segment.number(), segmentBytes);
+            write(channel, stored.slice(FlightSegment.HEAD_BYTES, segment.recordBytes()));
+        }
+        write(channel, FlightSegment.records(current));
+    }
+
+    private static void write(WritableByteChannel channel, ByteBuffer records) throws IOException {
+        while (records.hasRemaining()) {
+            channel.write(records);
         }
     }
 
     /** Gives the memory back; nothing is recorded any more. */
     void close() {
-        segments.clear();
+        full.clear();
         memory.close();
     }
 }

@@ -45,8 +45,8 @@ public final class LogTargetsComponent implements LogTargets {
     private final String process;
     private final boolean journalHasStandardError;
 
-    /** Guarded by this. */
-    private @Nullable TargetPlan plan;
+    /** Written while holding this object's lock. */
+    private volatile @Nullable TargetPlan plan;
 
     /** Guarded by this: complete when the targets before the last change are closed. */
     private CompletableFuture<Void> closing = CompletableFuture.completedFuture(null);
@@ -102,10 +102,11 @@ public final class LogTargetsComponent implements LogTargets {
         }
     }
 
+    /** Takes no lock: the event loop calls this, and {@link #apply} holds the lock while it opens files. */
     @Override
-    public synchronized CompletableFuture<Void> reopen() {
-        TargetPlan current = plan;
+    public CompletableFuture<Void> reopen() {
         return log.behind(() -> {
+            TargetPlan current = plan;
             if (current != null) {
                 reopen(current);
             }

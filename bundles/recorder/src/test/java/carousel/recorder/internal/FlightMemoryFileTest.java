@@ -49,6 +49,7 @@ class FlightMemoryFileTest {
         for (int i = 0; i < 1000; i++) {
             recording.write(line("message " + i, 5000 + i));
         }
+        recording.flush();
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(memory())));
         LeftFlightData left = LeftFlightData.read(memory(), SEGMENT_BYTES);
         assertNotNull(left);
@@ -66,12 +67,31 @@ class FlightMemoryFileTest {
         assertFalse(Files.exists(memory()), "an orderly end leaves nothing");
     }
 
+    /** A page fault on a stalled disk would keep the log's thread from a safepoint, and so stop every thread. */
+    @Test
+    void fileIsNotMappedAndOlderSegmentsAreReadBackForADump() throws Exception {
+        FlightRecording recording = new FlightRecording(new FlightMemoryFile(memory()), 4, SEGMENT_BYTES);
+        for (int i = 0; i < 1000; i++) {
+            recording.write(line("message " + i, i));
+        }
+        assertFalse(Files.readString(Path.of("/proc/self/maps")).contains(memory().toString()));
+        List<String> records = FlightData.read(
+                        FlightDataFile.write(folder, recording, 1, java.time.LocalDateTime.of(2026, 11, 27, 12, 0)))
+                .records();
+        assertTrue(records.size() > 40, () -> records.size() + " records");
+        for (int i = 0; i < records.size(); i++) {
+            assertTrue(records.get(i).endsWith(": message " + (1000 - records.size() + i)), records.get(i));
+        }
+        recording.close();
+    }
+
     @Test
     void damagedSegmentsArePassedOver() throws Exception {
         FlightRecording recording = new FlightRecording(new FlightMemoryFile(memory()), 4, SEGMENT_BYTES);
         for (int i = 0; i < 40; i++) {
             recording.write(line("message " + i, i));
         }
+        recording.flush();
         int whole = recording.lengthBytes();
         try (RandomAccessFile file = new RandomAccessFile(memory().toFile(), "rw")) {
             file.seek(4);

@@ -33,7 +33,7 @@ class FlightRecorderTest {
 
     private final NodeLog log = new NodeLog();
     private final FlightRecorderComponent recorder = new FlightRecorderComponent(log, null);
-    private final FlightRecording recording = new FlightRecording(FlightMemory.VOLATILE, 4, 1024);
+    private final FlightRecording recording = new FlightRecording(new VolatileFlightMemory(), 4, 1024);
 
     private static LogLine line(String text, @Nullable Throwable failure, @Nullable StackTraceElement caller) {
         return new LogLine(1_795_725_838_061L, LogPriority.NOTICE, "TOTEM", text, failure, caller);
@@ -94,7 +94,7 @@ class FlightRecorderTest {
 
     @Test
     void aFullRecordingFitsAFileOfTheDaemonsSize() throws IOException {
-        FlightRecording full = new FlightRecording(FlightMemory.VOLATILE);
+        FlightRecording full = new FlightRecording(new VolatileFlightMemory());
         for (int i = 0; i < 100_000; i++) {
             full.write(line("message " + i + " ".repeat(i % 100), null, null));
         }
