@@ -12,22 +12,27 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The ring sequence in {@code ringid_NODEID} of the state directory, 8 bytes in native order as Corosync keeps it (A-1), so that a
- * node can change between Corosync and Carousel. Written to a new file that is synced and then takes the old one's place.
+ * node can change between Corosync and Carousel. The file is overwritten in place, which needs no free space.
  *
- * <p>Corosync writes without a sync. A sync survives a crash of the machine, but would hold up a forming ring for as long as a
- * busy disk likes; so the loop does not wait for it: a thread of this object's own keeps the file some sequences ahead of the
- * ring, and {@link #close} writes the true one. A node whose machine crashed goes on from a higher sequence than it had, which is
- * all that the protocol asks for.
+ * <p>Corosync writes without a sync. A sync survives a crash of the machine, but can take as long as the disk is busy.
+ * So a separate thread keeps the file some sequences ahead of the ring, and {@link #close} writes the true one. After a
+ * crash, the node continues from a higher sequence than it had, which is all that the protocol requires.
+ *
+ * <p>If the ring gets ahead of the file, the loop waits briefly for that thread. If the disk is slower than that, the
+ * ring continues with a sequence that is not synced yet, as every ring of Corosync does.
  */
 final class RingIdFile implements RingStore, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
@@ -38,29 +43,43 @@ final class RingIdFile implements RingStore, AutoCloseable {
 
     private static final long CLOSE_PATIENCE_SECONDS = 2;
 
+    /** Much shorter than a token timeout, and long enough for a sync on a healthy disk. */
+    private static final long STORE_WAIT_MILLIS = 200;
+
     private final Path file;
     private final Path newFile;
     private final long closePatienceSeconds;
-    private final ExecutorService writer = Executors.newSingleThreadExecutor(task -> {
-        Thread thread = new Thread(task, "carousel-ring-id");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final long storeWaitMillis;
+    private final ExecutorService writer;
 
     /** What the disk has. Written while holding this object's lock. */
     private volatile long durable;
 
-    /** Why the thread could not write; null when it could. Written while holding this object's lock. */
-    private volatile @Nullable IOException refusal;
+    /** Whether the last write failed, so that a lasting failure is logged once. For the writing thread only. */
+    private boolean failing;
+
+    /** The last write that the loop has stopped waiting for. For the loop only. */
+    private @Nullable Future<?> overdue;
 
     /** The newest sequence that was stored; null before. Written by the loop only. */
     private volatile @Nullable Long newest;
 
     RingIdFile(Path stateDirectory, int nodeId) {
-        this(stateDirectory, nodeId, CLOSE_PATIENCE_SECONDS);
+        this(stateDirectory, nodeId, CLOSE_PATIENCE_SECONDS, STORE_WAIT_MILLIS, newWriter());
     }
 
-    RingIdFile(Path stateDirectory, int nodeId, long closePatienceSeconds) {
+    static ExecutorService newWriter() {
+        return Executors.newSingleThreadExecutor(task -> {
+            Thread thread = new Thread(task, "carousel-ring-id");
+            thread.setDaemon(true);
+            return thread;
+        });
+    }
+
+    RingIdFile(
+            Path stateDirectory, int nodeId, long closePatienceSeconds, long storeWaitMillis, ExecutorService writer) {
+        this.storeWaitMillis = storeWaitMillis;
+        this.writer = writer;
         this.closePatienceSeconds = closePatienceSeconds;
         String name = "ringid_" + Integer.toUnsignedString(nodeId);
         file = stateDirectory.resolve(name);
@@ -86,71 +105,97 @@ final class RingIdFile implements RingStore, AutoCloseable {
         return loaded;
     }
 
-    /** Returns at once as long as the disk keeps up; a ring far ahead of the file has to wait for the disk. */
+    /**
+     * Returns immediately as long as the file is ahead of the ring.
+     *
+     * @throws IOException if the ring is ahead of the file and the disk rejects the write
+     */
     @Override
     public void store(long ringSequence) throws IOException {
         newest = ringSequence;
-        if (refusal != null || Long.compareUnsigned(ringSequence, durable) > 0) {
-            writeUnlessDurable(ringSequence);
-        }
+        Future<?> written;
         try {
-            writer.execute(() -> writeAhead(ringSequence + AHEAD));
+            written = writer.submit(() -> {
+                writeAhead(ringSequence + AHEAD);
+                return null;
+            });
         } catch (RejectedExecutionException e) {
             LOG.debug("No ring follows that would need more than {}", Long.toUnsignedString(ringSequence), e);
+            return;
+        }
+        if (Long.compareUnsigned(ringSequence, durable) > 0 && (overdue == null || overdue.isDone())) {
+            await(written);
         }
     }
 
-    /**
-     * What fails here fails again, on the loop, when the next ring forms, unless the disk is mended by then. Looks and writes while
-     * holding the lock: the loop may meanwhile have stored a higher sequence, which must not be lowered.
-     */
-    private synchronized void writeAhead(long sequence) {
+    private void await(Future<?> written) throws IOException {
+        try {
+            written.get(storeWaitMillis, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
+        } catch (TimeoutException e) {
+            overdue = written;
+            LOG.info("Writing {} takes more than {} ms and continues in the background", file, storeWaitMillis);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void writeAhead(long sequence) throws IOException {
         if (Long.compareUnsigned(sequence, durable) <= 0) {
             return;
         }
         try {
             write(sequence);
+            failing = false;
         } catch (IOException e) {
-            LOG.error("{}. The node stops when the next ring forms, unless this is mended", e.getMessage());
-        }
-    }
-
-    /** The thread may just have been at it. */
-    private synchronized void writeUnlessDurable(long ringSequence) throws IOException {
-        if (refusal != null || Long.compareUnsigned(ringSequence, durable) > 0) {
-            write(ringSequence);
+            if (!failing) {
+                LOG.error(
+                        "{}. Unless this is fixed, the node stops when the ring sequence exceeds {}",
+                        e.getMessage(),
+                        Long.toUnsignedString(durable));
+            }
+            failing = true;
+            throw e;
         }
     }
 
     private synchronized void write(long ringSequence) throws IOException {
+        ByteBuffer bytes =
+                ByteBuffer.allocate(LENGTH).order(ByteOrder.nativeOrder()).putLong(0, ringSequence);
+        try {
+            writeAndSync(file, bytes.duplicate());
+        } catch (IOException e) {
+            LOG.debug("{} cannot be overwritten and is replaced: {}", file, FileErrors.reason(e));
+            replace(bytes);
+        }
+        durable = ringSequence;
+    }
+
+    private void replace(ByteBuffer bytes) throws IOException {
         String step = "create";
         try {
             Files.deleteIfExists(newFile);
             Files.createFile(
                     newFile, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
             step = "write";
-            writeAndSync(
-                    ByteBuffer.allocate(LENGTH).order(ByteOrder.nativeOrder()).putLong(0, ringSequence));
+            writeAndSync(newFile, bytes);
+            Files.move(newFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent())) {
+                directory.force(true);
+            }
         } catch (IOException e) {
-            IOException told =
-                    new IOException("Couldn't " + step + " ringid file '" + file + "': " + FileErrors.reason(e), e);
-            refusal = told;
-            throw told;
+            throw new IOException("Couldn't " + step + " ringid file '" + file + "': " + FileErrors.reason(e), e);
         }
-        durable = ringSequence;
-        refusal = null;
     }
 
-    private void writeAndSync(ByteBuffer bytes) throws IOException {
-        try (FileChannel channel = FileChannel.open(newFile, StandardOpenOption.WRITE)) {
+    /** Eight bytes at the start of a file lie in one sector, so a crash leaves either the old or the new value. */
+    private static void writeAndSync(Path target, ByteBuffer bytes) throws IOException {
+        try (FileChannel channel = FileChannel.open(target, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
-            channel.force(true);
-        }
-        Files.move(newFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent())) {
-            directory.force(true);
+            channel.force(false);
         }
     }
 

@@ -29,9 +29,11 @@ final class StateDirectory {
         } catch (IOException e) {
             throw new IOException("Cannot make state directory " + directory + ": " + FileErrors.reason(e), e);
         }
+        if (Files.isWritable(directory)) {
+            return directory; // It may be full, but an existing ring id file needs no space.
+        }
         try {
-            // not isWritable: it does not say why, and takes a file system that is mounted read-only for a matter of
-            // rights
+            // Only an attempt reveals the reason.
             Files.delete(Files.createTempFile(directory, ".probe", null));
         } catch (IOException e) {
             throw new IOException("Cannot write to state directory " + directory + ": " + FileErrors.reason(e), e);

@@ -10,8 +10,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,7 +77,7 @@ class RingIdFileTest {
 
     /** However long the disk takes, it is waited for. */
     private RingIdFile newFile() {
-        return new RingIdFile(directory, 3, 60);
+        return new RingIdFile(directory, 3, 60, 60_000, RingIdFile.newWriter());
     }
 
     private long onDisk() throws IOException {
@@ -117,34 +118,52 @@ class RingIdFileTest {
         file.close();
     }
 
+    /** A full disk has no block for a second file. */
     @Test
-    void diskThatFailsBesideTheLoopEndsTheNodeWithTheNextRingUnlessItIsMended()
-            throws IOException, InterruptedException {
+    void existingFileIsOverwrittenInPlace() throws IOException {
+        RingIdFile file = newFile();
+        file.load();
+        Path link = Files.createLink(directory.resolve("link"), directory.resolve("ringid_3"));
+        Files.createDirectories(directory.resolve("ringid_3.new/obstacle"));
+        file.store(5000);
+        file.close();
+        assertEquals(5000, onDisk());
+        assertTrue(Files.isSameFile(link, directory.resolve("ringid_3")));
+    }
+
+    @Test
+    void failingDiskStopsTheNodeOnlyWhenTheReserveIsUsedUp() throws IOException {
         RingIdFile file = newFile();
         file.store(5);
-        awaitOnDisk(5 + RingIdFile.AHEAD);
-        Path hindrance = directory.resolve("ringid_3.new/file");
-        Files.createDirectory(hindrance.getParent());
-        Files.createFile(hindrance);
-        file.store(9); // the disk has that already
-        IOException refused = null;
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-        while (refused == null && System.nanoTime() < deadlineNanos) {
-            try {
-                file.store(13);
-                Thread.sleep(1);
-            } catch (IOException e) {
-                refused = e;
-            }
+        Path path = directory.resolve("ringid_3");
+        Files.delete(path);
+        Path obstacle = Files.createDirectories(path.resolve("obstacle"));
+        for (long sequence = 9; sequence <= 5 + RingIdFile.AHEAD; sequence += 4) {
+            file.store(sequence);
         }
-        assertTrue(refused != null, "the failure is told");
+        IOException refused = assertThrows(IOException.class, () -> file.store(9 + RingIdFile.AHEAD));
         assertTrue(
-                String.valueOf(refused.getMessage()).startsWith("Couldn't create ringid file '" + directory),
+                String.valueOf(refused.getMessage()).startsWith("Couldn't write ringid file '" + path),
                 refused::toString);
-        // in one step: the thread may be at it
-        Files.move(hindrance.getParent(), directory.resolve("away"), StandardCopyOption.ATOMIC_MOVE);
-        file.store(17);
+        Files.delete(obstacle);
+        Files.delete(path);
+        file.store(1000);
         file.close();
-        assertEquals(17, onDisk());
+        assertEquals(1000, onDisk());
+    }
+
+    @Test
+    void stalledDiskDoesNotBlockARingThatIsAheadOfTheFile() throws IOException {
+        ExecutorService writer = RingIdFile.newWriter();
+        RingIdFile file = new RingIdFile(directory, 3, 60, 1, writer);
+        file.load();
+        CompletableFuture<Void> recovery = new CompletableFuture<>();
+        writer.execute(recovery::join);
+        file.store(5000);
+        file.store(9000);
+        assertEquals(0, onDisk());
+        recovery.complete(null);
+        file.close();
+        assertEquals(9000, onDisk());
     }
 }
