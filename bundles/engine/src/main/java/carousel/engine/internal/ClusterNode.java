@@ -15,6 +15,7 @@ import carousel.api.loop.EventLoop;
 import carousel.api.node.NodeStatus;
 import carousel.api.service.ClusterService;
 import carousel.api.service.GroupService;
+import carousel.api.service.NodeFailureListener;
 import carousel.api.totem.ConfigurationChange;
 import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingStore;
@@ -108,14 +109,15 @@ final class ClusterNode implements TotemListener, ConfigurationChanges.Node {
         ring = new RingOverLinks(configuration, loop, knetFactory, totemFactory, ringStore, this);
         knet = ring.knet();
         totem = ring.totem();
-        live = new RunningConfiguration(configuration, knet, totem, owner::log);
+        FileWork files = new FileWork(loop, () -> configuration().totem().tokenMillis());
+        live = new RunningConfiguration(configuration, knet, totem, new LogChanges(files, owner::log));
         synchronisation = new Synchronisation(totem, loop, this::synchronised);
         schedulingWatch = new SchedulingWatch(loop, configuration.totem().tokenMillis());
         port = new ServicePort(
                 this,
                 loop,
                 live,
-                new ConfigurationChanges(owner, live, loop, this),
+                new ConfigurationChanges(owner, live, loop, files, this),
                 new NodeCounters(knet, totem, services, schedulingWatch),
                 owner);
     }
@@ -312,6 +314,7 @@ final class ClusterNode implements TotemListener, ConfigurationChanges.Node {
     public void failed(Throwable cause) {
         if (!stopped) {
             stopped = true;
+            reportFailure();
             detachServices();
             close();
             owner.failed(cause);
@@ -319,6 +322,15 @@ final class ClusterNode implements TotemListener, ConfigurationChanges.Node {
             LOG.warn("The node did not leave the ring in order: {}", cause.toString());
             left();
         }
+    }
+
+    /** Notifies the services before they are detached, so that the watchdog stays armed. */
+    private void reportFailure() {
+        services.each(service -> {
+            if (service instanceof NodeFailureListener listener) {
+                listener.nodeFailed();
+            }
+        });
     }
 
     /** Whether a synchronisation is complete, so that services may send. */
@@ -378,6 +390,7 @@ final class ClusterNode implements TotemListener, ConfigurationChanges.Node {
     void abandon() {
         if (!stopped) {
             stopped = true;
+            reportFailure();
             totem.close();
             close();
         }

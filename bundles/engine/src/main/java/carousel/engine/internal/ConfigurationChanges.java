@@ -9,7 +9,6 @@ import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
-import carousel.api.crypto.CryptoSettings;
 import carousel.api.loop.EventLoop;
 import carousel.api.node.ExitStatus;
 import carousel.api.service.ClusterService;
@@ -22,8 +21,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of a running node's configuration, by its file or by one key. A change is worked out and applied in one go on the loop; when it
- * lacks host names, it is worked out again when they are known.
+ * Changes of a running node's configuration, by its file or by one key. A change is read and checked
+ * through {@link FileWork}, and applied in one go on the loop. If it lacks host names, it is checked again when they are known.
  */
 final class ConfigurationChanges {
     /** Where new configurations come from. */
@@ -51,12 +50,14 @@ final class ConfigurationChanges {
     private final Source source;
     private final RunningConfiguration live;
     private final EventLoop loop;
+    private final FileWork files;
     private final Node node;
 
-    ConfigurationChanges(Source source, RunningConfiguration live, EventLoop loop, Node node) {
+    ConfigurationChanges(Source source, RunningConfiguration live, EventLoop loop, FileWork files, Node node) {
         this.source = source;
         this.live = live;
         this.loop = loop;
+        this.files = files;
         this.node = node;
     }
 
@@ -72,15 +73,17 @@ final class ConfigurationChanges {
     }
 
     /** Reads the file. */
-    PendingReload readAgain() throws ConfigurationException {
-        ConfigurationDraft draft = source.draft(live.get());
+    PendingReload readAgain() {
+        ClusterConfiguration running = live.get();
+        CompletableFuture<ConfigurationDraft> read =
+                files.run("Reading " + running.file(), () -> source.draft(running));
         return new PendingReload() {
             @Override
             public CompletableFuture<ReloadPlan> apply() {
-                CryptoSettings key = draft.crypto();
-                CompletableFuture<ReloadPlan> result = follow(draft, ClusterService::configurationReread);
-                if (!result.isDone()) {
-                    live.expectKey(key);
+                CompletableFuture<ReloadPlan> result =
+                        read.thenCompose(draft -> follow(draft, ClusterService::configurationReread));
+                if (!result.isDone() && read.isDone()) {
+                    live.expectKey(read.join().crypto());
                 }
                 return result;
             }
@@ -103,15 +106,29 @@ final class ConfigurationChanges {
 
     private CompletableFuture<ReloadPlan> follow(
             ConfigurationDraft draft, BiConsumer<ClusterService, ReloadPlan> tell) {
+        ClusterConfiguration running = live.get();
+        // The check looks at the log files that the configuration names.
+        return files.run("Checking the configuration", () -> draft.plan(running))
+                .thenCompose(plan -> planned(draft, running, plan, tell));
+    }
+
+    private CompletableFuture<ReloadPlan> planned(
+            ConfigurationDraft draft,
+            ClusterConfiguration running,
+            Optional<ReloadPlan> plan,
+            BiConsumer<ClusterService, ReloadPlan> tell) {
         if (node.isStopped()) {
             return CompletableFuture.failedFuture(
                     new CorosyncException(CorosyncStatus.LIBRARY, "The node has stopped."));
         }
+        if (plan.isEmpty()) {
+            return draft.lookUpNames().thenComposeAsync(known -> follow(draft, tell), loop);
+        }
+        if (!running.equals(live.get())) {
+            return follow(draft, tell); // Another change was applied while this one waited for the disk.
+        }
         try {
-            Optional<ReloadPlan> plan = draft.plan(live.get());
-            return plan.isPresent()
-                    ? CompletableFuture.completedFuture(apply(plan.get(), tell))
-                    : draft.lookUpNames().thenComposeAsync(known -> follow(draft, tell), loop);
+            return CompletableFuture.completedFuture(apply(plan.get(), tell));
         } catch (ConfigurationException e) {
             return CompletableFuture.failedFuture(e);
         }

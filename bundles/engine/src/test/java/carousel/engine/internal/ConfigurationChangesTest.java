@@ -20,6 +20,7 @@ import carousel.api.crypto.CryptoSettings;
 import carousel.api.service.ClusterService;
 import carousel.api.service.PendingReload;
 import carousel.itest.doubles.DirectLoop;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,12 @@ class ConfigurationChangesTest implements ConfigurationChanges.Source, Configura
     private ClusterConfiguration after = sealed(NEW_KEY);
     private final RunningConfiguration live =
             new RunningConfiguration(before, new FakeKnet(log), new FakeTotem(log), settings -> {});
-    private final ConfigurationChanges changes = new ConfigurationChanges(this, live, loop, this);
+
+    /** The operations that wait for the disk; null while the disk responds. */
+    private @Nullable List<Runnable> stalled;
+
+    private final FileWork files = new FileWork(loop, this::useDisk, () -> 4);
+    private final ConfigurationChanges changes = new ConfigurationChanges(this, live, loop, files, this);
 
     private final Draft draft = new Draft();
     private Set<Integer> members = Set.of(1, 2, 3);
@@ -113,6 +119,58 @@ class ConfigurationChangesTest implements ConfigurationChanges.Source, Configura
     @Override
     public void changed(ReloadPlan change, BiConsumer<ClusterService, ReloadPlan> tell) {
         log.add("changed");
+    }
+
+    private void useDisk(Runnable operation) {
+        if (stalled == null) {
+            operation.run();
+        } else {
+            stalled.add(operation);
+        }
+    }
+
+    @Test
+    void reloadOnAStalledDiskReturnsAndIsAppliedOnTheLoopLater() {
+        draft.lookUp.complete(null);
+        List<Runnable> waiting = new ArrayList<>();
+        stalled = waiting;
+        CompletableFuture<ReloadPlan> result = changes.readAgain().apply();
+        CompletableFuture<Boolean> onLoop = result.thenApply(plan -> loop.inEventLoop());
+        assertFalse(result.isDone());
+        assertEquals(List.of(), takeLog());
+        stalled = null;
+        waiting.forEach(Runnable::run);
+        assertTrue(onLoop.join());
+        assertSame(after, live.get());
+    }
+
+    @Test
+    void changeThatWaitedForTheDiskIsCheckedAgainstTheConfigurationThatRunsThen() throws ConfigurationException {
+        draft.lookUp.complete(null);
+        List<Runnable> waiting = new ArrayList<>();
+        stalled = waiting;
+        CompletableFuture<ReloadPlan> result = changes.change("totem.token", null);
+        stalled = null;
+        changes.reload();
+        waiting.forEach(Runnable::run);
+        assertSame(after, result.join().running());
+    }
+
+    @Test
+    void logFileThatCannotBeOpenedRejectsTheChangeUnlessTheDiskIsStalled() throws IOException {
+        IOException refusal = new IOException("Can't open logfile");
+        LogChanges logChanges = new LogChanges(files, settings -> {
+            log.add("open");
+            throw refusal;
+        });
+        assertSame(refusal, assertThrows(IOException.class, () -> logChanges.apply(before.logging())));
+        takeLog();
+        List<Runnable> waiting = new ArrayList<>();
+        stalled = waiting;
+        logChanges.apply(before.logging());
+        assertEquals(List.of(), takeLog());
+        waiting.forEach(Runnable::run);
+        assertEquals(List.of("open"), takeLog());
     }
 
     private List<String> takeLog() {
