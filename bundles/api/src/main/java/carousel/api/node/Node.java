@@ -32,7 +32,8 @@ public interface Node {
      *
      * @param part ends when the start may go on, even if it fails; one that never ends keeps the node out of every ring. When it fails by a
      *     {@link carousel.api.CorosyncException} EXIST, another cluster engine has what only one can have on a machine; the node ends if the addresses of
-     *     its links are taken, too.
+     *     its links are taken, too. If it fails with the status FAILED_OPERATION before the node is ready, the node logs
+     *     the message and exits with status 20.
      */
     default void startsWith(CompletionStage<?> part) {}
 

@@ -270,8 +270,17 @@ final class NodeLife implements ClusterNode.Owner {
     }
 
     private void partEnds(@Nullable Throwable failure) {
+        if (state.get() == State.ENDED) {
+            return; // An earlier part has decided the exit status.
+        }
         ClusterNode made = node;
-        String taken = made != null && isExist(failure) ? made.takenAddress() : null;
+        if (made != null && failure != null && hasStatus(failure, CorosyncStatus.FAILED_OPERATION) && !steps.isOver()) {
+            LOG.error("The node cannot start: {}", unwrap(failure).getMessage());
+            stop(() -> {});
+            end(ExitStatus.SERVICE);
+            return;
+        }
+        String taken = made != null && hasStatus(failure, CorosyncStatus.EXIST) ? made.takenAddress() : null;
         if (taken == null) {
             steps.partEnds();
             return;
@@ -281,9 +290,12 @@ final class NodeLife implements ClusterNode.Owner {
         end(ExitStatus.RUNNING_ALREADY);
     }
 
-    private static boolean isExist(@Nullable Throwable failure) {
-        Throwable cause = failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
-        return cause instanceof CorosyncException refusal && refusal.status() == CorosyncStatus.EXIST;
+    private static boolean hasStatus(@Nullable Throwable failure, CorosyncStatus status) {
+        return failure != null && unwrap(failure) instanceof CorosyncException refusal && refusal.status() == status;
+    }
+
+    private static Throwable unwrap(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     private void whole() {
@@ -294,6 +306,7 @@ final class NodeLife implements ClusterNode.Owner {
     }
 
     private void bundlesStarted() {
+        environment.loadCode();
         onLoop(() -> {
             steps.bundlesStarted();
             synchronised();
@@ -353,7 +366,7 @@ final class NodeLife implements ClusterNode.Owner {
     @Override
     public void synchronised() {
         ClusterNode running = node;
-        if (steps.look(running != null && running.isUpToDate())) {
+        if (state.get() != State.ENDED && steps.look(running != null && running.isUpToDate())) {
             environment.ready();
         }
     }

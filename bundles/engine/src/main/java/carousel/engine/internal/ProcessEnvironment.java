@@ -47,6 +47,14 @@ public final class ProcessEnvironment {
             cardinality = ReferenceCardinality.OPTIONAL)
     volatile @Nullable FlightRecorder flightRecorder;
 
+    /** The launcher's; null in other frameworks. */
+    @Reference(
+            target = "(carousel.resident=true)",
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY,
+            cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile @Nullable Runnable residentCode;
+
     private final ServiceManager serviceManager =
             new ServiceManager(System.getenv(ServiceManager.ADDRESS_VARIABLE), () -> datagrams);
 
@@ -106,6 +114,14 @@ public final class ProcessEnvironment {
             LOG.error("The flight data were not written to {} within {} s", directory, FLIGHT_DATA_SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns when all code of the node is in memory. Reads the disk, so it must not be called on the loop. */
+    void loadCode() {
+        Runnable load = residentCode;
+        if (load != null) {
+            load.run();
         }
     }
 

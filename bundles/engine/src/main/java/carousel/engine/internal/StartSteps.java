@@ -31,6 +31,11 @@ final class StartSteps {
         }
     }
 
+    /** Returns whether the node has reported ready. */
+    boolean isOver() {
+        return over;
+    }
+
     /** Every bundle has had its start: what they offer is there. */
     void bundlesStarted() {
         bundlesStarted = true;

@@ -165,6 +165,17 @@ class NodeComponentTest {
         assertEquals("totem start", log.get(log.size() - 1));
     }
 
+    @Test
+    void exitsWithoutJoiningARingWhenARequiredPartFails() {
+        CompletableFuture<Void> sockets = new CompletableFuture<>();
+        whenRegistered = node -> node.startsWith(sockets.thenRun(() -> {}));
+        start();
+        sockets.completeExceptionally(new CorosyncException(CorosyncStatus.FAILED_OPERATION, "no epoll"));
+        loop.advanceMillis(1000);
+        assertEquals(List.of(20), exits);
+        assertFalse(log.contains("totem start"), log::toString);
+    }
+
     private static LinkStatus link(String problem) {
         TrafficStatistics none = TrafficStatistics.NONE;
         return new LinkStatus(
