@@ -3,14 +3,28 @@ package carousel.compression.zstd.internal;
 import carousel.api.compression.CompressionProvider;
 import carousel.api.compression.Compressor;
 import carousel.api.compression.Decompressor;
+import com.github.luben.zstd.util.Native;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.slf4j.LoggerFactory;
 
 /** The model {@code zstd}: one zstd frame with its content size, without checksum or dictionary. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
 @Capability(namespace = CompressionProvider.NAMESPACE, attribute = "model=zstd")
 public final class ZstdProvider implements CompressionProvider {
+    /** Loads the native library, which would otherwise be unpacked by the event loop at the first message. */
+    public ZstdProvider() {
+        try {
+            Native.load();
+        } catch (LinkageError e) {
+            LoggerFactory.getLogger("KNET")
+                    .warn(
+                            "compress: The native library of zstd cannot be loaded, so zstd is unusable: {}",
+                            e.toString());
+        }
+    }
+
     @Override
     public String model() {
         return "zstd";
