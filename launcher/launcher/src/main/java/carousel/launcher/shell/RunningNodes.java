@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** State folders of the nodes that run on this machine: the kernel lists the sockets of their shells to every user. */
 final class RunningNodes {
@@ -16,7 +17,29 @@ final class RunningNodes {
     private static final Pattern SHELL =
             Pattern.compile("^\\S+: \\S+ \\S+ 00010000 \\S+ \\S+ +\\d+ (/.*)/shell\\.sock$", Pattern.MULTILINE);
 
+    private static final String PACKAGE_HOME = "/usr/share/carousel";
+    private static final Path COPIED_UNIT = Path.of("/etc/systemd/system/corosync.service");
+
     private RunningNodes() {}
+
+    /** Returns how to start a node of this distribution. */
+    static String startAdvice() {
+        return startAdvice(System.getProperty("carousel.home"), COPIED_UNIT);
+    }
+
+    /** Recommends the service if the distribution is the package's, or if the given unit starts it. */
+    static String startAdvice(@Nullable String home, Path unit) {
+        boolean isService = home != null && (home.equals(PACKAGE_HOME) || starts(unit, home));
+        return "start one with " + (isService ? "systemctl start corosync" : "carousel-node or ./carousel start");
+    }
+
+    private static boolean starts(Path unit, String home) {
+        try {
+            return Files.readString(unit).contains("ExecStart=" + home + "/bin/carousel-node");
+        } catch (IOException e) {
+            return false; // Usually there is no such unit.
+        }
+    }
 
     static List<Path> folders(Path sockets) throws IOException {
         String table = new String(Files.readAllBytes(sockets), StandardCharsets.UTF_8);
@@ -35,8 +58,7 @@ final class RunningNodes {
      */
     static Path only(List<Path> folders) throws NodeAbsentException {
         if (folders.isEmpty()) {
-            throw new NodeAbsentException(
-                    "no node with a shell is running on this machine; start one with carousel-node or ./carousel start");
+            throw new NodeAbsentException("no node with a shell is running on this machine; " + startAdvice());
         }
         if (folders.size() > 1) {
             throw new NodeAbsentException(folders.size() + " nodes run on this machine; name one by --state: "

@@ -40,8 +40,11 @@ public final class ShellConnection implements AutoCloseable {
         try {
             socket = Path.of(Files.readString(state.resolve("shell.address")).strip());
         } catch (NoSuchFileException e) {
-            throw new NodeAbsentException("no node with a shell is running in " + state
-                    + "; start one with carousel-node or ./carousel start");
+            socket = state.resolve("shell.sock"); // A node on a full disk cannot write the address.
+            if (!Files.exists(socket)) {
+                throw new NodeAbsentException(
+                        "no node with a shell is running in " + state + "; " + RunningNodes.startAdvice());
+            }
         } catch (AccessDeniedException e) {
             throw new IOException("the node in " + state + " belongs to " + Files.getOwner(state)
                     + ", who alone may ask it; try sudo");

@@ -141,7 +141,14 @@ final class CommandRunner implements Runnable {
             return refusal.status();
         }
         writer.send(FrameType.ERROR, Sentences.of(failure) + "\n");
-        return failure instanceof CommandNotFoundException ? ExitStatus.NOT_FOUND : ExitStatus.FAILED;
+        if (!(failure instanceof CommandNotFoundException missing)) {
+            return ExitStatus.FAILED;
+        }
+        String advice = OptionalCommands.advice(missing.getCommand());
+        if (advice != null) {
+            writer.send(FrameType.ERROR, advice + "\n");
+        }
+        return ExitStatus.NOT_FOUND;
     }
 
     private void renewSession() {

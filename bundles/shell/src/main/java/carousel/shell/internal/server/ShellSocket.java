@@ -50,7 +50,7 @@ final class ShellSocket implements AutoCloseable {
         Path ownFolder = null;
         if (socket.toString().getBytes(StandardCharsets.UTF_8).length > MAX_PATH_BYTES) {
             removeOldSocketElsewhere(address);
-            ownFolder = Files.createTempDirectory("carousel-shell");
+            ownFolder = Files.createTempDirectory(Path.of(System.getProperty("java.io.tmpdir")), "carousel-shell");
             socket = ownFolder.resolve(SOCKET_NAME);
         } else {
             removeStale(socket);
@@ -110,7 +110,17 @@ final class ShellSocket implements AutoCloseable {
 
     private static void writeAddress(Path address, Path socket) throws IOException {
         Path next = address.resolveSibling(ADDRESS_NAME + ".new");
-        Files.writeString(next, socket.toString());
+        try {
+            Files.writeString(next, socket.toString());
+        } catch (IOException e) {
+            if (!socket.equals(address.resolveSibling(SOCKET_NAME))) {
+                throw e;
+            }
+            // The disk is full. Without the file, clients look for the socket in its usual place.
+            var unused = next.toFile().delete();
+            Files.deleteIfExists(address);
+            return;
+        }
         Files.move(next, address, StandardCopyOption.ATOMIC_MOVE);
     }
 
