@@ -54,10 +54,55 @@ find_java() {
     [ -n "$JAVA" ]
 }
 
-# Ends the script named in $1 when there is none.
+# export_for_java NAME VALUE: sets a variable that is meant for the JVM only. CAROUSEL_CHANGED_ENV lists these variables
+# and CAROUSEL_ORIGINAL_NAME keeps an old value, so that the node can restore them for the applications that it starts.
+export_for_java() {
+    case " ${CAROUSEL_CHANGED_ENV:-} " in
+        *" $1 "*) ;;
+        *)
+            eval "[ -z \"\${$1+set}\" ] || export CAROUSEL_ORIGINAL_$1=\"\$$1\""
+            export CAROUSEL_CHANGED_ENV="${CAROUSEL_CHANGED_ENV:+$CAROUSEL_CHANGED_ENV }$1"
+            ;;
+    esac
+    export "$1=$2"
+}
+
+# The JVM takes the encoding of file names, arguments and environments from the locale. It uses ASCII if there is no
+# locale, or if the locale of any category is not installed. Then "locale" prints a warning, which contains a space.
+use_utf8_locale() {
+    case $(locale charmap 2>&1) in
+        '' | *' '* | ANSI_X3.4-1968 | *ASCII) ;;
+        *) return ;;
+    esac
+    utf8=C.UTF-8
+    if [ "$( (LC_ALL=$utf8 locale charmap) 2> /dev/null)" != UTF-8 ]; then
+        utf8=$(locale -a 2> /dev/null | grep -i 'utf-*8$' | head -n 1)
+    fi
+    export_for_java LC_ALL "${utf8:-C.UTF-8}"
+}
+
+# selects_collector OPTIONS: whether these options, or those that the JVM reads from the environment, select a garbage
+# collector. The JVM does not start with two.
+selects_collector() {
+    for collector in Serial Parallel G1 Z Shenandoah Epsilon; do
+        case "$1 ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+            *"-XX:+Use${collector}GC"*) return 0 ;;
+        esac
+    done
+    return 1
+}
+
+# Ends the script named in $1 when there is no Java. Otherwise prepares the locale, and sets JAVA_GC to the option that
+# gives a short-lived tool the small collector, unless the environment has selected one.
 require_java() {
     if ! find_java java; then
         echo "$1: no Java $MINIMUM_JAVA or newer was found; install one (Debian: apt-get install openjdk-17-jre-headless) or set JAVA_HOME." >&2
         exit 127
+    fi
+    use_utf8_locale
+    JAVA_GC=-XX:+UseSerialGC
+    # shellcheck disable=SC2034 # for the sourcing script
+    if selects_collector ''; then
+        JAVA_GC=-Dcarousel.collector=environment
     fi
 }
