@@ -146,10 +146,7 @@ class BadStartIT {
         String another =
                 "mount -t tmpfs tmpfs /run; \"$NODE\" --node one -c \"$FILE\" --state \"$%s\" > \"$FOLDER/log\" 2>&1 &"
                         + " until test -f \"$%s/ready\"; do sleep 0.1; done";
-        String full = "the state folder STATE cannot be used: No space left on device";
         return Stream.of(
-                Arguments.of("mount -t tmpfs -o size=4k tmpfs \"$STATE\"; echo > \"$STATE/x\"", 16, full),
-                Arguments.of("mount -t tmpfs -o size=300k tmpfs \"$STATE\"", 16, full),
                 Arguments.of(
                         "mount -t tmpfs -o ro tmpfs \"$STATE\"",
                         16,

@@ -1,6 +1,7 @@
 package carousel.itests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -112,12 +113,6 @@ class StateIT {
     }
 
     @Test
-    void fullStateFolderIsStatus16() throws Exception {
-        start(full(state));
-        assertEnds(16, "the state folder " + state + " cannot be used: No space left on device");
-    }
-
-    @Test
     void stateDirectoryThatIsReadOnlyIsStatus16() throws Exception {
         start("mount -t tmpfs -o ro none " + stateDirectory);
         assertEnds(16, "Cannot write to state directory " + stateDirectory + ": Read-only file system");
@@ -129,18 +124,18 @@ class StateIT {
         assertEnds(21, "Couldn't write ringid file '" + stateDirectory + "/ringid_1': No space left on device");
     }
 
-    /** A daemon ends with the first ring that it cannot store; here the file is ahead of the ring, and it is the second at the latest. */
     @Test
-    void diskThatFillsUpWhileTheNodeRunsEndsItWhenARingForms() throws Exception {
+    void nodeKeepsFormingRingsWhenItsDiskFillsUp() throws Exception {
         start("mount -t tmpfs -o size=16k none " + stateDirectory);
         awaitConsole("ready to provide service");
         inMountsOfNode("head -c 100000 /dev/zero > " + stateDirectory + "/fill || true");
-        for (int ring = 0; ring < 3 && process.isAlive(); ring++) {
+        for (int ring = 0; ring < 2; ring++) {
             int formed = formedRings();
             holdLongerThanTheToken();
-            Await.until("a ring forms, or the node ends", PATIENCE, () -> !process.isAlive() || formedRings() > formed);
+            Await.until("a ring forms", PATIENCE, () -> formedRings() > formed);
         }
-        assertEnds(21, "Couldn't write ringid file '" + stateDirectory + "/ringid_1': No space left on device");
+        assertTrue(process.isAlive(), this::console);
+        assertFalse(console().contains("Couldn't"), this::console);
     }
 
     private void holdLongerThanTheToken() throws IOException, InterruptedException {

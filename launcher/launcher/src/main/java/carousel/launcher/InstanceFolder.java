@@ -10,6 +10,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The state folder of one running node. It belongs to one process at a time: the lock on the file {@code lock} is held until
@@ -17,17 +19,24 @@ import org.jspecify.annotations.Nullable;
  * of that name.
  */
 final class InstanceFolder implements AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
+
+    /** The framework's cache needs a few MiB, including deployed bundles, and competes with the log and flight data. */
+    private static final long MIN_FREE_BYTES = 16 << 20;
+
     /** More than a bundle takes in the framework's cache. */
     private static final int PROBE_BYTES = 64 * 1024;
 
     private final Path folder;
     private final FileChannel channel;
     private final @Nullable PidFile pidFile;
+    private final OverflowDirectory overflow;
 
     private InstanceFolder(Path folder, FileChannel channel, @Nullable PidFile pidFile) {
         this.folder = folder;
         this.channel = channel;
         this.pidFile = pidFile;
+        this.overflow = new OverflowDirectory(folder, OverflowDirectory.usualParents());
     }
 
     /** Takes a folder without a file for the process id elsewhere. */
@@ -56,7 +65,7 @@ final class InstanceFolder implements AutoCloseable {
             }
             InstanceFolder taken = new InstanceFolder(folder, channel, pidFile == null ? null : PidFile.take(pidFile));
             taken.clear();
-            taken.write("pid", ProcessHandle.current().pid() + "\n");
+            taken.writePid();
             done = true;
             return taken;
         } catch (IOException e) {
@@ -93,11 +102,57 @@ final class InstanceFolder implements AutoCloseable {
         return folder;
     }
 
-    /** Writes a small file so that a reader sees all of it or nothing. */
+    /** The lock is what excludes a second node, so the node can run without this file. */
+    private void writePid() {
+        try {
+            write("pid", ProcessHandle.current().pid() + "\n");
+        } catch (IOException e) {
+            LOGGER.warn("The file pid in {} cannot be written: {}", folder, NodeFailure.reason(e));
+        }
+    }
+
+    /**
+     * Writes a small file so that a reader sees all of it or nothing. On a full disk, the file becomes a symbolic link
+     * into the overflow directory.
+     */
     void write(String name, String content) throws IOException {
         Path next = folder.resolve("." + name);
-        Files.writeString(next, content);
+        Files.deleteIfExists(next);
+        try {
+            Files.writeString(next, content);
+        } catch (IOException e) {
+            LOGGER.debug("{} goes to the overflow directory", name, e);
+            Files.deleteIfExists(next);
+            Files.createSymbolicLink(next, Files.writeString(overflow.path().resolve(name), content));
+        }
         Files.move(next, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /**
+     * Returns the directory for the files that are written again at each start, such as the framework's cache. This is
+     * the state directory unless it is full or almost full.
+     */
+    Path workDirectory() {
+        String refusal = refusal();
+        if (refusal == null && TemporaryDirectory.hasFreeSpace(folder, MIN_FREE_BYTES)) {
+            return folder;
+        }
+        try {
+            Path directory = overflow.path();
+            if (refusal == null) {
+                LOGGER.info("The state directory {} is almost full. The bundle cache is in {}.", folder, directory);
+            } else {
+                LOGGER.warn(
+                        "The state directory {} cannot take new files: {}. The node uses {} until it stops.",
+                        folder,
+                        refusal,
+                        directory);
+            }
+            return directory;
+        } catch (IOException e) {
+            LOGGER.warn("The state directory {} is full or almost full: {}", folder, NodeFailure.reason(e));
+            return folder;
+        }
     }
 
     /** Why no more can be written here, as on a full disk; null when it can. */
@@ -123,6 +178,7 @@ final class InstanceFolder implements AutoCloseable {
         delete("ready");
         delete("pid");
         delete("shell.address");
+        overflow.remove();
     }
 
     /** Gives the folder back. */

@@ -94,6 +94,7 @@ public final class Main {
         NodeFramework node;
         try {
             openLog(folder);
+            TemporaryDirectory.choose(folder.path(), home);
             node = NodeFramework.start(settings, folder, OWN_TIME);
         } catch (NodeFailure e) {
             folder.close();
@@ -159,6 +160,11 @@ public final class Main {
                     .always(FileSink.rolling(file, LineFormat.DEFAULT, LOG_FILE_BYTES, OLDER_LOG_FILES))
                     .join();
         } catch (IOException e) {
+            if (folder.refusal() != null) {
+                // A full disk must not prevent the start. The targets in corosync.conf still get the log.
+                LOGGER.warn("The log {} cannot be written: {}", file, NodeFailure.reason(e));
+                return;
+            }
             throw new NodeFailure(
                     NodeFailure.STATE_FOLDER, "the log " + file + " cannot be written: " + NodeFailure.reason(e));
         }

@@ -1,5 +1,7 @@
 package carousel.launcher;
 
+import carousel.launcher.resident.ResidentCode;
+import carousel.logging.NodeLog;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
@@ -7,6 +9,7 @@ import java.util.ServiceLoader;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -58,9 +61,10 @@ final class NodeFramework {
                 .findFirst()
                 .orElseThrow(
                         () -> new NodeFailure(NodeFailure.OTHER, "no OSGi framework is in the distribution's lib"));
-        Map<String, String> properties = settings.frameworkProperties();
+        Path work = folder.workDirectory();
+        Map<String, String> properties = settings.frameworkProperties(work);
         Path prepared = settings.preparedCache();
-        if (prepared == null || !PreparedCache.restore(prepared, settings.cache())) {
+        if (prepared == null || !PreparedCache.restore(prepared, NodeSettings.cache(work))) {
             properties.put(Constants.FRAMEWORK_STORAGE_CLEAN, Constants.FRAMEWORK_STORAGE_CLEAN_ONFIRSTINIT);
         }
         Signatures signatures = Signatures.of(properties);
@@ -70,9 +74,15 @@ final class NodeFramework {
             BundleContext context = node.framework.getBundleContext();
             context.addFrameworkListener(node::frameworkEvent);
             node.readiness.watch(context);
+            ResidentCode.install(context, NodeLog.class, Logger.class, Framework.class, NodeFramework.class);
             ServiceReference<IntConsumer> exit = node.registerExit(context);
             context.registerService(
                     LongSupplier.class, ownNanos, FrameworkUtil.asDictionary(Map.of("carousel.time", "own")));
+            // The watchdog stays armed if the status is not 0.
+            context.registerService(
+                    IntSupplier.class,
+                    node.exitStatus::get,
+                    FrameworkUtil.asDictionary(Map.of("carousel.exit.status", true)));
             registerCheck(context, signatures);
             BundleFolder bundles = new BundleFolder(
                     context,

@@ -29,12 +29,18 @@ record NodeSettings(
         @Nullable String nodeName) {
     private static final String DEFAULT_NODE_NAME = "node1";
 
+    /** Returns the framework's properties for a node that keeps all its files in the state directory. */
+    Map<String, String> frameworkProperties() throws NodeFailure {
+        return frameworkProperties(state);
+    }
+
     /**
      * The framework's properties: those of {@code framework.properties} and what bundles are told of the node.
      *
+     * @param work the directory for the files that are written again at each start
      * @throws NodeFailure when a file of the distribution cannot be read or the state folder not be written
      */
-    Map<String, String> frameworkProperties() throws NodeFailure {
+    Map<String, String> frameworkProperties(Path work) throws NodeFailure {
         Map<String, String> own = new HashMap<>();
         own.put("carousel.home", home.toString());
         own.put("carousel.etc", etc.toString());
@@ -47,7 +53,7 @@ record NodeSettings(
             }
         } else {
             String name = nodeName == null ? DEFAULT_NODE_NAME : nodeName;
-            own.put("carousel.conf", defaultConfiguration(name).toString());
+            own.put("carousel.conf", defaultConfiguration(name, work).toString());
             own.put("carousel.node", name);
         }
         Map<String, String> all = new HashMap<>(own);
@@ -55,15 +61,16 @@ record NodeSettings(
         for (String key : file.stringPropertyNames()) {
             all.put(key, substitute(file.getProperty(key), own));
         }
-        all.put(Constants.FRAMEWORK_STORAGE, cache().toString());
+        all.put(Constants.FRAMEWORK_STORAGE, cache(work).toString());
+        all.replace("felix.fileinstall.tmpdir", state + "/tmp", work + "/tmp");
         // The component runtime keeps the descriptors that it has read in the cache, and finds them in a prepared one.
         all.put("ds.cache.metadata", "true");
         return all;
     }
 
     /** Where the framework keeps what it knows of the bundles. */
-    Path cache() {
-        return state.resolve("cache");
+    static Path cache(Path work) {
+        return work.resolve("cache");
     }
 
     /** What {@code carousel-archive} has prepared for this distribution and {@code carousel-node} has found to fit, or null. */
@@ -83,9 +90,9 @@ record NodeSettings(
     }
 
     /** The distribution's configuration does not name the node; that is filled in here. */
-    private Path defaultConfiguration(String name) throws NodeFailure {
+    private Path defaultConfiguration(String name, Path work) throws NodeFailure {
         Path template = files().file("corosync.conf");
-        Path filled = state.resolve("corosync.conf");
+        Path filled = work.resolve("corosync.conf");
         try {
             // Byte by byte: in which form the file is saved is for its reader to judge.
             String text = Files.readString(template, StandardCharsets.ISO_8859_1);

@@ -1,0 +1,71 @@
+package carousel.launcher.resident;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.util.Collections;
+import java.util.List;
+import java.util.jar.JarFile;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Loads whole jars of the class path in advance. The JDK's class loader cannot be made to read them from memory. */
+final class ClassPath {
+    private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
+    private static final String SUFFIX = ".class";
+
+    /** These packages hold other programs or nothing that a node runs. */
+    private static final List<String> UNUSED =
+            List.of("META-INF/", "carousel/launcher/demo/", "carousel/launcher/shell/", "carousel/launcher/jar/");
+
+    private ClassPath() {}
+
+    /** Loads, but does not initialise, all classes of the jars that contain the given classes. */
+    static void load(Class<?>... members) {
+        for (Class<?> member : members) {
+            try {
+                loadJarOf(member);
+            } catch (IOException | URISyntaxException e) {
+                LOGGER.warn(
+                        "The jar of {} cannot be loaded in advance, so a stalled disk may stop the node: {}",
+                        member.getName(),
+                        e.toString());
+            }
+        }
+    }
+
+    private static void loadJarOf(Class<?> member) throws IOException, URISyntaxException {
+        ClassLoader loader = member.getClassLoader();
+        // The loader opens its jars one at a time, when a search reaches them. This search reaches all of them.
+        var unused = Collections.list(loader.getResources(JarFile.MANIFEST_NAME));
+        File file = new File(
+                member.getProtectionDomain().getCodeSource().getLocation().toURI());
+        try (ZipFile jar = new ZipFile(file)) {
+            for (ZipEntry entry : Collections.list(jar.entries())) {
+                String name = entry.getName();
+                if (name.endsWith(SUFFIX) && !name.endsWith("-info.class") && !isUnused(name)) {
+                    load(name.substring(0, name.length() - SUFFIX.length()).replace('/', '.'), loader);
+                }
+            }
+        }
+    }
+
+    private static boolean isUnused(String name) {
+        for (String prefix : UNUSED) {
+            if (name.startsWith(prefix)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static void load(String name, ClassLoader loader) {
+        try {
+            var unused = loader.loadClass(name);
+        } catch (ClassNotFoundException | LinkageError e) {
+            LOGGER.trace("{} needs an optional library and is not loaded", name);
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package carousel.launcher.resident;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Faults in the files that the process has mapped: shared libraries, class archives and the JDK's modules.
+ *
+ * <p>The node locks its memory with {@code MCL_ONFAULT}, which locks only pages that have been touched. Without
+ * permission to lock memory, touching still helps: the kernel drops mapped pages only when memory is short.
+ *
+ * <p>The pages are read through {@code /proc/self/mem}. That needs no native code, and unlike a second mapping of
+ * each file, it does not count any page twice in the resident size.
+ */
+final class MappedFiles {
+    private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
+    private static final Path PROCESS = Path.of("/proc/self");
+    private static final int HEXADECIMAL = 16;
+    private static final int CHUNK_BYTES = 64 << 10;
+
+    /** A larger mapping holds data, for example all locales of the system. */
+    private static final long MAX_MAPPING_BYTES = 96 << 20;
+
+    /**
+     * The modules that a running node uses. This includes those of other threads than the event loop: a thread that
+     * waits for a page of the JDK cannot reach a safepoint, so the next garbage collection would stop all threads.
+     */
+    private static final Set<String> MODULES = Set.of(
+            "java.base",
+            "java.logging",
+            "java.management",
+            "jdk.crypto.ec",
+            "jdk.httpserver",
+            "jdk.management",
+            "jdk.net",
+            "jdk.sctp",
+            "jdk.unsupported");
+
+    /** One line of {@code /proc/self/maps}. */
+    record Mapping(long address, long sizeBytes, boolean shared, String file) {}
+
+    // Guarded by this.
+    private Set<Mapping> populated = Set.of();
+    private boolean failed;
+
+    /** Faults in the mappings that are new since the last call. Logs the first failure. Thread-safe. */
+    synchronized void populate() {
+        if (failed) {
+            return;
+        }
+        try (FileChannel memory = FileChannel.open(PROCESS.resolve("mem"))) {
+            ByteBuffer scratch = ByteBuffer.allocate(CHUNK_BYTES);
+            List<Mapping> mappings =
+                    parse(new String(Files.readAllBytes(PROCESS.resolve("maps")), StandardCharsets.UTF_8));
+            for (Mapping mapping : mappings) {
+                if (!populated.contains(mapping)) {
+                    populate(memory, mapping, scratch);
+                }
+            }
+            populated = new HashSet<>(mappings);
+        } catch (IOException | RuntimeException e) {
+            failed = true;
+            LOGGER.warn(
+                    "The JDK's files are not kept in memory, so a stalled disk may stop the node: {}", e.toString());
+        }
+    }
+
+    /** Returns the readable mappings of files, except for devices and shared memory. */
+    static List<Mapping> parse(String maps) {
+        List<Mapping> mappings = new ArrayList<>();
+        for (String line : maps.split("\n", 0)) {
+            int dash = line.indexOf('-');
+            int permissions = line.indexOf(' ') + 1;
+            int file = line.indexOf(" /") + 1;
+            if (file > 0 && line.charAt(permissions) == 'r' && !line.startsWith("/dev/", file)) {
+                long start = Long.parseUnsignedLong(line, 0, dash, HEXADECIMAL);
+                long end = Long.parseUnsignedLong(line, dash + 1, permissions - 1, HEXADECIMAL);
+                mappings.add(
+                        new Mapping(start, end - start, line.charAt(permissions + 3) == 's', line.substring(file)));
+            }
+        }
+        return mappings;
+    }
+
+    private static void populate(FileChannel memory, Mapping mapping, ByteBuffer scratch) throws IOException {
+        if (mapping.file.endsWith("/lib/modules")) {
+            BitSet blocks = ModuleImage.blocks(Path.of(mapping.file), MODULES);
+            for (int first = blocks.nextSetBit(0); first >= 0; ) {
+                int after = blocks.nextClearBit(first);
+                long start = (long) first * ModuleImage.BLOCK_BYTES;
+                long end = Math.min((long) after * ModuleImage.BLOCK_BYTES, mapping.sizeBytes);
+                touch(memory, mapping.address + start, end - start, scratch);
+                first = blocks.nextSetBit(after);
+            }
+        } else if (!mapping.shared && mapping.sizeBytes <= MAX_MAPPING_BYTES) {
+            touch(memory, mapping.address, mapping.sizeBytes, scratch);
+        }
+    }
+
+    private static void touch(FileChannel memory, long address, long sizeBytes, ByteBuffer scratch) {
+        try {
+            for (long done = 0; done < sizeBytes; done += CHUNK_BYTES) {
+                memory.read(scratch.clear().limit((int) Math.min(CHUNK_BYTES, sizeBytes - done)), address + done);
+            }
+        } catch (IOException e) {
+            // The mapping extends beyond the end of its file, or has just been removed.
+            LOGGER.trace("The mapping at {} is not read completely", Long.toHexString(address));
+        }
+    }
+}
