@@ -58,6 +58,7 @@ class EventsIT {
                 snmp.managers=127.0.0.1:%d
                 snmp.community=
                 stdout=true
+                dns.lookup=false
                 dbus=unix:path=%s
                 command=%s
                 """.formatted(

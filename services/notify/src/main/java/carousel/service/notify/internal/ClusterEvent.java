@@ -11,8 +11,7 @@ sealed interface ClusterEvent {
     /** One line for people. */
     String line();
 
-    /** One word for programs: what it is about. */
-    String kind();
+    EventType type();
 
     /** How things stand now, in the word that the original has for it. */
     String state();
@@ -20,7 +19,7 @@ sealed interface ClusterEvent {
     /** All of it by names in the style of Corosync's keys, for programs. */
     default Map<String, Object> fields() {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("event", kind());
+        fields.put("event", type().label());
         fields.put("state", state());
         fields.put("local_name", local().name());
         fields.put("local_node", Integer.toUnsignedLong(local().id()));
@@ -30,8 +29,8 @@ sealed interface ClusterEvent {
     /** This side of the cluster may go on, or has to stop. */
     record Quorum(LocalNode local, boolean isQuorate) implements ClusterEvent {
         @Override
-        public String kind() {
-            return "quorum";
+        public EventType type() {
+            return EventType.QUORUM;
         }
 
         @Override
@@ -46,10 +45,10 @@ sealed interface ClusterEvent {
     }
 
     /** A node has come into this node's ring, or left it. */
-    record Member(LocalNode local, int node, String address, boolean isJoined) implements ClusterEvent {
+    record Member(LocalNode local, int node, String name, String address, boolean isJoined) implements ClusterEvent {
         @Override
-        public String kind() {
-            return "node";
+        public EventType type() {
+            return EventType.NODE;
         }
 
         @Override
@@ -59,7 +58,7 @@ sealed interface ClusterEvent {
 
         @Override
         public String line() {
-            return address + "[" + Integer.toUnsignedString(node) + "] ip:" + address + " " + state();
+            return name + "[" + Integer.toUnsignedString(node) + "] ip:" + address + " " + state();
         }
 
         @Override
@@ -67,15 +66,26 @@ sealed interface ClusterEvent {
             Map<String, Object> fields = ClusterEvent.super.fields();
             fields.put("node", Integer.toUnsignedLong(node));
             fields.put("address", address);
+            fields.put("name", name);
             return fields;
         }
     }
 
     /** A program on this machine has connected to the node, or gone. */
     record Application(LocalNode local, String application, boolean isConnected) implements ClusterEvent {
+        /** Returns {@code PID.NAME}. */
+        String process() {
+            return application.substring(application.indexOf('.') + 1);
+        }
+
+        /** Returns the process name, which is the last part of {@code CONNECTION.PID.NAME}. */
+        String program() {
+            return process().substring(process().indexOf('.') + 1);
+        }
+
         @Override
-        public String kind() {
-            return "application";
+        public EventType type() {
+            return EventType.APPLICATION;
         }
 
         @Override
@@ -99,8 +109,8 @@ sealed interface ClusterEvent {
     /** A link to another node works, or does not any more. */
     record Link(LocalNode local, int node, int link, boolean isOperational) implements ClusterEvent {
         @Override
-        public String kind() {
-            return "link";
+        public EventType type() {
+            return EventType.LINK;
         }
 
         @Override

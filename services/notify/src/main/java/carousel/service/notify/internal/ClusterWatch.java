@@ -9,11 +9,14 @@ import carousel.api.cmap.CmapValue;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumState;
 import carousel.api.quorum.QuorumTrack;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -30,7 +33,9 @@ final class ClusterWatch implements AutoCloseable {
 
     private final Cmap cmap;
     private final LocalNode local;
-    private final Consumer<ClusterEvent> listener;
+    private final Function<String, CompletableFuture<String>> hostNames;
+    private final Executor executor;
+    private final BiConsumer<ClusterEvent, Instant> listener;
     private final CmapTrack members;
     private final CmapTrack links;
     private final CmapTrack clients;
@@ -48,11 +53,21 @@ final class ClusterWatch implements AutoCloseable {
     /**
      * Watches from now on.
      *
-     * @param listener told of one event after another, on any thread; must not wait
+     * @param hostNames returns the name for a member's address
+     * @param executor calls the listener, which must not run on the event loop
+     * @param listener receives one event after another, with the time at which it happened; must not block
      */
-    ClusterWatch(Cmap cmap, Quorum quorum, LocalNode local, Consumer<ClusterEvent> listener) {
+    ClusterWatch(
+            Cmap cmap,
+            Quorum quorum,
+            LocalNode local,
+            Function<String, CompletableFuture<String>> hostNames,
+            Executor executor,
+            BiConsumer<ClusterEvent, Instant> listener) {
         this.cmap = cmap;
         this.local = local;
+        this.hostNames = hostNames;
+        this.executor = executor;
         this.listener = listener;
         members = cmap.trackAll(CmapMap.ICMAP, MEMBERS, Set.of(Kind.ADD, Kind.MODIFY), this::memberChanged);
         links = cmap.trackAll(CmapMap.STATS, "stats.knet.node", Set.of(Kind.ADD, Kind.DELETE), this::linkCame);
@@ -67,12 +82,16 @@ final class ClusterWatch implements AutoCloseable {
     }
 
     private synchronized void tell(CompletableFuture<ClusterEvent> coming) {
-        told = told.thenCombine(coming.handle((event, failure) -> event), (nothing, event) -> {
-            if (event != null) {
-                listener.accept(event);
-            }
-            return null;
-        });
+        Instant time = Instant.now();
+        told = told.thenCombineAsync(
+                coming.handle((event, failure) -> event),
+                (nothing, event) -> {
+                    if (event != null) {
+                        listener.accept(event, time);
+                    }
+                    return null;
+                },
+                executor);
     }
 
     // ---- quorum
@@ -93,8 +112,14 @@ final class ClusterWatch implements AutoCloseable {
             int node = Integer.parseUnsignedInt(key.group(1));
             boolean isJoined = status.toString().equals("joined");
             tell(cmap.get(CmapMap.ICMAP, MEMBERS + key.group(1) + ".ip")
-                    .thenApply(text -> new ClusterEvent.Member(local, node, address(text.toString()), isJoined)));
+                    .thenComposeAsync(text -> member(node, address(text.toString()), isJoined), executor));
         }
+    }
+
+    private CompletableFuture<ClusterEvent> member(int node, String address, boolean isJoined) {
+        return hostNames
+                .apply(address)
+                .thenApply(name -> new ClusterEvent.Member(local, node, name, address, isJoined));
     }
 
     static String address(String text) {

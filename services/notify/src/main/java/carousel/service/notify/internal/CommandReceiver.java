@@ -1,40 +1,70 @@
 package carousel.service.notify.internal;
 
+import carousel.api.process.ChildProcesses;
+import carousel.service.notify.internal.DeliveryException.Kind;
 import java.io.File;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /** A program that is run for each event: the event's line is its argument, and its fields are in the environment as {@code CAROUSEL_*}. */
 final class CommandReceiver implements Receiver {
-    private static final long PATIENCE_SECONDS = 30;
+    static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+
     private static final File NOTHING = new File("/dev/null");
 
     private final String program;
+    private final Duration timeout;
 
-    CommandReceiver(String program) {
+    CommandReceiver(String program, Duration timeout) {
         this.program = program;
+        this.timeout = timeout;
     }
 
     @Override
-    public void tell(ClusterEvent event) throws IOException, InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder(program, event.line())
-                .redirectInput(NOTHING)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(ProcessBuilder.Redirect.DISCARD);
-        event.fields()
-                .forEach((name, value) ->
-                        builder.environment().put("CAROUSEL_" + name.toUpperCase(Locale.ROOT), value.toString()));
-        Process process = builder.start();
+    public boolean mayQueryNode() {
+        return true;
+    }
+
+    @Override
+    public void send(Notification notification) throws DeliveryException, InterruptedException {
+        Process process = start(notification);
         try {
-            if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-                throw new IOException(program + " has not ended within " + PATIENCE_SECONDS + " s");
+            if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw new DeliveryException(
+                        Kind.TIMED_OUT, "it did not exit within " + timeout.toSeconds() + " s and was killed");
             }
         } finally {
-            process.destroyForcibly();
+            if (process.isAlive()) {
+                List<ProcessHandle> descendants = process.descendants().toList();
+                process.destroyForcibly();
+                descendants.forEach(ProcessHandle::destroyForcibly);
+            }
         }
         if (process.exitValue() != 0) {
-            throw new IOException(program + " ended with status " + process.exitValue());
+            throw new DeliveryException(Kind.FAILED, "it exited with status " + process.exitValue());
+        }
+    }
+
+    private Process start(Notification notification) throws DeliveryException {
+        try {
+            ProcessBuilder builder = ChildProcesses.builder(
+                            List.of(program, notification.event().line()))
+                    .redirectInput(NOTHING)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .redirectError(ProcessBuilder.Redirect.DISCARD);
+            notification
+                    .fields()
+                    .forEach((name, value) ->
+                            builder.environment().put("CAROUSEL_" + name.toUpperCase(Locale.ROOT), value.toString()));
+            return builder.start();
+        } catch (IOException e) {
+            // A setting with arguments is a common mistake, and they may contain a secret.
+            String reason = String.valueOf(e.getMessage()).replace(program, program.replaceFirst("(?s)\\s.*", " ..."));
+            throw new DeliveryException(
+                    Kind.UNAVAILABLE, reason + "; command must name an executable file, without arguments");
         }
     }
 }

@@ -1,14 +1,19 @@
 package carousel.service.notify.internal;
 
-import java.io.IOException;
+import carousel.service.notify.internal.DeliveryException.Kind;
 import org.freedesktop.dbus.connections.impl.DBusConnection;
 import org.freedesktop.dbus.connections.impl.DBusConnectionBuilder;
 import org.freedesktop.dbus.exceptions.DBusException;
+import org.freedesktop.dbus.exceptions.DBusExecutionException;
+import org.freedesktop.dbus.interfaces.DBus;
 import org.freedesktop.dbus.types.UInt32;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Signals on D-Bus, as {@code corosync-notifyd} sends them. The original sends changes of links by the name of quorum's; here they have a name of their own. */
 final class DbusReceiver implements Receiver {
+    private static final Logger LOG = LoggerFactory.getLogger("NOTIFY");
     private static final String NAME = "org.corosync";
     private static final String PATH = "/org/corosync";
 
@@ -22,24 +27,25 @@ final class DbusReceiver implements Receiver {
     }
 
     @Override
-    public synchronized void tell(ClusterEvent event) throws IOException {
+    public void send(Notification notification) throws DeliveryException {
+        ClusterEvent event = notification.event();
+        DBusConnection bus = connect();
         try {
-            DBusConnection bus = connect();
             String localName = event.local().name();
             UInt32 localId = number(event.local().id());
             if (event instanceof ClusterEvent.Member member) {
-                send(
+                signal(
                         bus,
                         "NodeStateChange",
                         "suss",
-                        member.address(),
+                        member.name(),
                         number(member.node()),
                         member.address(),
                         member.state());
             } else if (event instanceof ClusterEvent.Quorum quorum) {
-                send(bus, "QuorumStateChange", "sus", localName, localId, quorum.state());
+                signal(bus, "QuorumStateChange", "sus", localName, localId, quorum.state());
             } else if (event instanceof ClusterEvent.Application application) {
-                send(
+                signal(
                         bus,
                         "ConnectionStateChange",
                         "suss",
@@ -48,7 +54,7 @@ final class DbusReceiver implements Receiver {
                         application.application(),
                         application.state());
             } else if (event instanceof ClusterEvent.Link link) {
-                send(
+                signal(
                         bus,
                         "LinkStateChange",
                         "suuus",
@@ -58,28 +64,44 @@ final class DbusReceiver implements Receiver {
                         number(link.link()),
                         link.state());
             }
-        } catch (DBusException
-                | RuntimeException
-                | LinkageError e) { // the library asks the JDK for modules that not all have
+            // Signals are not acknowledged, but the bus answers this call only after it has read the signal.
+            bus.getRemoteObject("org.freedesktop.DBus", "/org/freedesktop/DBus", DBus.class)
+                    .GetId();
+        } catch (DBusException | RuntimeException e) {
             close();
-            throw new IOException("D-Bus: " + e.getMessage(), e);
+            throw new DeliveryException(Kind.FAILED, "the bus did not accept the signal: " + e.getMessage());
         }
     }
 
-    private DBusConnection connect() throws DBusException {
+    private DBusConnection connect() throws DeliveryException {
         DBusConnection present = connection;
-        if (present == null || !present.isConnected()) {
+        if (present != null && present.isConnected()) {
+            return present;
+        }
+        close();
+        try {
             DBusConnectionBuilder builder = address.isEmpty()
                     ? DBusConnectionBuilder.forSystemBus()
                     : DBusConnectionBuilder.forAddress(address);
             present = builder.withShared(false).build();
-            connection = present;
-            present.requestBusName(NAME);
+        } catch (DBusException | RuntimeException | LinkageError e) { // the library needs optional modules of the JDK
+            throw new DeliveryException(Kind.UNAVAILABLE, "cannot connect to the bus: " + e.getMessage());
         }
+        connection = present;
+        requestName(present);
         return present;
     }
 
-    private static void send(DBusConnection bus, String member, String signature, Object... values)
+    /** Only listeners that match on the sender need the name. The standard policy of the system bus denies it, but allows the signals. */
+    private static void requestName(DBusConnection bus) {
+        try {
+            bus.requestBusName(NAME);
+        } catch (DBusException | DBusExecutionException e) {
+            LOG.debug("Signals are sent without the bus name {}: {}", NAME, e.getMessage());
+        }
+    }
+
+    private static void signal(DBusConnection bus, String member, String signature, Object... values)
             throws DBusException {
         bus.sendMessage(bus.getMessageFactory().createSignal(null, PATH, NAME, member, signature, values));
     }
@@ -89,7 +111,7 @@ final class DbusReceiver implements Receiver {
     }
 
     @Override
-    public synchronized void close() {
+    public void close() {
         DBusConnection present = connection;
         connection = null;
         if (present != null) {

@@ -11,7 +11,7 @@ final class LogReceiver implements Receiver {
     private static final Marker NOTICE = MarkerFactory.getMarker("notice");
 
     @Override
-    public void tell(ClusterEvent event) {
-        LOG.info(NOTICE, "{}", event.line());
+    public void send(Notification notification) {
+        LOG.info(NOTICE, "{}", notification.event().line());
     }
 }

@@ -7,10 +7,20 @@ import carousel.api.quorum.Quorum;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -23,30 +33,65 @@ import org.slf4j.LoggerFactory;
 @Component(
         service = {},
         immediate = true,
-        configurationPid = "carousel.notify",
+        configurationPid = NotifySettings.PID,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class NotifyComponent {
     private static final Logger LOG = LoggerFactory.getLogger("NOTIFY");
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
+    private static final long IDLE_THREAD_SECONDS = 60;
+
+    /** The last sequence number of each receiver. It is static because DS replaces the component when the settings change. */
+    private static final Map<String, AtomicLong> SEQUENCES = new ConcurrentHashMap<>();
+
+    /** @param kind the name of the receiver in the settings */
+    private record Subscription(String kind, Outbox outbox) {}
 
     private final NotifySettings settings;
     private final Cmap cmap;
     private final Quorum quorum;
+    private final EngineBoots engineBoots;
+
+    /** Keeps file access and name lookups off the event loop. Tasks that arrive after the shutdown are discarded. */
+    private final ExecutorService executor = new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            IDLE_THREAD_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            NotifyComponent::newThread,
+            new ThreadPoolExecutor.DiscardPolicy());
 
     // Guarded by this.
-    private final List<Outbox> outboxes = new ArrayList<>();
+    private final List<Subscription> subscriptions = new ArrayList<>();
     private @Nullable ClusterWatch watch;
     private boolean isClosed;
 
     /** Called by DS, while a node runs. */
     @Activate
     public NotifyComponent(
-            Map<String, Object> properties, @Reference Node node, @Reference Cmap cmap, @Reference Quorum quorum) {
+            BundleContext context,
+            Map<String, Object> properties,
+            @Reference Node node,
+            @Reference Cmap cmap,
+            @Reference Quorum quorum) {
         this.settings = NotifySettings.of(properties);
         this.cmap = cmap;
         this.quorum = quorum;
+        String state = context.getProperty("carousel.state");
+        this.engineBoots = new EngineBoots(
+                state == null
+                        ? context.getDataFile(EngineBoots.FILE_NAME).toPath()
+                        : Path.of(state, EngineBoots.FILE_NAME),
+                InstantSource.system());
         settings.problems().forEach(problem -> LOG.error("etc/carousel.notify.cfg: {}.", problem));
-        var unused = node.configuration().thenAccept(this::begin);
+        var unused = node.configuration().thenAccept(configuration -> executor.execute(() -> begin(configuration)));
+    }
+
+    private static Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, "carousel-notify");
+        thread.setDaemon(true);
+        thread.setUncaughtExceptionHandler((failed, e) -> LOG.error("Notifications could not be started.", e));
+        return thread;
     }
 
     private synchronized void begin(ClusterConfiguration configuration) {
@@ -54,42 +99,55 @@ public final class NotifyComponent {
             return;
         }
         LocalNode local = new LocalNode(hostName(), configuration.local().nodeId());
-        if (settings.isLogged()) {
-            outboxes.add(new Outbox("log", new LogReceiver()));
-        }
-        if (settings.isPrinted()) {
-            outboxes.add(new Outbox("stdout", new OutputReceiver()));
-        }
-        if (settings.hasTraps()) {
-            settings.managers().forEach(manager -> addManager(local, manager));
-        }
-        if (!settings.dbus().isEmpty()) {
-            outboxes.add(new Outbox("dbus", new DbusReceiver(settings.dbus().equals("system") ? "" : settings.dbus())));
-        }
-        if (settings.webhook() != null) {
-            outboxes.add(new Outbox("webhook", new WebhookReceiver(settings.webhook(), settings.secret())));
-        }
-        if (!settings.command().isEmpty()) {
-            outboxes.add(new Outbox("command", new CommandReceiver(settings.command())));
-        }
-        List<Outbox> all = List.copyOf(outboxes);
-        watch = new ClusterWatch(cmap, quorum, local, event -> all.forEach(outbox -> outbox.add(event)));
+        subscribeReceivers(local);
+        List<Subscription> all = List.copyOf(subscriptions);
+        HostNames names = new HostNames(
+                settings.looksUpNames() ? HostNames::reverseLookup : UnaryOperator.identity(),
+                executor,
+                HostNames.DEFAULT_TIMEOUT);
+        watch = new ClusterWatch(
+                cmap,
+                quorum,
+                local,
+                names::of,
+                executor,
+                (event, time) -> all.stream()
+                        .filter(subscription -> settings.selects(subscription.kind(), event.type()))
+                        .forEach(subscription -> subscription.outbox().add(event, time)));
     }
 
-    private void addManager(LocalNode local, NotifySettings.Manager manager) {
-        try {
-            outboxes.add(new Outbox(
-                    "snmp " + manager.host(),
-                    new SnmpReceiver(
-                            local,
-                            manager.host(),
-                            manager.port(),
-                            settings.community(),
-                            settings.user(),
-                            settings.isInform())));
-        } catch (IOException e) {
-            LOG.error("No traps for {}: {}", manager.host(), e.getMessage());
+    private void subscribeReceivers(LocalNode local) {
+        if (settings.isLogged()) {
+            subscribe("log", "", new LogReceiver());
         }
+        if (settings.isPrinted()) {
+            subscribe("stdout", "", new OutputReceiver());
+        }
+        if (settings.hasTraps()) {
+            for (NotifySettings.Manager manager :
+                    new LinkedHashSet<>(settings.snmp().managers())) {
+                subscribe(
+                        "snmp",
+                        " " + manager.host() + ":" + manager.port(),
+                        new SnmpReceiver(local, manager, settings.snmp(), engineBoots));
+            }
+        }
+        if (!settings.dbus().isEmpty()) {
+            subscribe("dbus", "", new DbusReceiver(settings.dbus().equals("system") ? "" : settings.dbus()));
+        }
+        if (settings.webhook() != null) {
+            subscribe("webhook", "", new WebhookReceiver(settings.webhook(), settings.secret()));
+        }
+        if (!settings.command().isEmpty()) {
+            subscribe("command", "", new CommandReceiver(settings.command(), CommandReceiver.DEFAULT_TIMEOUT));
+        }
+    }
+
+    private void subscribe(String kind, String nameSuffix, Receiver receiver) {
+        String name = kind + nameSuffix;
+        AtomicLong sequence = SEQUENCES.computeIfAbsent(name, key -> new AtomicLong());
+        subscriptions.add(new Subscription(
+                kind, new Outbox(name, receiver, sequence::incrementAndGet, Outbox.Timing.DEFAULT, LOG)));
     }
 
     /** As gethostname(2) has it, which the original tells. */
@@ -108,6 +166,7 @@ public final class NotifyComponent {
         if (watch != null) {
             watch.close();
         }
-        outboxes.forEach(Outbox::close);
+        executor.shutdown();
+        subscriptions.forEach(subscription -> subscription.outbox().close());
     }
 }

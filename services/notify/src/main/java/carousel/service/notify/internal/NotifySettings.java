@@ -4,58 +4,68 @@ import carousel.text.SettingsFile;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code etc/carousel.notify.cfg}, as people save it: with a byte-order mark, and with blanks behind values.
+ * The settings in {@code etc/carousel.notify.cfg}.
  *
- * @param isLogged whether the node's log has each event
- * @param isPrinted whether standard output has each event
- * @param managers who is sent traps: a host, or host and port
- * @param community what traps of version 2c begin with
- * @param user for traps of version 3; null for version 2c
- * @param isInform whether managers have to answer
- * @param dbus the bus that is sent signals: {@code system}, an address, or empty for none
- * @param webhook the address that is sent each event, null for none
- * @param secret signs what is sent there, empty for none
+ * @param isLogged whether events go to the node's log
+ * @param isPrinted whether events go to standard output
+ * @param dbus the bus for signals: {@code system}, an address, or empty for none
+ * @param webhook the URL that events are posted to, null for none
+ * @param secret signs the posted events, empty for none
  * @param command the program that is run for each event, empty for none
- * @param problems what is wrong with the file, a sentence each; the rest holds
+ * @param events the selected event types, for each of {@link #RECEIVERS}
+ * @param looksUpNames whether the addresses of members are resolved to host names
+ * @param problems a message for each mistake in the file, without secrets; the other settings still apply
  */
 record NotifySettings(
         boolean isLogged,
         boolean isPrinted,
-        List<Manager> managers,
-        String community,
-        @Nullable SnmpUser user,
-        boolean isInform,
+        Snmp snmp,
         String dbus,
         @Nullable URI webhook,
         String secret,
         String command,
+        Map<String, Set<EventType>> events,
+        boolean looksUpNames,
         List<String> problems) {
+    static final String PID = "carousel.notify";
+
     private static final int TRAP_PORT = 162;
     private static final int MAX_PORT = 65_535;
 
     /** What SNMP asks of a password. */
     private static final int SHORTEST_PASSWORD = 8;
 
-    private static final Set<String> KEYS = new TreeSet<>(Set.of(
-            "log",
-            "stdout",
-            "snmp.managers",
-            "snmp.community",
-            "snmp.user",
-            "snmp.authentication",
-            "snmp.privacy",
-            "snmp.inform",
-            "dbus",
-            "webhook",
-            "webhook.secret",
-            "command"));
+    private static final List<String> RECEIVERS = List.of("log", "stdout", "snmp", "dbus", "webhook", "command");
+
+    private static final List<String> KEYS = Stream.concat(
+                    RECEIVERS.stream().map(receiver -> receiver + ".events"),
+                    Stream.of(
+                            "log",
+                            "stdout",
+                            "snmp.managers",
+                            "snmp.community",
+                            "snmp.user",
+                            "snmp.authentication",
+                            "snmp.privacy",
+                            "snmp.inform",
+                            "dbus",
+                            "webhook",
+                            "webhook.secret",
+                            "command",
+                            "events",
+                            "dns.lookup"))
+            .toList();
 
     /** Where traps go. */
     record Manager(String host, int port) {}
@@ -63,35 +73,72 @@ record NotifySettings(
     /** Who sends traps of version 3, with passwords for SHA-256 and AES-128. */
     record SnmpUser(String name, String authentication, String privacy) {}
 
+    /**
+     * The keys {@code snmp.*}.
+     *
+     * @param community for version 2c
+     * @param user for version 3; null for version 2c
+     * @param isInform whether managers have to acknowledge each event
+     */
+    record Snmp(
+            List<Manager> managers,
+            String community,
+            @Nullable SnmpUser user,
+            boolean isInform) {}
+
     static NotifySettings of(Map<String, ?> properties) {
         List<String> problems = new ArrayList<>();
         Map<String, String> texts = SettingsFile.texts(properties);
-        texts.keySet().forEach(key -> {
-            if (!KEYS.contains(key)) {
-                problems.add("the key \"" + key + "\" is unknown, those are " + String.join(", ", KEYS));
-            }
-        });
+        texts.keySet().stream()
+                .filter(key -> !KEYS.contains(key))
+                .forEach(key -> problems.add(SettingsFile.unknownKey(key, KEYS)));
         return new NotifySettings(
-                isYes(texts, "log", true, problems),
-                isYes(texts, "stdout", false, problems),
-                managers(texts.getOrDefault("snmp.managers", ""), problems),
-                texts.getOrDefault("snmp.community", "public"),
-                user(texts, problems),
-                isYes(texts, "snmp.inform", false, problems),
+                SettingsFile.flag(texts, "log", true, problems::add),
+                SettingsFile.flag(texts, "stdout", false, problems::add),
+                new Snmp(
+                        managers(texts.getOrDefault("snmp.managers", ""), problems),
+                        texts.getOrDefault("snmp.community", "public"),
+                        user(texts, problems),
+                        SettingsFile.flag(texts, "snmp.inform", false, problems::add)),
                 texts.getOrDefault("dbus", ""),
                 webhook(texts.getOrDefault("webhook", ""), problems),
                 texts.getOrDefault("webhook.secret", ""),
                 texts.getOrDefault("command", ""),
+                events(texts, problems),
+                SettingsFile.flag(texts, "dns.lookup", true, problems::add),
                 problems);
     }
 
-    private static boolean isYes(Map<String, String> texts, String key, boolean standard, List<String> problems) {
-        String text = texts.getOrDefault(key, "");
-        if (!text.isEmpty() && !text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
-            problems.add(key + " is " + text + ", expected true or false");
-            return standard;
+    /** Returns whether a kind of receiver, such as {@code webhook}, gets events of this type. */
+    boolean selects(String receiver, EventType type) {
+        // COROSYNC-MIB has a trap for applications, but corosync-notifyd never sends it.
+        return events.getOrDefault(receiver, Set.of()).contains(type)
+                && !(receiver.equals("snmp") && type == EventType.APPLICATION);
+    }
+
+    private static Map<String, Set<EventType>> events(Map<String, String> texts, List<String> problems) {
+        Set<EventType> common = types(texts, "events", EnumSet.allOf(EventType.class), problems);
+        Map<String, Set<EventType>> events = new HashMap<>();
+        RECEIVERS.forEach(receiver -> events.put(receiver, types(texts, receiver + ".events", common, problems)));
+        return events;
+    }
+
+    /** A list with a mistake is ignored as a whole, so that a misspelt type is not lost. */
+    private static Set<EventType> types(
+            Map<String, String> texts, String key, Set<EventType> defaults, List<String> problems) {
+        List<String> labels =
+                Arrays.stream(EventType.values()).map(EventType::label).toList();
+        Set<EventType> types = EnumSet.noneOf(EventType.class);
+        for (String word : texts.getOrDefault(key, "").split("[\\s,]+", -1)) {
+            if (labels.contains(word)) {
+                types.add(EventType.valueOf(word.toUpperCase(Locale.ROOT)));
+            } else if (!word.isEmpty()) {
+                problems.add(
+                        key + " is ignored because it has \"" + word + "\", expected " + String.join(", ", labels));
+                return defaults;
+            }
         }
-        return text.isEmpty() ? standard : Boolean.parseBoolean(text);
+        return types.isEmpty() ? defaults : types;
     }
 
     private static List<Manager> managers(String text, List<String> problems) {
@@ -101,8 +148,9 @@ record NotifySettings(
             if (manager != null) {
                 managers.add(manager);
             } else if (!word.isEmpty()) {
-                problems.add(
-                        "snmp.managers has \"" + word + "\", expected a host, or host:port; [address]:port for IPv6");
+                String withoutCommunity = word.replaceFirst(".*@", "...@");
+                problems.add("snmp.managers has \"" + withoutCommunity
+                        + "\", expected a host, or host:port; [address]:port for IPv6");
             }
         }
         return managers;
@@ -111,7 +159,7 @@ record NotifySettings(
     private static @Nullable Manager manager(String word) {
         int colon = word.lastIndexOf(':');
         boolean isBareIpv6 = colon != word.indexOf(':') && !word.startsWith("[");
-        if (word.isEmpty()) {
+        if (word.isEmpty() || word.contains("@")) {
             return null;
         }
         if (colon < 0 || isBareIpv6 || word.endsWith("]")) {
@@ -144,18 +192,19 @@ record NotifySettings(
         }
         try {
             URI address = new URI(text);
-            if (text.matches("https?://.*") && address.getHost() != null) {
+            if (text.matches("https?://.*") && address.getHost() != null && address.getPort() <= MAX_PORT) {
                 return address;
             }
         } catch (URISyntaxException e) {
-            // told below
+            // Reported below. The message of the exception quotes the URL.
         }
-        problems.add("webhook is \"" + text + "\", expected an address with http or https");
+        problems.add("webhook is not a valid http or https URL (its value is not shown because it may be a secret)");
         return null;
     }
 
     /** Whether traps can be sent: a user without passwords would send what nobody accepts. */
     boolean hasTraps() {
-        return !managers.isEmpty() && (user == null || !user.privacy().isEmpty());
+        SnmpUser user = snmp.user();
+        return !snmp.managers().isEmpty() && (user == null || !user.privacy().isEmpty());
     }
 }

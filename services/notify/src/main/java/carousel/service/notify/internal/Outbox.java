@@ -1,106 +1,267 @@
 package carousel.service.notify.internal;
 
-import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.concurrent.TimeUnit;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import carousel.service.notify.internal.Backlog.Entry;
+import carousel.service.notify.internal.DeliveryException.Kind;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** What waits for one receiver: in order, tried again until it has got there. A thread of its own, so that a slow receiver holds up nobody. */
+/**
+ * Delivers events to one receiver in order, on a thread of its own, so that a slow receiver delays no other.
+ *
+ * <p>Some failures, such as HTTP status 500, do not show whether the receiver is down or cannot handle this one event. The outbox then offers later events as well.
+ * If those fail too, it keeps everything. If the receiver accepts one, the earlier events get a last attempt and are dropped if that fails.
+ */
 final class Outbox implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger("NOTIFY");
+    private static final int MAX_LATER_EVENTS_PER_RETRY = 16;
+    private static final int MAX_REASONS_PER_OUTAGE = 8;
+    private static final long CLOSE_TIMEOUT_MILLIS = 2000;
 
-    /** The events of a bad day; the oldest go when there are more. */
-    static final int MOST_EVENTS = 10_000;
+    /**
+     * The delays between attempts.
+     *
+     * @param exclusiveMillis how long only the oldest event is retried before later events are offered
+     */
+    record Timing(long minBackoffMillis, long maxBackoffMillis, long exclusiveMillis) {
+        static final Timing DEFAULT = new Timing(250, 10_000, 3000);
+    }
 
-    private static final long SHORTEST_PAUSE_MILLIS = 250;
-    private static final long LONGEST_PAUSE_MILLIS = 10_000;
+    private enum Result {
+        ACCEPTED,
+        DROPPED,
+        FAILED,
+        UNAVAILABLE
+    }
 
     private final String name;
     private final Receiver receiver;
+    private final LongSupplier sequence;
+    private final Timing timing;
+    private final Logger log;
     private final Thread thread;
 
     // Guarded by this.
-    private final Deque<ClusterEvent> waiting = new ArrayDeque<>();
-    private long lost;
+    private final Backlog backlog = new Backlog();
+    private final FeedbackGuard feedback = new FeedbackGuard();
+    private long overflowCount;
+    private final Set<String> loggedFailures = new HashSet<>();
+    private boolean isFeedbackLogged;
+    private boolean hasDroppedSinceIdle;
     private boolean isClosed;
 
-    /** @param name how the receiver is called in the log */
-    Outbox(String name, Receiver receiver) {
+    /**
+     * Starts the thread.
+     *
+     * @param name the receiver's name in the log
+     * @param sequence returns the next sequence number
+     */
+    Outbox(String name, Receiver receiver, LongSupplier sequence, Timing timing, Logger log) {
         this.name = name;
         this.receiver = receiver;
+        this.sequence = sequence;
+        this.timing = timing;
+        this.log = log;
         this.thread = new Thread(this::run, "carousel-notify-" + name);
         thread.setDaemon(true);
         thread.start();
     }
 
-    synchronized void add(ClusterEvent event) {
-        if (waiting.size() == MOST_EVENTS) {
-            waiting.removeFirst();
-            lost++;
+    /** Queues an event. Never waits for the receiver. */
+    synchronized void add(ClusterEvent event, Instant time) {
+        long nowNanos = System.nanoTime();
+        boolean mayBeFeedback = false;
+        if (receiver.mayQueryNode() && event instanceof ClusterEvent.Application application) {
+            mayBeFeedback = feedback.observe(application, nowNanos);
+            if (mayBeFeedback && feedback.belongsToReceiver(application.program())) {
+                skipFeedback(application.program());
+                return;
+            }
         }
-        waiting.addLast(event);
+        Notification notification = new Notification(event, time, nowNanos, sequence.getAsLong());
+        if (backlog.add(new Entry(notification, mayBeFeedback)) && overflowCount++ == 0) {
+            log.warn("{} has a backlog of {} events, so the oldest are being dropped.", name, Backlog.MAX_EVENTS);
+        }
         notifyAll();
     }
 
-    private synchronized ClusterEvent first() throws InterruptedException {
-        while (waiting.isEmpty()) {
-            wait();
-        }
-        return waiting.getFirst();
-    }
-
-    /** The event has got there; meanwhile it may have gone for want of room. */
-    private synchronized void told(ClusterEvent event) {
-        if (lost > 0) {
-            LOG.warn("{} was not told of {} events, since it was away for too long", name, lost);
-            lost = 0;
-        }
-        if (waiting.peekFirst() == event) { // the very object
-            waiting.removeFirst();
+    private void skipFeedback(String program) {
+        backlog.removeIf(entry -> entry.mayBeFeedback
+                && entry.notification.event() instanceof ClusterEvent.Application queued
+                && queued.program().equals(program));
+        if (!isFeedbackLogged) {
+            isFeedbackLogged = true;
+            log.info("{} runs {} when it handles an event. It is not notified of those connections.", name, program);
         }
     }
 
     private void run() {
-        try {
-            long pauseMillis = SHORTEST_PAUSE_MILLIS;
+        try (receiver) {
+            long backoffMillis = timing.minBackoffMillis();
             while (true) {
-                ClusterEvent event = first();
-                try {
-                    receiver.tell(event);
-                    told(event);
-                    pauseMillis = SHORTEST_PAUSE_MILLIS;
-                } catch (IOException e) {
-                    if (pauseMillis == SHORTEST_PAUSE_MILLIS) {
-                        LOG.warn("{} cannot be told of events, and is tried again: {}", name, e.getMessage());
-                    }
-                    rest(pauseMillis);
-                    pauseMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS);
+                Entry oldest = awaitOldest();
+                Result result = attempt(oldest);
+                if (result == Result.FAILED && mayBeOvertaken(oldest)) {
+                    result = offerLaterEvents();
+                }
+                if (result == Result.ACCEPTED || result == Result.DROPPED) {
+                    backoffMillis = timing.minBackoffMillis();
+                } else {
+                    backOff(backoffMillis, result == Result.FAILED);
+                    backoffMillis = Math.min(2 * backoffMillis, timing.maxBackoffMillis());
                 }
             }
         } catch (InterruptedException e) {
-            LOG.debug("Nobody tells {} any more", name);
+            log.debug("The delivery of events to {} has stopped.", name);
         }
     }
 
-    private synchronized void rest(long millis) throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-        for (long left = end - System.nanoTime(); left > 0 && !isClosed; left = end - System.nanoTime()) {
-            TimeUnit.NANOSECONDS.timedWait(this, left);
+    private synchronized Entry awaitOldest() throws InterruptedException {
+        while (!isClosed) {
+            Entry oldest = backlog.oldest();
+            if (oldest == null) {
+                hasDroppedSinceIdle = false;
+                wait();
+            } else if (!awaitFeedbackPause()) {
+                return oldest;
+            }
+        }
+        throw new InterruptedException(); // a library may have swallowed the interrupt
+    }
+
+    /** Returns whether it had to wait, in which case the backlog may have changed. */
+    private synchronized boolean awaitFeedbackPause() throws InterruptedException {
+        long pauseNanos = feedback.remainingPauseNanos(System.nanoTime());
+        NANOSECONDS.timedWait(this, pauseNanos);
+        return pauseNanos > 0;
+    }
+
+    /** After a drop the time in the queue counts too, or the delays of several bad events would add up. */
+    private synchronized boolean mayBeOvertaken(Entry entry) {
+        long sinceNanos = hasDroppedSinceIdle ? entry.notification.queuedNanos() : entry.firstFailureNanos;
+        return System.nanoTime() - sinceNanos >= MILLISECONDS.toNanos(timing.exclusiveMillis());
+    }
+
+    /** Offers the events that were never tried, or else a single one, so that a receiver that is down gets few requests. */
+    private Result offerLaterEvents() throws InterruptedException {
+        Result result = Result.FAILED;
+        for (int count = 0; count < MAX_LATER_EVENTS_PER_RETRY && result == Result.FAILED; count++) {
+            Entry later = awaitLeastTried();
+            if (later == null || (count > 0 && later.failures > 0)) {
+                break;
+            }
+            result = attempt(later);
+        }
+        return result;
+    }
+
+    private synchronized @Nullable Entry awaitLeastTried() throws InterruptedException {
+        while (awaitFeedbackPause()) {
+            // A new event ends the wait, but not the pause.
+        }
+        return isClosed ? null : backlog.leastTried();
+    }
+
+    private Result attempt(Entry entry) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        synchronized (this) {
+            feedback.deliveryStarted();
+        }
+        try {
+            receiver.send(entry.notification);
+            return accepted(entry);
+        } catch (DeliveryException e) {
+            return failed(entry, e, startNanos);
+        } catch (RuntimeException e) {
+            // The message of a library's exception may quote a secret.
+            return failed(entry, new DeliveryException(Kind.FAILED, e.getClass().getName()), startNanos);
         }
     }
 
-    /** What has not got there by now is lost. */
+    private synchronized Result accepted(Entry entry) {
+        feedback.deliveryEnded(System.nanoTime(), true);
+        backlog.accepted(entry);
+        if (!loggedFailures.isEmpty()) {
+            loggedFailures.clear();
+            log.info("{} is accepting events again.", name);
+        }
+        if (overflowCount > 0) {
+            log.warn("Dropped {} events for {} because its backlog was full.", overflowCount, name);
+            overflowCount = 0;
+        }
+        return Result.ACCEPTED;
+    }
+
+    private synchronized Result failed(Entry entry, DeliveryException failure, long startNanos) {
+        Kind kind = failure.kind();
+        feedback.deliveryEnded(System.nanoTime(), kind == Kind.REJECTED || kind == Kind.FAILED);
+        if (kind == Kind.REJECTED || (kind != Kind.UNAVAILABLE && entry.isOvertaken)) {
+            backlog.remove(entry);
+            hasDroppedSinceIdle = true;
+            log.warn(
+                    "Dropped event {} ({}) for {}: {}.",
+                    entry.notification.sequence(),
+                    entry.notification.event().line(),
+                    name,
+                    failure.getMessage());
+            return Result.DROPPED;
+        }
+        if (!isClosed
+                && loggedFailures.size() < MAX_REASONS_PER_OUTAGE
+                && loggedFailures.add(String.valueOf(failure.getMessage()))) {
+            log.warn("Cannot deliver events to {}: {}. They stay queued and are retried.", name, failure.getMessage());
+        }
+        if (kind == Kind.UNAVAILABLE) {
+            backlog.forgetOvertaking();
+            return Result.UNAVAILABLE;
+        }
+        if (entry.failures++ == 0) {
+            entry.firstFailureNanos = startNanos;
+        }
+        return Result.FAILED;
+    }
+
+    /** @param endsForNewEvent whether an event that was never tried reduces the delay to the minimum */
+    private synchronized void backOff(long millis, boolean endsForNewEvent) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        while (!isClosed) {
+            long delayMillis = endsForNewEvent && hasUntriedEventToOffer() ? timing.minBackoffMillis() : millis;
+            long leftNanos = startNanos + MILLISECONDS.toNanos(delayMillis) - System.nanoTime();
+            if (leftNanos <= 0) {
+                return;
+            }
+            NANOSECONDS.timedWait(this, leftNanos);
+        }
+    }
+
+    private boolean hasUntriedEventToOffer() {
+        Entry oldest = backlog.oldest();
+        Entry later = backlog.leastTried();
+        return oldest != null && later != null && later.failures == 0 && mayBeOvertaken(oldest);
+    }
+
+    /** Drops the backlog, and waits up to two seconds for the thread to close the receiver. */
     @Override
     public void close() {
         synchronized (this) {
             isClosed = true;
-            if (!waiting.isEmpty()) {
-                LOG.warn("{} is not told of {} more events", name, waiting.size());
+            if (backlog.size() + overflowCount > 0) {
+                log.warn(
+                        "Dropped {} events for {} because notifications are stopping.",
+                        backlog.size() + overflowCount,
+                        name);
             }
         }
         thread.interrupt();
-        receiver.close();
+        try {
+            thread.join(CLOSE_TIMEOUT_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

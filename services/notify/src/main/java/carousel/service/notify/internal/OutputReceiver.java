@@ -13,7 +13,12 @@ final class OutputReceiver implements Receiver {
     private final OutputStream out = new FileOutputStream(FileDescriptor.out);
 
     @Override
-    public void tell(ClusterEvent event) throws IOException {
-        out.write(("[notice] " + event.line().replaceAll("\\p{Cc}", "?") + "\n").getBytes(UTF_8));
+    public void send(Notification notification) throws DeliveryException {
+        String line = notification.event().line().replaceAll("\\p{Cc}", "?");
+        try {
+            out.write(("[notice] " + line + "\n").getBytes(UTF_8));
+        } catch (IOException e) {
+            throw new DeliveryException(DeliveryException.Kind.UNAVAILABLE, "cannot write: " + e.getMessage());
+        }
     }
 }

@@ -1,15 +1,14 @@
 package carousel.service.notify.internal;
 
-import java.io.IOException;
-
-/** Somebody outside who is told of events. One thread tells, and may wait. */
+/** A destination for events. A single thread calls all methods, and they may block. */
 interface Receiver extends AutoCloseable {
-    /**
-     * Tells an event.
-     *
-     * @throws IOException when it has not got there; it is told again later
-     */
-    void tell(ClusterEvent event) throws IOException, InterruptedException;
+    /** Makes one attempt to deliver an event. */
+    void send(Notification notification) throws DeliveryException, InterruptedException;
+
+    /** Returns whether the receiver runs a user's code for each event, which may connect to the node. */
+    default boolean mayQueryNode() {
+        return false;
+    }
 
     @Override
     default void close() {}

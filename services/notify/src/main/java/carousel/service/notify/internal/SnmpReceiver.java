@@ -1,11 +1,13 @@
 package carousel.service.notify.internal;
 
+import carousel.service.notify.internal.DeliveryException.Kind;
 import carousel.service.notify.internal.NotifySettings.SnmpUser;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,14 +28,16 @@ import org.snmp4j.security.SecurityLevel;
 import org.snmp4j.security.SecurityProtocols;
 import org.snmp4j.security.USM;
 import org.snmp4j.security.UsmUser;
+import org.snmp4j.smi.Integer32;
+import org.snmp4j.smi.OID;
 import org.snmp4j.smi.OctetString;
 import org.snmp4j.smi.UdpAddress;
 import org.snmp4j.transport.DefaultUdpTransportMapping;
 
 /**
- * A manager who is sent traps, by version 2c, or by version 3 for a user. An inform is a trap that the manager answers: it is sent again until then.
+ * Sends traps or informs to an SNMP manager, in version 2c or, if there is a user, in version 3.
  *
- * <p>A manager of version 3 has to know who sends: the engine's id is that of Corosync's enterprise with the node's name in it, which the log tells.
+ * <p>COROSYNC-MIB has no objects for the time and the sequence number. They are sent as {@code sysUpTime} and as the request id.
  */
 final class SnmpReceiver implements Receiver {
     private static final Logger LOG = LoggerFactory.getLogger("NOTIFY");
@@ -44,47 +48,30 @@ final class SnmpReceiver implements Receiver {
 
     private static final int MAX_TEXT_BYTES = 27;
 
-    private final String host;
-    private final int port;
-    private final String community;
-    private final @Nullable SnmpUser user;
-    private final boolean isInform;
-    private final byte[] engineId;
-    private final long beganNanos = System.nanoTime();
-    private final Snmp snmp;
+    private static final Map<OID, String> REPORTS = Map.of(
+            SnmpConstants.usmStatsUnknownUserNames, "it does not know snmp.user under its own engine id",
+            SnmpConstants.usmStatsWrongDigests, "snmp.authentication is wrong",
+            SnmpConstants.usmStatsDecryptionErrors, "snmp.privacy is wrong",
+            SnmpConstants.usmStatsUnsupportedSecLevels, "the user has no authentication or privacy there");
 
-    /**
-     * @param host a name or number, looked up each time
-     * @param user for version 3; null for version 2c
-     * @param isInform whether the manager has to answer
-     */
-    SnmpReceiver(LocalNode local, String host, int port, String community, @Nullable SnmpUser user, boolean isInform)
-            throws IOException {
-        this.host = host;
-        this.port = port;
-        this.community = community;
-        this.user = user;
-        this.isInform = isInform;
+    private final NotifySettings.Manager manager;
+    private final NotifySettings.Snmp settings;
+    private final byte[] engineId;
+    private final IntSupplier engineBoots;
+    private final long beganNanos = System.nanoTime();
+    private @Nullable Snmp session;
+
+    /** @param engineBoots called on the receiver's thread, and only for version 3 */
+    SnmpReceiver(
+            LocalNode local, NotifySettings.Manager manager, NotifySettings.Snmp settings, IntSupplier engineBoots) {
+        this.manager = manager;
+        this.settings = settings;
         this.engineId = engineId(local.name());
-        MessageDispatcherImpl dispatcher = new MessageDispatcherImpl();
-        snmp = new Snmp(dispatcher, new DefaultUdpTransportMapping());
-        if (user == null) {
-            dispatcher.addMessageProcessingModel(new MPv2c());
-        } else {
-            SecurityProtocols protocols = new SecurityProtocols(SecurityProtocols.SecurityProtocolSet.maxCompatibility);
-            // grows with each start, as managers want it, without a file to keep it in
-            int boots = (int) TimeUnit.MILLISECONDS.toMinutes(System.currentTimeMillis());
-            USM usm = new USM(protocols, new OctetString(engineId), boots);
-            usm.addUser(new UsmUser(
-                    new OctetString(user.name()),
-                    AuthHMAC192SHA256.ID,
-                    new OctetString(user.authentication()),
-                    PrivAES128.ID,
-                    new OctetString(user.privacy())));
-            dispatcher.addMessageProcessingModel(new MPv3(usm));
+        this.engineBoots = engineBoots;
+        // For informs the manager's own engine id counts, and it is discovered (RFC 3414, 1.5.1 and 4).
+        if (settings.user() != null && !settings.isInform()) {
             LOG.info("SNMP version 3: the engine's id is 0x{}", HexFormat.of().formatHex(engineId));
         }
-        snmp.listen();
     }
 
     static byte[] engineId(String name) {
@@ -97,27 +84,80 @@ final class SnmpReceiver implements Receiver {
     }
 
     @Override
-    public void tell(ClusterEvent event) throws IOException {
-        if (event instanceof ClusterEvent.Application) {
-            return; // the MIB has a trap for it, which the original never sends
+    public void send(Notification notification) throws DeliveryException {
+        PDU pdu = settings.user() == null ? new PDU() : new ScopedPDU();
+        pdu.setType(settings.isInform() ? PDU.INFORM : PDU.NOTIFICATION);
+        pdu.setRequestID(new Integer32((int) (notification.sequence() & Integer.MAX_VALUE)));
+        SnmpTrap.fill(pdu, notification.event(), notification.queuedNanos() - beganNanos);
+        ResponseEvent<UdpAddress> result;
+        try {
+            result = session().send(pdu, target(new UdpAddress(InetAddress.getByName(manager.host()), manager.port())));
+        } catch (IOException e) {
+            throw new DeliveryException(Kind.UNAVAILABLE, "cannot send: " + e.getMessage());
         }
-        Target<UdpAddress> target = target(new UdpAddress(InetAddress.getByName(host), port));
-        PDU pdu = user == null ? new PDU() : new ScopedPDU();
-        pdu.setType(isInform ? PDU.INFORM : PDU.NOTIFICATION);
-        SnmpTrap.fill(pdu, event, System.nanoTime() - beganNanos);
-        ResponseEvent<UdpAddress> answer = snmp.send(pdu, target);
-        if (isInform && (answer == null || answer.getResponse() == null)) {
-            throw new IOException(host + ":" + port + " has not answered within " + ANSWER_MILLIS + " ms");
+        if (settings.isInform()) {
+            requireAcknowledgement(result == null ? null : result.getResponse());
         }
+    }
+
+    private void requireAcknowledgement(@Nullable PDU response) throws DeliveryException {
+        if (response == null || response.getType() != PDU.RESPONSE) {
+            close(); // forgets the manager's engine id and clock, which may change when it restarts
+            throw new DeliveryException(
+                    Kind.UNAVAILABLE,
+                    response == null
+                            ? "the manager did not respond within " + ANSWER_MILLIS + " ms"
+                            : "the manager sent a Report: " + reason(response));
+        }
+        if (response.getErrorStatus() != PDU.noError) {
+            throw new DeliveryException(
+                    response.getErrorStatus() == PDU.tooBig ? Kind.REJECTED : Kind.FAILED,
+                    "the manager responded with the error \"" + response.getErrorStatusText() + "\"");
+        }
+    }
+
+    private static String reason(PDU report) {
+        if (report.size() == 0) {
+            return "it gives no reason";
+        }
+        OID counter = report.get(0).getOid();
+        return REPORTS.getOrDefault(counter, counter.toDottedString());
+    }
+
+    private Snmp session() throws IOException {
+        if (session != null) {
+            return session;
+        }
+        MessageDispatcherImpl dispatcher = new MessageDispatcherImpl();
+        SnmpUser user = settings.user();
+        dispatcher.addMessageProcessingModel(user == null ? new MPv2c() : new MPv3(securityModel(user)));
+        Snmp opened = new Snmp(dispatcher, new DefaultUdpTransportMapping());
+        opened.listen();
+        session = opened;
+        return opened;
+    }
+
+    private USM securityModel(SnmpUser user) {
+        SecurityProtocols protocols = new SecurityProtocols(SecurityProtocols.SecurityProtocolSet.maxCompatibility);
+        USM usm = new USM(protocols, new OctetString(engineId), engineBoots.getAsInt());
+        usm.addUser(new UsmUser(
+                utf8(user.name()),
+                AuthHMAC192SHA256.ID,
+                utf8(user.authentication()),
+                PrivAES128.ID,
+                utf8(user.privacy())));
+        return usm;
     }
 
     private Target<UdpAddress> target(UdpAddress address) {
         Target<UdpAddress> target;
+        SnmpUser user = settings.user();
         if (user == null) {
-            target = new CommunityTarget<>(address, new OctetString(community));
+            target = new CommunityTarget<>(address, utf8(settings.community()));
             target.setVersion(SnmpConstants.version2c);
         } else {
-            target = new UserTarget<>(address, new OctetString(user.name()), engineId, SecurityLevel.AUTH_PRIV);
+            byte[] authoritativeId = settings.isInform() ? new byte[0] : engineId;
+            target = new UserTarget<>(address, utf8(user.name()), authoritativeId, SecurityLevel.AUTH_PRIV);
             target.setVersion(SnmpConstants.version3);
         }
         target.setTimeout(ANSWER_MILLIS);
@@ -125,10 +165,18 @@ final class SnmpReceiver implements Receiver {
         return target;
     }
 
+    private static OctetString utf8(String text) {
+        return new OctetString(text.getBytes(StandardCharsets.UTF_8));
+    }
+
     @Override
     public void close() {
+        Snmp present = session;
+        session = null;
         try {
-            snmp.close();
+            if (present != null) {
+                present.close();
+            }
         } catch (IOException e) {
             LOG.debug("A socket cannot be closed", e);
         }

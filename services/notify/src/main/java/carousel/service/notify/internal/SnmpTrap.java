@@ -30,7 +30,7 @@ final class SnmpTrap {
         pdu.add(new VariableBinding(SnmpConstants.sysUpTime, new TimeTicks(upNanos / NANOS_A_TICK & 0xffff_ffffL)));
         if (event instanceof ClusterEvent.Member member) {
             begin(pdu, "0.1");
-            add(pdu, NODE_NAME, new OctetString(member.address()));
+            add(pdu, NODE_NAME, new OctetString(member.name()));
             add(pdu, NODE_ID, number(member.node()));
             add(pdu, NODE_ADDRESS, new OctetString(member.address()));
             add(pdu, NODE_STATUS, new OctetString(member.state()));

@@ -1,17 +1,26 @@
 package carousel.service.notify.internal;
 
+import carousel.service.notify.internal.DeliveryException.Kind;
 import carousel.text.Json;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.HexFormat;
+import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An address that gets each event as JSON, by POST. With a secret the header {@value #SIGNATURE} proves who has sent it: HMAC-SHA256 over the body, as GitHub's
@@ -21,38 +30,98 @@ final class WebhookReceiver implements Receiver {
     static final String SIGNATURE = "X-Hub-Signature-256";
 
     private static final String HMAC = "HmacSHA256";
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
-    private static final int FIRST_OF_SUCCESS = 200;
-    private static final int BEHIND_SUCCESS = 300;
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
-    private final HttpClient client = HttpClient.newBuilder()
-            .connectTimeout(PATIENCE)
-            .version(HttpClient.Version.HTTP_1_1)
-            .build();
+    /** Shorter than the response timeout, which includes it, so that the two failures can be told apart. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(9);
 
+    private static final int REQUEST_TIMEOUT = 408;
+    private static final int TOO_MANY_REQUESTS = 429;
+
+    /** Any part of it may be a secret, so no message contains it. */
     private final URI address;
+
+    private final @Nullable String credentials;
     private final String secret;
+    private @Nullable HttpClient client;
 
     /** @param secret empty for none */
     WebhookReceiver(URI address, String secret) {
-        this.address = address;
+        String userInfo = address.getRawUserInfo();
+        this.address = userInfo == null
+                ? address
+                : URI.create(address.toString().replaceFirst(Pattern.quote(userInfo + "@"), ""));
+        this.credentials = address.getUserInfo();
         this.secret = secret;
     }
 
     @Override
-    public void tell(ClusterEvent event) throws IOException, InterruptedException {
-        byte[] body = Json.line(event.fields()).getBytes(StandardCharsets.UTF_8);
+    public boolean mayQueryNode() {
+        return true;
+    }
+
+    @Override
+    public void send(Notification notification) throws DeliveryException, InterruptedException {
+        int status = post(request(notification));
+        String reason = "it responded with status " + status;
+        switch (status / 100) {
+            case 2 -> {}
+            case 3 -> throw new DeliveryException(Kind.REJECTED, reason + ", and redirects are not followed");
+            case 4 ->
+                throw new DeliveryException(
+                        status == REQUEST_TIMEOUT || status == TOO_MANY_REQUESTS ? Kind.UNAVAILABLE : Kind.REJECTED,
+                        reason);
+            default -> throw new DeliveryException(Kind.FAILED, reason);
+        }
+    }
+
+    private HttpRequest request(Notification notification) {
+        byte[] body = Json.line(notification.fields()).getBytes(StandardCharsets.UTF_8);
         HttpRequest.Builder request = HttpRequest.newBuilder(address)
-                .timeout(PATIENCE)
+                .timeout(RESPONSE_TIMEOUT)
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofByteArray(body));
         if (!secret.isEmpty()) {
             request.header(SIGNATURE, "sha256=" + signature(body));
         }
-        int status = client.send(request.build(), HttpResponse.BodyHandlers.discarding())
-                .statusCode();
-        if (status < FIRST_OF_SUCCESS || status >= BEHIND_SUCCESS) {
-            throw new IOException(address + " answers with status " + status);
+        if (credentials != null) {
+            String pair = credentials.contains(":") ? credentials : credentials + ":";
+            request.header(
+                    "Authorization",
+                    "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8)));
+        }
+        return request.build();
+    }
+
+    /** Creates the client at the first event. That takes long, and events would be missed while the bundle starts. */
+    private HttpClient client() {
+        if (client == null) {
+            client = HttpClient.newBuilder()
+                    .connectTimeout(CONNECT_TIMEOUT)
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .build();
+        }
+        return client;
+    }
+
+    /** Returns the status. The body is not read, because the timeout does not cover it. */
+    private int post(HttpRequest request) throws DeliveryException, InterruptedException {
+        try {
+            HttpResponse<InputStream> response = client().send(request, HttpResponse.BodyHandlers.ofInputStream());
+            response.body().close();
+            return response.statusCode();
+        } catch (ConnectException | HttpConnectTimeoutException e) {
+            throw new DeliveryException(Kind.UNAVAILABLE, "cannot resolve its host or connect to it");
+        } catch (SSLHandshakeException e) {
+            throw new DeliveryException(
+                    Kind.UNAVAILABLE,
+                    "the TLS handshake failed; check that the JVM trusts the certificate and that it names the host");
+        } catch (HttpTimeoutException e) {
+            throw new DeliveryException(
+                    Kind.TIMED_OUT, "it did not respond within " + RESPONSE_TIMEOUT.toSeconds() + " s");
+        } catch (IOException e) {
+            throw new DeliveryException(
+                    Kind.FAILED, "it sent no valid response (" + e.getClass().getSimpleName() + ")");
         }
     }
 

@@ -6,9 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.service.notify.internal.NotifySettings.Manager;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NotifySettingsTest {
     @Test
@@ -26,15 +30,51 @@ class NotifySettingsTest {
                         new Manager("10.0.0.1", 1162),
                         new Manager("fd00::1", 162),
                         new Manager("[fd00::2]", 99)),
-                settings.managers());
+                settings.snmp().managers());
         assertEquals(URI.create("https://example.org/hook?a=b"), settings.webhook());
         assertTrue(settings.hasTraps());
+    }
+
+    private static List<EventType> selected(NotifySettings settings, String receiver) {
+        return Stream.of(EventType.values())
+                .filter(type -> settings.selects(receiver, type))
+                .toList();
+    }
+
+    @Test
+    void eachReceiverSelectsEventTypes() {
+        NotifySettings settings = NotifySettings.of(
+                Map.of("events", "node, quorum", "webhook.events", "link application", "command.events", "link qorum"));
+        assertEquals(List.of(EventType.NODE, EventType.QUORUM), selected(settings, "log"));
+        assertEquals(List.of(EventType.LINK, EventType.APPLICATION), selected(settings, "webhook"));
+        assertEquals(List.of(EventType.NODE, EventType.QUORUM), selected(settings, "command"));
+        assertEquals(
+                List.of("command.events is ignored because it has \"qorum\", expected node, quorum, link, application"),
+                settings.problems());
+
+        NotifySettings defaults = NotifySettings.of(Map.of());
+        assertEquals(List.of(EventType.values()), selected(defaults, "command"));
+        assertEquals(List.of(EventType.NODE, EventType.QUORUM, EventType.LINK), selected(defaults, "snmp"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "webhook, htps://ops:S3CRET@example.org/",
+        "webhook, https://example.org/S3CRET x",
+        "webhook, https://example.org:99999/S3CRET",
+        "snmp.managers, S3CRET@example.org",
+        "S3CRET, ''"
+    })
+    void problemDoesNotQuoteASecret(String key, String value) {
+        List<String> problems = new NotifySettingsValidator().validate(Map.of(key, value), Path.of("etc"));
+        assertEquals(1, problems.size(), problems::toString);
+        assertFalse(problems.get(0).contains("S3CRET"), problems::toString);
     }
 
     @Test
     void whatIsWrongIsSaidAndTheRestHolds() {
         NotifySettings settings = NotifySettings.of(Map.of(
-                "log", "yes",
+                "log", "perhaps",
                 "snmp.manager", "a",
                 "snmp.managers", "a:b c",
                 "snmp.user", "carousel",
@@ -42,7 +82,7 @@ class NotifySettingsTest {
                 "webhook", "example.org"));
         assertEquals(5, settings.problems().size(), settings.problems()::toString);
         assertTrue(settings.isLogged());
-        assertEquals(List.of(new Manager("c", 162)), settings.managers());
+        assertEquals(List.of(new Manager("c", 162)), settings.snmp().managers());
         assertFalse(settings.hasTraps(), "nobody would accept what a user without passwords sends");
     }
 }

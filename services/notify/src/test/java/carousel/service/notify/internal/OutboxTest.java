@@ -1,75 +1,169 @@
 package carousel.service.notify.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import java.io.IOException;
+import carousel.service.notify.internal.DeliveryException.Kind;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.Logger;
+import org.slf4j.event.EventRecordingLogger;
+import org.slf4j.event.SubstituteLoggingEvent;
+import org.slf4j.helpers.MessageFormatter;
+import org.slf4j.helpers.SubstituteLogger;
 
 @Timeout(60)
 class OutboxTest {
     private static final LocalNode LOCAL = new LocalNode("one", 1);
+    private static final Outbox.Timing QUICK = new Outbox.Timing(1, 2, 0);
 
-    private static ClusterEvent link(int number) {
-        return new ClusterEvent.Link(LOCAL, 2, number, true);
+    private final LinkedBlockingQueue<Long> accepted = new LinkedBlockingQueue<>();
+    private final LinkedBlockingQueue<SubstituteLoggingEvent> logged = new LinkedBlockingQueue<>();
+    private final Logger log = new EventRecordingLogger(new SubstituteLogger("NOTIFY", logged, false), logged);
+
+    private Outbox outbox(Receiver receiver) {
+        return new Outbox("test", receiver, new AtomicLong()::incrementAndGet, QUICK, log);
     }
 
-    @Test
-    void receiverThatWasAwayHearsAllInTheirOrder() throws InterruptedException {
-        LinkedBlockingQueue<ClusterEvent> heard = new LinkedBlockingQueue<>();
-        Receiver away = new Receiver() {
-            private int refusals;
-
-            @Override
-            public void tell(ClusterEvent event) throws IOException {
-                if (refusals < 3) {
-                    refusals++;
-                    throw new IOException("away");
-                }
-                heard.add(event);
-            }
-        };
-        try (Outbox outbox = new Outbox("test", away)) {
-            for (int i = 0; i < 10; i++) {
-                outbox.add(link(i));
-            }
-            for (int i = 0; i < 10; i++) {
-                assertEquals(link(i), heard.poll(30, TimeUnit.SECONDS));
+    /** Holds the outbox's lock, so that the first attempt finds all events queued. */
+    private static void add(Outbox outbox, int count) {
+        synchronized (outbox) {
+            for (int i = 0; i < count; i++) {
+                outbox.add(new ClusterEvent.Link(LOCAL, 2, 0, true), Instant.EPOCH);
             }
         }
     }
 
+    private List<Long> awaitAccepted(int count) throws InterruptedException {
+        List<Long> sequences = new ArrayList<>();
+        while (sequences.size() < count) {
+            sequences.add(accepted.take());
+        }
+        return sequences;
+    }
+
+    private String awaitLine(String prefix) throws InterruptedException {
+        while (true) {
+            SubstituteLoggingEvent event = logged.take();
+            String line = MessageFormatter.basicArrayFormat(event.getMessage(), event.getArgumentArray());
+            if (line.startsWith(prefix)) {
+                return line;
+            }
+        }
+    }
+
+    private static List<Long> range(long first, long last) {
+        return LongStream.rangeClosed(first, last).boxed().toList();
+    }
+
+    /** The receiver recovers during a backoff, that is, just before an attempt for the oldest event. */
+    @ParameterizedTest
+    @EnumSource(names = {"UNAVAILABLE", "FAILED", "TIMED_OUT"})
+    void receiverThatWasDownGetsAllEventsInOrder(Kind kind) throws InterruptedException {
+        AtomicInteger retries = new AtomicInteger();
+        try (Outbox outbox = outbox(notification -> {
+            if (notification.sequence() == 1) {
+                retries.incrementAndGet();
+            }
+            if (retries.get() < 20) {
+                throw new DeliveryException(kind, "down");
+            }
+            accepted.add(notification.sequence());
+        })) {
+            add(outbox, 40);
+            assertEquals(range(1, 40), awaitAccepted(40));
+        }
+    }
+
     @Test
-    void behindTheLimitTheOldestGo() throws InterruptedException {
+    void losesNothingIfTheReceiverRecoversAtALaterEvent() throws InterruptedException {
+        AtomicInteger attempts = new AtomicInteger();
+        try (Outbox outbox = outbox(notification -> {
+            if (attempts.incrementAndGet() < 3) {
+                throw new DeliveryException(Kind.FAILED, "down");
+            }
+            accepted.add(notification.sequence());
+        })) {
+            add(outbox, 4);
+            assertEquals(List.of(3L, 1L, 2L, 4L), awaitAccepted(4));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REJECTED", "FAILED", "TIMED_OUT"})
+    void badEventIsDroppedAndLogged(Kind kind) throws InterruptedException {
+        try (Outbox outbox = outbox(notification -> {
+            if (notification.sequence() == 2) {
+                throw new DeliveryException(kind, "bad");
+            }
+            accepted.add(notification.sequence());
+        })) {
+            add(outbox, 5);
+            assertEquals(List.of(1L, 3L, 4L, 5L), awaitAccepted(4));
+            assertEquals(
+                    "Dropped event 2 (one[1] link 0 to node 2 is now operational) for test: bad.",
+                    awaitLine("Dropped"));
+        }
+    }
+
+    @Test
+    void longRunOfBadEventsDoesNotBlockLaterOnes() throws InterruptedException {
+        try (Outbox outbox = outbox(notification -> {
+            if (notification.sequence() <= 100) {
+                throw new DeliveryException(Kind.FAILED, "bad");
+            }
+            accepted.add(notification.sequence());
+        })) {
+            add(outbox, 103);
+            assertEquals(range(101, 103), awaitAccepted(3));
+        }
+    }
+
+    @Test
+    void survivesAnUnexpectedExceptionWithoutLoggingItsMessage() throws InterruptedException {
+        CountDownLatch failures = new CountDownLatch(1);
+        Receiver receiver = notification -> {
+            if (notification.sequence() == 1) {
+                failures.countDown();
+                throw new IllegalArgumentException("https://example.org/S3CRET");
+            }
+            accepted.add(notification.sequence());
+        };
+        try (Outbox outbox = outbox(receiver)) {
+            add(outbox, 1);
+            failures.await();
+            add(outbox, 1);
+            assertEquals(List.of(2L), awaitAccepted(1));
+            assertFalse(awaitLine("Dropped event 1").contains("S3CRET"));
+        }
+    }
+
+    @Test
+    void dropsOldestEventsWhenFull() throws InterruptedException {
         CountDownLatch isFull = new CountDownLatch(1);
         CountDownLatch isBusy = new CountDownLatch(1);
-        LinkedBlockingQueue<ClusterEvent> heard = new LinkedBlockingQueue<>();
-        Receiver slow = event -> {
+        try (Outbox outbox = outbox(notification -> {
             isBusy.countDown();
             isFull.await();
-            heard.add(event);
-        };
-        try (Outbox outbox = new Outbox("test", slow)) {
-            outbox.add(link(0));
+            accepted.add(notification.sequence());
+        })) {
+            add(outbox, 1);
             isBusy.await();
-            for (int i = 1; i <= Outbox.MOST_EVENTS + 5; i++) {
-                outbox.add(link(i));
-            }
+            add(outbox, Backlog.MAX_EVENTS + 5);
+            awaitLine("test has a backlog of 10000 events");
             isFull.countDown();
-            List<ClusterEvent> expected = new ArrayList<>(List.of(link(0)));
-            for (int i = 6; i <= Outbox.MOST_EVENTS + 5; i++) {
-                expected.add(link(i));
-            }
-            List<ClusterEvent> all = new ArrayList<>();
-            while (all.size() < expected.size()) {
-                all.add(heard.take());
-            }
-            assertEquals(expected, all);
+            assertEquals(List.of(1L), awaitAccepted(1));
+            assertEquals(range(7, Backlog.MAX_EVENTS + 6), awaitAccepted(Backlog.MAX_EVENTS));
         }
     }
 }

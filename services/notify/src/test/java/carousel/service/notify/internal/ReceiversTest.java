@@ -1,8 +1,14 @@
 package carousel.service.notify.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import carousel.service.notify.internal.DeliveryException.Kind;
+import carousel.service.notify.internal.NotifySettings.Manager;
+import carousel.service.notify.internal.NotifySettings.SnmpUser;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,13 +18,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.snmp4j.CommandResponder;
 import org.snmp4j.CommandResponderEvent;
@@ -42,53 +54,136 @@ import org.snmp4j.transport.DefaultUdpTransportMapping;
 @Timeout(60)
 class ReceiversTest {
     private static final LocalNode LOCAL = new LocalNode("one", 1);
-    private static final ClusterEvent LEFT = new ClusterEvent.Member(LOCAL, -1, "10.77.0.2", false);
+    private static final Notification LEFT = new Notification(
+            new ClusterEvent.Member(LOCAL, -1, "two.example", "10.77.0.2", false),
+            Instant.parse("2026-01-02T03:04:05Z"),
+            System.nanoTime(),
+            7);
+    private static final SnmpUser USER = new SnmpUser("carousel", "authentication", "privacy word");
 
     @TempDir
     Path folder;
 
-    @Test
-    void webhookHasTheEventAndItsSignature() throws Exception {
-        LinkedBlockingQueue<List<String>> posted = new LinkedBlockingQueue<>();
+    private static DeliveryException failure(Receiver receiver) {
+        return assertThrows(DeliveryException.class, () -> receiver.send(LEFT));
+    }
+
+    private static HttpServer serve(HttpHandler handler) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", exchange -> {
+        server.createContext("/", handler);
+        server.start();
+        return server;
+    }
+
+    private static WebhookReceiver webhook(HttpServer server) {
+        return new WebhookReceiver(
+                URI.create("http://ops:p%40ss@127.0.0.1:" + server.getAddress().getPort() + "/TOKEN?a=%20"), "secret");
+    }
+
+    @Test
+    void webhookHasTheEventItsSignatureAndCredentials() throws Exception {
+        LinkedBlockingQueue<List<String>> posted = new LinkedBlockingQueue<>();
+        HttpServer server = serve(exchange -> {
             posted.add(List.of(
-                    exchange.getRequestMethod(),
+                    exchange.getRequestMethod() + " " + exchange.getRequestURI(),
+                    exchange.getRequestHeaders().getFirst("Authorization"),
                     exchange.getRequestHeaders().getFirst(WebhookReceiver.SIGNATURE),
                     new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8)));
-            exchange.sendResponseHeaders(exchange.getRequestURI().getPath().equals("/full") ? 503 : 204, -1);
+            exchange.sendResponseHeaders(204, -1);
             exchange.close();
         });
-        server.start();
         try {
-            URI address = new URI("http://127.0.0.1:" + server.getAddress().getPort() + "/");
-            new WebhookReceiver(address, "secret").tell(LEFT);
+            webhook(server).send(LEFT);
             assertEquals(
                     List.of(
-                            "POST",
+                            "POST /TOKEN?a=%20",
+                            "Basic b3BzOnBAc3M=", // ops:p@ss
                             // printf BODY | openssl dgst -sha256 -hmac secret
-                            "sha256=9236bcc93a3a7f7bc3233b1049f61b5649f6eadabcc34747606d600d97f7d2d4",
-                            "{\"event\": \"node\", \"state\": \"left\", \"local_name\": \"one\", \"local_node\": 1, \"node\": 4294967295, \"address\": \"10.77.0.2\"}"),
+                            "sha256=a4d9a1f5973d29fa3fe68b8daf39a8a35b62ad75e50085ef2e71acc3ec43282c",
+                            "{\"event\": \"node\", \"state\": \"left\", \"local_name\": \"one\", \"local_node\": 1, \"node\": 4294967295, \"address\": \"10.77.0.2\", \"name\": \"two.example\", \"time\": \"2026-01-02T03:04:05.000Z\", \"sequence\": 7}"),
                     posted.poll(30, TimeUnit.SECONDS));
-            assertThrows(IOException.class, () -> new WebhookReceiver(address.resolve("/full"), "secret").tell(LEFT));
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    /** Status 0 stands for a connection that is closed without a response. */
+    @ParameterizedTest
+    @CsvSource({"302, REJECTED", "400, REJECTED", "408, UNAVAILABLE", "429, UNAVAILABLE", "503, FAILED", "0, FAILED"})
+    void webhookClassifiesResponsesAndNeverNamesItsUrl(int status, Kind expected) throws Exception {
+        HttpServer server = serve(exchange -> {
+            if (status != 0) {
+                exchange.sendResponseHeaders(status, -1);
+            }
+            exchange.close();
+        });
+        WebhookReceiver webhook = webhook(server);
+        try {
+            DeliveryException failure = failure(webhook);
+            assertEquals(expected, failure.kind());
+            assertFalse(failure.toString().matches(".*(TOKEN|ops|127).*"), failure::toString);
         } finally {
             server.stop(0);
         }
     }
 
     @Test
-    void commandHasTheLineAndTheFields() throws Exception {
-        Path program = folder.resolve("told");
-        Files.writeString(program, "#!/bin/sh\necho \"$1|$CAROUSEL_EVENT|$CAROUSEL_ADDRESS\" >> " + folder + "/out\n");
+    void webhookThatDoesNotListenIsUnavailable() throws Exception {
+        HttpServer server = serve(exchange -> exchange.close());
+        WebhookReceiver webhook = webhook(server);
+        server.stop(0);
+        assertEquals(Kind.UNAVAILABLE, failure(webhook).kind());
+    }
+
+    @Test
+    void webhookDoesNotWaitForTheBodyOfTheResponse() throws Exception {
+        HttpServer server = serve(exchange -> {
+            exchange.sendResponseHeaders(200, 1000);
+            exchange.getResponseBody().flush();
+        });
+        try {
+            assertTimeoutPreemptively(
+                    Duration.ofSeconds(30), () -> webhook(server).send(LEFT));
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    private CommandReceiver command(String script, Duration timeout) throws IOException {
+        Path program = Files.writeString(folder.resolve("told"), "#!/bin/sh\ncd " + folder + "\n" + script + "\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
-        new CommandReceiver(program.toString()).tell(LEFT);
+        return new CommandReceiver(program.toString(), timeout);
+    }
+
+    @Test
+    void commandHasTheLineAndTheFields() throws Exception {
+        command(
+                        "echo \"$1|$CAROUSEL_EVENT|$CAROUSEL_ADDRESS|$CAROUSEL_TIME|$CAROUSEL_SEQUENCE\" > out",
+                        CommandReceiver.DEFAULT_TIMEOUT)
+                .send(LEFT);
         assertEquals(
-                "10.77.0.2[4294967295] ip:10.77.0.2 left|node|10.77.0.2\n", Files.readString(folder.resolve("out")));
-        Files.writeString(program, "#!/bin/sh\nexit 3\n");
+                "two.example[4294967295] ip:10.77.0.2 left|node|10.77.0.2|2026-01-02T03:04:05.000Z|7\n",
+                Files.readString(folder.resolve("out")));
+    }
+
+    @Test
+    void commandThatFailsHangsOrIsMissing() throws Exception {
+        DeliveryException failed = failure(command("exit 3", CommandReceiver.DEFAULT_TIMEOUT));
+        assertEquals(Kind.FAILED, failed.kind());
+        assertEquals("it exited with status 3", failed.getMessage());
         assertEquals(
-                program + " ended with status 3",
-                assertThrows(IOException.class, () -> new CommandReceiver(program.toString()).tell(LEFT))
-                        .getMessage());
+                Kind.TIMED_OUT,
+                failure(command("exec sleep 50", Duration.ofMillis(50))).kind());
+        DeliveryException missing =
+                failure(new CommandReceiver(folder + "/none --token S3CRET", CommandReceiver.DEFAULT_TIMEOUT));
+        assertEquals(Kind.UNAVAILABLE, missing.kind());
+        assertFalse(missing.toString().contains("S3CRET"), missing::toString);
+    }
+
+    private static SnmpReceiver snmp(int port, @Nullable SnmpUser user, boolean isInform) {
+        Manager manager = new Manager("127.0.0.1", port);
+        return new SnmpReceiver(
+                LOCAL, manager, new NotifySettings.Snmp(List.of(manager), "public", user, isInform), () -> 1);
     }
 
     /** Who answers an inform has it; one that nobody answers is to be sent again. */
@@ -104,18 +199,19 @@ class ReceiversTest {
                 @Override
                 public <A extends Address> void processPdu(CommandResponderEvent<A> event) {
                     heard.add(event.getPDU());
-                    answer(event);
+                    answer(event, PDU.noError);
                 }
             });
             manager.listen();
             port = transport.getListenAddress().getPort();
-            try (SnmpReceiver receiver = new SnmpReceiver(LOCAL, "127.0.0.1", port, "public", null, isInform)) {
-                receiver.tell(LEFT);
+            try (SnmpReceiver receiver = snmp(port, null, isInform)) {
+                receiver.send(LEFT);
                 PDU trap = heard.poll(30, TimeUnit.SECONDS);
+                assertEquals(7, trap.getRequestID().getValue());
                 assertEquals(
                         List.of(
                                 "1.3.6.1.6.3.1.1.4.1.0 = 1.3.6.1.4.1.35488.0.1",
-                                "1.3.6.1.4.1.35488.1.1 = 10.77.0.2",
+                                "1.3.6.1.4.1.35488.1.1 = two.example",
                                 "1.3.6.1.4.1.35488.1.2 = 4294967295",
                                 "1.3.6.1.4.1.35488.1.4 = 10.77.0.2",
                                 "1.3.6.1.4.1.35488.1.3 = left"),
@@ -125,8 +221,8 @@ class ReceiversTest {
                                 .toList());
             }
         }
-        try (SnmpReceiver receiver = new SnmpReceiver(LOCAL, "127.0.0.1", port, "public", null, true)) {
-            assertThrows(IOException.class, () -> receiver.tell(LEFT));
+        try (SnmpReceiver receiver = snmp(port, null, true)) {
+            assertEquals(Kind.UNAVAILABLE, failure(receiver).kind());
         }
     }
 
@@ -156,9 +252,8 @@ class ReceiversTest {
             });
             manager.listen();
             int port = transport.getListenAddress().getPort();
-            NotifySettings.SnmpUser user = new NotifySettings.SnmpUser("carousel", "authentication", "privacy word");
-            try (SnmpReceiver receiver = new SnmpReceiver(LOCAL, "127.0.0.1", port, "", user, false)) {
-                receiver.tell(LEFT);
+            try (SnmpReceiver receiver = snmp(port, USER, false)) {
+                receiver.send(LEFT);
                 PDU trap = heard.poll(20, TimeUnit.SECONDS);
                 assertEquals(
                         "1.3.6.1.4.1.35488.1.3 = left",
@@ -167,12 +262,60 @@ class ReceiversTest {
         }
     }
 
-    private static <A extends Address> void answer(CommandResponderEvent<A> event) {
+    @Test
+    void informIsAcknowledgedOnlyByAResponseWithoutError() throws Exception {
+        AtomicInteger errorStatus = new AtomicInteger(PDU.genErr);
+        SecurityProtocols protocols = new SecurityProtocols(SecurityProtocols.SecurityProtocolSet.maxCompatibility);
+        USM usm = new USM(protocols, new OctetString(SnmpReceiver.engineId("manager")), 1);
+        MessageDispatcherImpl dispatcher = new MessageDispatcherImpl();
+        dispatcher.addMessageProcessingModel(new MPv3(usm));
+        DefaultUdpTransportMapping transport =
+                new DefaultUdpTransportMapping(new UdpAddress(InetAddress.getLoopbackAddress(), 0));
+        try (Snmp manager = new Snmp(dispatcher, transport)) {
+            manager.addCommandResponder(new CommandResponder() {
+                @Override
+                public <A extends Address> void processPdu(CommandResponderEvent<A> event) {
+                    answer(event, errorStatus.get());
+                }
+            });
+            manager.listen();
+            try (SnmpReceiver receiver = snmp(transport.getListenAddress().getPort(), USER, true)) {
+                usm.addUser(new UsmUser(
+                        new OctetString(USER.name()),
+                        AuthHMAC192SHA256.ID,
+                        new OctetString(USER.authentication()),
+                        PrivAES128.ID,
+                        new OctetString(USER.privacy())));
+                Kind kind;
+                do { // on a busy machine, deriving the keys can take longer than the timeout
+                    kind = failure(receiver).kind();
+                } while (kind == Kind.UNAVAILABLE);
+                assertEquals(Kind.FAILED, kind);
+                errorStatus.set(PDU.tooBig);
+                assertEquals(Kind.REJECTED, failure(receiver).kind());
+                errorStatus.set(PDU.noError);
+                receiver.send(LEFT);
+            }
+        }
+    }
+
+    @Test
+    void engineBootsRiseWhenTheClockIsSetBack() {
+        Path file = folder.resolve(EngineBoots.FILE_NAME);
+        EngineBoots first = new EngineBoots(file, InstantSource.fixed(Instant.ofEpochSecond(6000)));
+        assertEquals(101, first.getAsInt(), "above the minutes that version 0.2.0 sent");
+        assertEquals(101, first.getAsInt(), "the same for every manager");
+        assertEquals(102, new EngineBoots(file, InstantSource.fixed(Instant.EPOCH)).getAsInt());
+        assertEquals(103, new EngineBoots(file, InstantSource.fixed(Instant.EPOCH)).getAsInt());
+    }
+
+    private static <A extends Address> void answer(CommandResponderEvent<A> event, int errorStatus) {
         PDU request = event.getPDU();
         if (request.getType() != PDU.INFORM) {
             return;
         }
-        PDU response = new PDU(request);
+        PDU response = (PDU) request.clone();
+        response.setErrorStatus(errorStatus);
         response.setType(PDU.RESPONSE);
         try {
             event.getMessageDispatcher()

@@ -1,0 +1,81 @@
+package carousel.service.notify.internal;
+
+import carousel.api.os.FileErrors;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.InstantSource;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The SNMP v3 counter {@code snmpEngineBoots}. A manager discards traps unless it rises with each start (RFC 3414, 2.2.2), so it is stored in a file.
+ *
+ * <p>The minutes since 1970 are a lower bound. Version 0.2.0 sent that number, and it keeps the counter rising if the file is lost.
+ */
+final class EngineBoots implements IntSupplier {
+    static final String FILE_NAME = "snmp-engine-boots";
+
+    private static final Logger LOG = LoggerFactory.getLogger("NOTIFY");
+
+    /** Leaves room below 2^31 - 1, at which managers reject the engine, even if the clock is absurdly wrong. */
+    private static final long MAX_LOWER_BOUND = 1L << 30;
+
+    private final Path file;
+    private final InstantSource clock;
+    private int boots;
+
+    EngineBoots(Path file, InstantSource clock) {
+        this.file = file;
+        this.clock = clock;
+    }
+
+    /** Returns the value for this start. The first call reads and writes the file. */
+    @Override
+    public synchronized int getAsInt() {
+        if (boots == 0) {
+            long minutes = Math.min(TimeUnit.MILLISECONDS.toMinutes(clock.millis()), MAX_LOWER_BOUND);
+            boots = (int) Math.min(Math.max(read(), minutes) + 1, Integer.MAX_VALUE - 1);
+            write();
+        }
+        return boots;
+    }
+
+    private int read() {
+        try {
+            return Integer.parseUnsignedInt(Files.readString(file).strip()) & Integer.MAX_VALUE;
+        } catch (NoSuchFileException e) {
+            return 0;
+        } catch (IOException | NumberFormatException e) {
+            LOG.warn(
+                    "Cannot read a number from {}: {}. The SNMP boot counter is taken from the clock.",
+                    file,
+                    FileErrors.reason(e));
+            return 0;
+        }
+    }
+
+    private void write() {
+        Path unfinished = file.resolveSibling(FILE_NAME + ".new");
+        try {
+            Files.writeString(
+                    unfinished,
+                    boots + "\n",
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.TRUNCATE_EXISTING,
+                    StandardOpenOption.WRITE,
+                    StandardOpenOption.SYNC);
+            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            LOG.warn(
+                    "Cannot write {}: {}. SNMP managers may discard traps after the next restart.",
+                    file,
+                    FileErrors.reason(e));
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package carousel.service.notify.internal;
+
+import java.util.Locale;
+
+/** The types of events that a receiver can select. */
+enum EventType {
+    NODE,
+    QUORUM,
+    LINK,
+    APPLICATION;
+
+    /** Returns the name that is used in the settings and in the field {@code event}. */
+    String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

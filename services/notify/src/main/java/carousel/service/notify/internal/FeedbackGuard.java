@@ -1,0 +1,122 @@
+package carousel.service.notify.internal;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Detects a receiver that connects to the node whenever it gets an event. Each such connection is an event too, so the receiver would never become idle.
+ *
+ * <p>A connection does not reveal who started the program, and the process has often exited by the time the event is seen. The guard therefore goes by timing. If
+ * a program connects during several deliveries and at no other time, the guard pauses the deliveries. A program that stays away during two pauses and returns
+ * with the delivery after each belongs to the receiver. A connection at any other time clears the suspicion.
+ *
+ * <p>Not thread-safe. Times are values of {@link System#nanoTime}.
+ */
+final class FeedbackGuard {
+    /** A connection is reported asynchronously, so it still counts for a delivery that ended this long ago. */
+    private static final long LAG_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
+
+    /** Differs from the first, so that a program with a fixed period cannot fit both. */
+    private static final long SECOND_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
+
+    /** A tool opens several connections in a row, and the later ones coincide with the delivery of the first. */
+    private static final long SAME_RUN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final int PAUSES_FOR_PROOF = 2;
+    private static final int MIN_DELIVERIES_BEFORE_PAUSE = 2;
+    private static final int MAX_DELIVERIES_BEFORE_PAUSE = 256;
+    private static final int MAX_PROGRAMS = 256;
+
+    private static final class Suspect {
+        private long lastDelivery;
+        private int deliveries;
+        private int pauses;
+        private boolean isProven;
+    }
+
+    private final Map<String, Suspect> suspects = new HashMap<>();
+    private final Set<String> openedDuringDelivery = new HashSet<>();
+    private int deliveriesBeforePause = MIN_DELIVERIES_BEFORE_PAUSE;
+    private long delivery;
+    private boolean isDelivering;
+    private long pauseNanos;
+    private long endedNanos;
+    private String unrelatedProcess = "";
+    private long unrelatedNanos;
+
+    void deliveryStarted() {
+        delivery++;
+        isDelivering = true;
+        pauseNanos = 0;
+    }
+
+    /** @param wasHandled false if the receiver was unavailable or timed out, in which case connections in that time prove nothing */
+    void deliveryEnded(long nowNanos, boolean wasHandled) {
+        isDelivering = false;
+        endedNanos = nowNanos;
+        if (!wasHandled) {
+            suspects.clear();
+            pauseNanos = 0;
+        }
+    }
+
+    /** Records an event, and returns whether its connection was opened during a delivery. */
+    boolean observe(ClusterEvent.Application event, long nowNanos) {
+        if (!event.isConnected()) {
+            return openedDuringDelivery.remove(event.application());
+        }
+        if (event.process().equals(unrelatedProcess) && nowNanos - unrelatedNanos < SAME_RUN_NANOS) {
+            return false;
+        }
+        if (isDelivering || (delivery > 0 && nowNanos - endedNanos <= LAG_NANOS)) {
+            openedDuringDelivery.add(event.application());
+            suspect(event.program());
+            return true;
+        }
+        unrelatedProcess = event.process();
+        unrelatedNanos = nowNanos;
+        boolean wasSuspect = suspects.remove(event.program()) != null;
+        if (nowNanos - endedNanos > SECOND_PAUSE_NANOS) {
+            deliveriesBeforePause = MIN_DELIVERIES_BEFORE_PAUSE;
+        } else if (wasSuspect && pauseNanos > 0) {
+            pauseNanos = 0;
+            // A client that reconnects rapidly must not slow the deliveries down with one pause after another.
+            deliveriesBeforePause = Math.min(2 * deliveriesBeforePause, MAX_DELIVERIES_BEFORE_PAUSE);
+        }
+        return false;
+    }
+
+    private void suspect(String program) {
+        if (suspects.size() == MAX_PROGRAMS && !suspects.containsKey(program)) {
+            suspects.clear();
+        }
+        Suspect suspect = suspects.computeIfAbsent(program, name -> new Suspect());
+        if (suspect.isProven || suspect.lastDelivery == delivery) {
+            return;
+        }
+        suspect.lastDelivery = delivery;
+        suspect.deliveries++;
+        if (suspect.pauses == PAUSES_FOR_PROOF) {
+            suspect.isProven = true;
+        } else if (suspect.deliveries >= deliveriesBeforePause) {
+            suspect.pauses++;
+            pauseNanos = suspect.pauses == 1 ? FIRST_PAUSE_NANOS : SECOND_PAUSE_NANOS;
+        }
+    }
+
+    /** Returns how long the next delivery has to wait; zero or less if it may start. */
+    long remainingPauseNanos(long nowNanos) {
+        return pauseNanos > 0 ? endedNanos + pauseNanos - nowNanos : 0;
+    }
+
+    /** Returns whether the receiver causes the connections that this program opens during deliveries. */
+    boolean belongsToReceiver(String program) {
+        Suspect suspect = suspects.get(program);
+        return suspect != null && suspect.isProven;
+    }
+}
