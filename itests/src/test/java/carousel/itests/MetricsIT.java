@@ -59,7 +59,7 @@ class MetricsIT {
         node.await(
                 "the new port is told",
                 () -> address().matches("http://127\\.0\\.0\\.1:\\d+/metrics")
-                        && !address().contains(":9664/"));
+                        && !address().matches(".*:966[46]/.*"));
         String metrics = scrape(address());
         assertTrue(metrics.contains("corosync_member_joined{node=\"1\"} 1.0"), metrics);
         assertTrue(metrics.contains("corosync_knet_link_connected{link=\"0\",node=\"1\"} 1.0"), metrics);

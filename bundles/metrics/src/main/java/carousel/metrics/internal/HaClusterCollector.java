@@ -13,9 +13,12 @@ import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -54,7 +57,7 @@ final class HaClusterCollector implements MultiCollector {
             snapshots.metricSnapshot(votes(info));
             List<NodeVotes> nodes = Answer.to(votes.nodes(), "nodes");
             if (nodes != null) {
-                snapshots.metricSnapshot(members(nodes, info.node().nodeId()));
+                snapshots.metricSnapshot(members(nodes, info));
             }
             if (decided != null) {
                 addRings(snapshots, info.node().nodeId(), decided.state().ring().toString());
@@ -77,7 +80,8 @@ final class HaClusterCollector implements MultiCollector {
                 .build();
     }
 
-    private GaugeSnapshot members(List<NodeVotes> nodes, int localId) {
+    private GaugeSnapshot members(List<NodeVotes> nodes, VotequorumInfo info) {
+        int localId = info.node().nodeId();
         Map<String, String> names = names();
         GaugeSnapshot.Builder members =
                 gauge("ha_cluster_corosync_member_votes", "Votes that each member has brought to the quorum");
@@ -91,6 +95,12 @@ final class HaClusterCollector implements MultiCollector {
                                 "local", String.valueOf(node.nodeId() == localId)),
                         node.votes()));
             }
+        }
+        NodeVotes.DeviceFlags device = info.node().device();
+        if (device.registered()) {
+            members.dataPoint(point(
+                    Labels.of("node_id", "0", "node", info.deviceName(), "local", "false"),
+                    device.castsVote() ? info.deviceVotes() : 0));
         }
         return members.build();
     }
@@ -115,20 +125,31 @@ final class HaClusterCollector implements MultiCollector {
         return entries == null ? new TreeMap<>() : entries;
     }
 
-    /** A ring is what knet calls a link; one is faulty when some peer does not answer on it. */
-    private void addRings(MetricSnapshots.Builder snapshots, int localId, String ringId) {
-        String local = Integer.toUnsignedString(localId);
-        SortedMap<Integer, Boolean> areHealthy = new TreeMap<>();
+    /** Returns the links that fail to reach a peer that another link reaches. A node that is off says nothing about a link. */
+    private Set<Integer> faultyLinks(String localId) {
+        Set<String> reachable = new HashSet<>();
+        Map<Integer, Set<String>> unreached = new HashMap<>();
         entries(CmapMap.STATS, "stats.knet.node").forEach((key, value) -> {
             Matcher matcher = CONNECTED.matcher(key);
-            if (matcher.matches() && !matcher.group(1).equals(local)) {
-                areHealthy.merge(
-                        Integer.valueOf(matcher.group(2)), !value.toString().equals("0"), Boolean::logicalAnd);
+            if (!matcher.matches() || matcher.group(1).equals(localId)) {
+                return;
+            }
+            if (value.toString().equals("0")) {
+                unreached
+                        .computeIfAbsent(Integer.valueOf(matcher.group(2)), link -> new HashSet<>())
+                        .add(matcher.group(1));
+            } else {
+                reachable.add(matcher.group(1));
             }
         });
-        if (areHealthy.isEmpty()) {
-            return;
-        }
+        unreached.values().removeIf(peers -> Collections.disjoint(peers, reachable));
+        return unreached.keySet();
+    }
+
+    /** A ring is what knet calls a link. */
+    private void addRings(MetricSnapshots.Builder snapshots, int localId, String ringId) {
+        String local = Integer.toUnsignedString(localId);
+        Set<Integer> faulty = faultyLinks(local);
         Map<Integer, String> addresses = new HashMap<>();
         entries(CmapMap.ICMAP, "runtime.members." + local + ".ip")
                 .values()
@@ -137,24 +158,12 @@ final class HaClusterCollector implements MultiCollector {
                         .forEach(result -> addresses.put(Integer.valueOf(result.group(1)), result.group(2))));
         GaugeSnapshot.Builder rings =
                 gauge("ha_cluster_corosync_rings", "The status of each Corosync ring; 1 means healthy, 0 means faulty");
-        areHealthy.forEach((number, isHealthy) -> rings.dataPoint(point(
-                Labels.of(
-                        "ring_id",
-                        ringId,
-                        "node_id",
-                        local,
-                        "number",
-                        number.toString(),
-                        "address",
-                        addresses.getOrDefault(number, "")),
-                isHealthy ? 1 : 0)));
+        addresses.forEach((number, address) -> rings.dataPoint(point(
+                Labels.of("ring_id", ringId, "node_id", local, "number", number.toString(), "address", address),
+                faulty.contains(number) ? 0 : 1)));
         snapshots.metricSnapshot(rings.build());
         snapshots.metricSnapshot(gauge("ha_cluster_corosync_ring_errors", "The number of faulty corosync rings")
-                .dataPoint(point(
-                        Labels.EMPTY,
-                        areHealthy.values().stream()
-                                .filter(isHealthy -> !isHealthy)
-                                .count()))
+                .dataPoint(point(Labels.EMPTY, faulty.size()))
                 .build());
     }
 }

@@ -5,7 +5,6 @@ import carousel.api.node.Node;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.Votequorum;
 import io.prometheus.metrics.model.registry.MultiCollector;
-import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
 @Component(
         service = {},
         immediate = true,
-        configurationPid = "carousel.metrics")
+        configurationPid = MetricsSettings.PID)
 public final class MetricsComponent {
     private static final Logger LOG = LoggerFactory.getLogger("METRICS");
 
@@ -41,48 +40,30 @@ public final class MetricsComponent {
             cardinality = ReferenceCardinality.OPTIONAL)
     volatile @Nullable Votequorum votequorum;
 
-    private final @Nullable HttpExporter exporter;
+    private final List<HttpExporter> exporters;
     private final @Nullable StatisticsBeans beans;
 
     /** Called by DS, while a node runs: without one there is nothing to measure. */
     @Activate
     public MetricsComponent(
             BundleContext bundle, Map<String, Object> properties, @Reference Cmap cmap, @Reference Node node) {
-        MetricsSettings settings = MetricsSettings.of(properties, LOG);
+        MetricsSettings settings =
+                MetricsSettings.of(properties, problem -> LOG.error("etc/carousel.metrics.cfg: {}.", problem));
         List<MultiCollector> collectors = List.of(
                 new MapCollector(cmap),
                 new QuorumCollector(() -> quorum, () -> votequorum),
                 new HaClusterCollector(cmap, () -> quorum, () -> votequorum));
-        exporter = settings.isHttpEnabled()
-                ? export(collectors, new Readiness(node, () -> quorum), settings.httpAddress(), settings.httpPort())
-                : null;
+        exporters = HttpExporter.startAll(collectors, new Readiness(node, () -> quorum), settings);
         String name = bundle.getProperty("carousel.node");
         beans = settings.isJmxEnabled()
                 ? new StatisticsBeans(cmap, ManagementFactory.getPlatformMBeanServer(), name == null ? "" : name)
                 : null;
     }
 
-    /** Metrics are not worth a node: whatever is wrong with the address is told, and the rest goes on. */
-    private static @Nullable HttpExporter export(
-            List<MultiCollector> collectors, Readiness readiness, String address, int port) {
-        try {
-            return new HttpExporter(collectors, readiness, address, port);
-        } catch (IOException | RuntimeException e) {
-            LOG.error(
-                    "No metrics by HTTP: cannot listen at {}:{} (http.address and http.port in etc/carousel.metrics.cfg): {}",
-                    address,
-                    port,
-                    e.getMessage());
-            return null;
-        }
-    }
-
     /** Called by DS. */
     @Deactivate
     void deactivate() {
-        if (exporter != null) {
-            exporter.close();
-        }
+        exporters.forEach(HttpExporter::close);
         if (beans != null) {
             beans.close();
         }

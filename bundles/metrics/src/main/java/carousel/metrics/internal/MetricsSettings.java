@@ -1,47 +1,72 @@
 package carousel.metrics.internal;
 
 import carousel.text.SettingsFile;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import org.slf4j.Logger;
+import java.util.function.Consumer;
 
 /**
- * {@code etc/carousel.metrics.cfg}, as people save it: with a byte-order mark, and with blanks behind values.
+ * The settings in {@code etc/carousel.metrics.cfg}.
  *
- * @param isHttpEnabled {@code http.enabled}: whether there is a web server; not without a port
- * @param httpAddress {@code http.address}: where it listens
- * @param httpPort {@code http.port}: 0 for any that is free, which the log tells
+ * @param httpAddress {@code http.address}: where the web server listens
+ * @param httpPorts {@code http.port}, where 0 is any free port, or the two default ports; empty if there is no web server
+ * @param httpHosts {@code http.hosts}: further names of the web server, in lower case
  * @param isJmxEnabled {@code jmx.enabled}: whether there are JMX beans
  */
-record MetricsSettings(boolean isHttpEnabled, String httpAddress, int httpPort, boolean isJmxEnabled) {
-    private static final int MAX_PORT = 65_535;
-    private static final Set<String> KEYS =
-            new TreeSet<>(Set.of("http.enabled", "http.address", "http.port", "jmx.enabled"));
+record MetricsSettings(String httpAddress, List<Integer> httpPorts, List<String> httpHosts, boolean isJmxEnabled) {
+    static final String PID = "carousel.metrics";
+    static final int DEFAULT_PORT = 9666;
 
-    static MetricsSettings of(Map<String, ?> properties, Logger log) {
+    /** The default of version 0.2.0, which existing scrapers use. It is also the port of ClusterLabs' exporter. */
+    static final int LEGACY_PORT = 9664;
+
+    private static final int MAX_PORT = 65_535;
+    private static final List<String> KEYS =
+            List.of("http.enabled", "http.address", "http.port", "http.hosts", "jmx.enabled");
+
+    /** @param problems receives a message for each mistake; the other settings still apply */
+    static MetricsSettings of(Map<String, ?> properties, Consumer<String> problems) {
         Map<String, String> texts = SettingsFile.texts(properties);
-        texts.keySet().forEach(key -> {
-            if (!KEYS.contains(key)) {
-                log.warn(
-                        "The key \"{}\" in etc/carousel.metrics.cfg is unknown, those are {}. If it looks right, save the file as UTF-8.",
-                        key,
-                        String.join(", ", KEYS));
-            }
-        });
-        int port = port(texts.getOrDefault("http.port", "9664"), log);
+        texts.keySet().stream()
+                .filter(key -> !KEYS.contains(key))
+                .forEach(key -> problems.accept(SettingsFile.unknownKey(key, KEYS)));
+        List<Integer> ports = ports(texts, problems);
         return new MetricsSettings(
-                port >= 0 && Boolean.parseBoolean(texts.getOrDefault("http.enabled", "true")),
                 texts.getOrDefault("http.address", "127.0.0.1"),
-                port,
-                Boolean.parseBoolean(texts.getOrDefault("jmx.enabled", "true")));
+                isEnabled(texts, "http.enabled", problems) ? ports : List.of(),
+                hosts(texts.getOrDefault("http.hosts", ""), problems),
+                isEnabled(texts, "jmx.enabled", problems));
     }
 
-    private static int port(String text, Logger log) {
-        if (text.matches("[0-9]{1,5}") && Integer.parseInt(text) <= MAX_PORT) {
-            return Integer.parseInt(text);
+    /** An invalid value must not open a port that its author may have meant to close. */
+    private static boolean isEnabled(Map<String, String> texts, String key, Consumer<String> problems) {
+        return !texts.containsKey(key) || SettingsFile.flag(texts, key, false, problems);
+    }
+
+    private static List<Integer> ports(Map<String, String> texts, Consumer<String> problems) {
+        String text = texts.get("http.port");
+        if (text == null) {
+            return List.of(DEFAULT_PORT, LEGACY_PORT);
         }
-        log.error("No metrics by HTTP: http.port is {}, expected a number from 0 to {}.", text, MAX_PORT);
-        return -1;
+        if (text.matches("[0-9]{1,5}") && Integer.parseInt(text) <= MAX_PORT) {
+            return List.of(Integer.parseInt(text));
+        }
+        problems.accept("http.port is " + text + ", expected a number from 0 to " + MAX_PORT
+                + "; metrics are not served by HTTP");
+        return List.of();
+    }
+
+    private static List<String> hosts(String text, Consumer<String> problems) {
+        List<String> hosts = new ArrayList<>();
+        for (String word : text.toLowerCase(Locale.ROOT).split("[\\s,]+", -1)) {
+            if (word.matches("\\*|[\\w.-]+")) {
+                hosts.add(word);
+            } else if (!word.isEmpty()) {
+                problems.accept("http.hosts has \"" + word + "\", expected a host name without a port, or *");
+            }
+        }
+        return hosts;
     }
 }

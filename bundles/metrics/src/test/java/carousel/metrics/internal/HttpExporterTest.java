@@ -11,11 +11,15 @@ import carousel.api.quorum.VotequorumInfo;
 import carousel.api.totem.RingId;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -42,7 +46,7 @@ class HttpExporterTest {
     }
 
     private List<String> samples() throws IOException, InterruptedException {
-        try (HttpExporter exporter = new HttpExporter(collectors, readiness, "127.0.0.1", 0)) {
+        try (HttpExporter exporter = new HttpExporter(collectors, readiness, "127.0.0.1", 0, List.of())) {
             HttpResponse<String> answer = scrape(exporter);
             assertEquals(
                     OPEN_METRICS, answer.headers().firstValue("Content-Type").orElse(""));
@@ -137,6 +141,54 @@ class HttpExporterTest {
     }
 
     @Test
+    void nodeThatIsOffIsNoRingErrorAndTheQuorumDeviceIsAMember() throws Exception {
+        NodeVotes.DeviceFlags voting = new NodeVotes.DeviceFlags(true, true, true, false);
+        quorum = new FixedQuorum(new VotequorumInfo(
+                new NodeVotes(1, NodeVotes.State.MEMBER, 1, 5, voting), 6, 4, 3, Set.of(), 2, "Qdevice"));
+        keys.with("runtime.members.1.ip", CmapValue.of("r(0) ip(10.0.0.1) "));
+        collectors = List.of(new HaClusterCollector(keys, () -> quorum, () -> quorum));
+        List<String> expected = List.of(
+                "ha_cluster_corosync_member_votes{local=\"false\",node=\"Qdevice\",node_id=\"0\"} 2.0",
+                "ha_cluster_corosync_ring_errors 0.0",
+                "ha_cluster_corosync_rings{address=\"10.0.0.1\",node_id=\"1\",number=\"0\",ring_id=\"1.4\"} 1.0");
+        assertTrue(samples().containsAll(expected), "without peers");
+        keys.with("stats.knet.node2.link0.connected", CmapValue.unsigned8(1))
+                .with("stats.knet.node3.link0.connected", CmapValue.unsigned8(0));
+        assertTrue(samples().containsAll(expected), "with a peer that is off");
+    }
+
+    @Test
+    void everyPageRejectsAForeignHost() throws Exception {
+        try (HttpExporter exporter = new HttpExporter(collectors, readiness, "127.0.0.1", 0, List.of())) {
+            for (String path : List.of("/metrics", "/-/ready", "/-/healthy", "/")) {
+                try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), exporter.port())) {
+                    socket.getOutputStream()
+                            .write(("GET " + path + " HTTP/1.1\r\nHost: other.example\r\n\r\n")
+                                    .getBytes(StandardCharsets.UTF_8));
+                    assertEquals(
+                            "HTTP/1.1 403",
+                            new String(socket.getInputStream().readNBytes(12), StandardCharsets.UTF_8),
+                            path);
+                }
+            }
+        }
+    }
+
+    @Test
+    void portThatIsTakenDoesNotAffectTheOther() throws Exception {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            for (List<Integer> ports : List.of(List.of(0, taken.getLocalPort()), List.of(taken.getLocalPort(), 0))) {
+                List<HttpExporter> started = HttpExporter.startAll(
+                        collectors, readiness, new MetricsSettings("127.0.0.1", ports, List.of(), false));
+                assertEquals(1, started.size());
+                try (HttpExporter exporter = started.get(0)) {
+                    assertTrue(get(exporter, "/metrics").startsWith("200"));
+                }
+            }
+        }
+    }
+
+    @Test
     void membersAndServices() throws Exception {
         keys.with("runtime.members.3.status", CmapValue.of("left"))
                 .with("runtime.members.1.status", CmapValue.of("joined"))
@@ -212,7 +264,7 @@ class HttpExporterTest {
 
     @Test
     void aNodeIsReadyInASynchronisedAndQuorateRing() throws Exception {
-        try (HttpExporter exporter = new HttpExporter(collectors, readiness, "127.0.0.1", 0)) {
+        try (HttpExporter exporter = new HttpExporter(collectors, readiness, "127.0.0.1", 0, List.of())) {
             assertEquals("503 the node is in no ring yet", get(exporter, "/-/ready"));
             node.ring = new RingId(1, 4);
             assertEquals("503 the ring is being formed anew", get(exporter, "/-/ready"));
@@ -230,7 +282,7 @@ class HttpExporterTest {
 
     @Test
     void unknownPagesAreNotFound() throws Exception {
-        try (HttpExporter exporter = new HttpExporter(collectors, readiness, "127.0.0.1", 0)) {
+        try (HttpExporter exporter = new HttpExporter(collectors, readiness, "127.0.0.1", 0, List.of())) {
             assertEquals("404 There is no such page. There are:", get(exporter, "/health"));
             assertTrue(get(exporter, "/").startsWith("200 /metrics"));
         }
@@ -238,10 +290,10 @@ class HttpExporterTest {
 
     @Test
     void addressInUseIsRefused() throws Exception {
-        try (HttpExporter exporter = new HttpExporter(collectors, readiness, "127.0.0.1", 0)) {
+        try (HttpExporter exporter = new HttpExporter(collectors, readiness, "127.0.0.1", 0, List.of())) {
             assertThrows(
                     IOException.class,
-                    () -> new HttpExporter(collectors, readiness, "127.0.0.1", exporter.port()).close());
+                    () -> new HttpExporter(collectors, readiness, "127.0.0.1", exporter.port(), List.of()).close());
         }
     }
 }
