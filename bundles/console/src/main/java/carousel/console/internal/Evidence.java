@@ -21,7 +21,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -29,13 +28,10 @@ import java.util.zip.ZipOutputStream;
 /** This node's part of an incident's archive: a zip file, handed out in pieces so that the ring stays free for others. */
 final class Evidence {
     static final int PIECE_BYTES = 64 << 10;
+    static final String CONFIGURATION = "configuration.txt";
     static final String DATAGRAMS = "datagrams.json";
     static final String DETAILS = "console.json";
     static final String MISSING = "missing.txt";
-
-    /** By their names; a key's file is not read at all. */
-    private static final Pattern SECRET =
-            Pattern.compile("(?i).*(key|secret|passw[a-z]*|passphrase|credentials?|_token)");
 
     private interface Content {
         void writeTo(OutputStream out) throws IOException;
@@ -68,13 +64,11 @@ final class Evidence {
 
     private Map<String, Content> contents() {
         Map<String, Content> files = new LinkedHashMap<>();
+        files.put(CONFIGURATION, out -> out.write(lines(services.configuration().map())));
         files.put(
                 DATAGRAMS,
                 out -> out.write(JsonBytes.of(Waiting.result(services.node().membershipDatagrams()))));
         files.put(DETAILS, out -> out.write(JsonBytes.of(details.get())));
-        files.put(
-                "configuration.txt",
-                out -> out.write(lines(services.configuration().map())));
         files.put("counters.txt", out -> {
             out.write(lines(services.ask(Cmap.class, cmap -> cmap.entries(CmapMap.ICMAP, "runtime."))));
             out.write(lines(services.ask(Cmap.class, cmap -> cmap.entries(CmapMap.STATS, ""))));
@@ -92,18 +86,21 @@ final class Evidence {
     private byte[] pack() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         StringBuilder missing = new StringBuilder();
+        Secrets secrets = new Secrets();
         try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
             for (Map.Entry<String, Content> file : contents().entrySet()) {
                 zip.putNextEntry(new ZipEntry(file.getKey()));
+                ByteArrayOutputStream content = new ByteArrayOutputStream();
                 try {
-                    file.getValue().writeTo(zip);
+                    file.getValue().writeTo(content);
                 } catch (IOException | Refusal e) {
                     missing.append(file.getKey() + ": " + FileErrors.reason(e) + "\n");
                 }
+                zip.write(secrets.removeFrom(file.getKey(), content.toByteArray()));
             }
             if (!missing.isEmpty()) {
                 zip.putNextEntry(new ZipEntry(MISSING));
-                zip.write(missing.toString().getBytes(UTF_8));
+                zip.write(secrets.removeFrom(MISSING, missing.toString().getBytes(UTF_8)));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -113,8 +110,7 @@ final class Evidence {
 
     static byte[] lines(Map<String, CmapValue> keys) {
         StringBuilder text = new StringBuilder();
-        keys.forEach((key, value) ->
-                text.append(key + " = " + (SECRET.matcher(key).matches() ? "(left out)" : value) + "\n"));
+        keys.forEach((key, value) -> text.append(key + " = " + value + "\n"));
         return text.toString().getBytes(UTF_8);
     }
 

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -131,6 +132,7 @@ final class Incident {
     }
 
     private void unpack(int nodeId, String nodeName, byte[] part) throws IOException {
+        Secrets secrets = new Secrets(); // a node of version 0.2.0 sends the environments of its applications
         try (ZipInputStream files = new ZipInputStream(new ByteArrayInputStream(part))) {
             ZipEntry file;
             for (int count = 0; (file = files.getNextEntry()) != null; count++) {
@@ -138,13 +140,14 @@ final class Incident {
                     throw new Refusal("It sends files that no console has.");
                 }
                 archive.putNextEntry(new ZipEntry("node" + Integer.toUnsignedString(nodeId) + "/" + file.getName()));
-                byte[] beginning = files.readNBytes(MAX_TEXT_BYTES);
-                archive.write(beginning);
-                for (int copied = MAX_TEXT_BYTES; copied < MAX_PART_BYTES; copied += Evidence.PIECE_BYTES) {
-                    archive.write(files.readNBytes(Evidence.PIECE_BYTES));
-                }
-                if (beginning.length > 0) {
-                    read(nodeId, nodeName, file.getName(), beginning);
+                byte[] content = secrets.removeFrom(file.getName(), files.readNBytes(MAX_PART_BYTES));
+                archive.write(content);
+                if (content.length > 0) {
+                    read(
+                            nodeId,
+                            nodeName,
+                            file.getName(),
+                            Arrays.copyOf(content, Math.min(content.length, MAX_TEXT_BYTES)));
                 }
             }
         }

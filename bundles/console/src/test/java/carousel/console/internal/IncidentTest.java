@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.cmap.CmapValue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,13 +71,17 @@ class IncidentTest {
     }
 
     @Test
-    void secretsAreLeftOut() {
-        CmapValue value = CmapValue.of("1");
-        assertEquals(
-                "app.Password = (left out)\ntotem.key = (left out)\ntotem.token = 1\n",
-                new String(
-                        Evidence.lines(
-                                new TreeMap<>(Map.of("totem.key", value, "totem.token", value, "app.Password", value))),
-                        UTF_8));
+    void secretsOfAnOlderNodeAreLeftOut(@TempDir Path folder) throws IOException {
+        byte[] part = zip(Evidence.CONFIGURATION, "sam.application.0.environment.A = hidden\n".getBytes(UTF_8));
+        Path file = folder.resolve("a.zip");
+        Incident.collect(NAMES, (node, offset) -> part, file);
+        try (ZipFile archive = new ZipFile(file.toFile())) {
+            assertEquals(
+                    "sam.application.0.environment.A = (left out)\n",
+                    new String(
+                            archive.getInputStream(archive.getEntry("node2/configuration.txt"))
+                                    .readAllBytes(),
+                            UTF_8));
+        }
     }
 }

@@ -1,0 +1,69 @@
+package carousel.console.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SecretsTest {
+    private final Secrets secrets = new Secrets();
+
+    private String clean(String file, String content) {
+        return new String(secrets.removeFrom(file, content.getBytes(UTF_8)), UTF_8);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "totem.key",
+                "maglev.hash_key",
+                "app.Password",
+                "app.db_pass",
+                "app.token",
+                "app.secret_value",
+                "sam.application.0.environment.ANY",
+                "sam.application.0.command",
+                "sam.application.0.arguments",
+                "sam.application.0.java_options",
+                "sam.application.0.health"
+            })
+    void omitsTheValueOfASecretKey(String key) {
+        assertEquals(key + " = (left out)\n", clean(Evidence.CONFIGURATION, key + " = 1\n"));
+    }
+
+    @Test
+    void keepsOtherValues() {
+        String lines = "totem.token = 3000\ntotem.keyfile = /etc/k\nsam.application.0.health = alive\n";
+        assertEquals(lines, clean(Evidence.CONFIGURATION, lines));
+    }
+
+    @Test
+    void masksSecretsInOtherFilesWithoutChangingTheirLength() {
+        clean(Evidence.CONFIGURATION, """
+                sam.application.0.environment.URL = postgres://shop:hidden1@db/shop
+                sam.application.0.environment.PASS = h\u00e4dden2
+                sam.application.0.environment.DEBUG = 1
+                sam.application.0.command = /bin/shop --token=hidden3
+                """);
+        assertEquals(
+                "\0node 1: *******, ********, --token *******\0",
+                clean("fdata", "\0node 1: hidden1, h\u00e4dden2, --token hidden3\0"));
+        assertEquals(
+                "http://********@example.org:80/******* answers; see http://localhost:9665/",
+                clean("carousel.log", "http://ops:p@ss@example.org:80/T/B?x=1 answers; see http://localhost:9665/"));
+    }
+
+    @Test
+    void masksTheTimelineButNotItsNumbers() {
+        clean(Evidence.CONFIGURATION, "app.password = 123456\n");
+        Timeline.Event event = new Timeline.Event(123456, Timeline.Kind.RELOAD, true, "bad value 123456");
+        byte[] json = secrets.removeFrom(
+                Evidence.DETAILS, JsonBytes.of(new NodeReport.Details(List.of(), List.of(event), List.of())));
+        assertEquals(
+                List.of(new Timeline.Event(123456, Timeline.Kind.RELOAD, true, "bad value ******")),
+                JsonBytes.read(json, NodeReport.Details.class).events());
+    }
+}
