@@ -18,6 +18,7 @@ import carousel.api.totem.RingState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -231,6 +232,10 @@ final class Plans {
                     : "Programs on this node lose quorum, and the others may lose its votes.";
             quorum = new Votes.Outcome(true, risk + " " + withoutThisNode().sentence());
         }
+        Optional<String> warning = StopWarning.of(bundle, services, this::isProviderInUse);
+        if (warning.isPresent()) {
+            quorum = new Votes.Outcome(true, (quorum.danger() ? quorum.sentence() + " " : "") + warning.get());
+        }
         return new Plan(
                 "Stop " + about.name() + " on " + status.nodeName(),
                 about.provides().isEmpty()
@@ -238,6 +243,13 @@ final class Plans {
                         : "The node loses: " + String.join(", ", about.provides()) + ".",
                 quorum,
                 () -> setActive(bundle, false));
+    }
+
+    private boolean isProviderInUse(Bundle bundle) {
+        InstalledBundle about = InstalledBundle.of(bundle);
+        return about.provides().contains("compression " + status.compressionModel())
+                || (configuration.knet().crypto() != null && hasCrypto(about))
+                || status.links().stream().anyMatch(link -> about.provides().contains("transport " + link.transport()));
     }
 
     private static boolean countsVotes(InstalledBundle bundle) {
