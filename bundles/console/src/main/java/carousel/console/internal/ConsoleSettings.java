@@ -27,6 +27,7 @@ record ConsoleSettings(
         String keystorePassword,
         boolean anonymous,
         Map<String, Logins.Account> accounts) {
+    static final String PID = "carousel.console";
     static final String FILE = "etc/carousel.console.cfg";
     static final String USER_NAME = "[\\w.@-]{1,64}";
     private static final int MAX_PORT = 65_535;
@@ -48,8 +49,7 @@ record ConsoleSettings(
             if (key.matches(Pattern.quote(USER) + USER_NAME)) {
                 accounts.put(key.substring(USER.length()), account(key, text));
             } else if (!KEYS.contains(key)) {
-                throw wrong("the key \"" + key + "\" is unknown, those are " + String.join(", ", KEYS)
-                        + " and user.NAME. If it looks right, save the file as UTF-8");
+                throw wrong(SettingsFile.unknownKey(key, KEYS) + " and user.NAME");
             }
         });
         InetAddress address = address(texts.getOrDefault("http.address", "127.0.0.1"));
@@ -90,11 +90,9 @@ record ConsoleSettings(
     }
 
     private static boolean flag(Map<String, String> texts, String key, boolean standard) {
-        String text = texts.getOrDefault(key, Boolean.toString(standard));
-        if (!text.matches("(?i)true|false")) {
-            throw wrong(key + " is \"" + text + "\", expected true or false");
-        }
-        return Boolean.parseBoolean(text);
+        return SettingsFile.flag(texts, key, standard, problem -> {
+            throw wrong(problem);
+        });
     }
 
     static Refusal wrong(String what) {

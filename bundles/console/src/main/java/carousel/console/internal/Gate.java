@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +17,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Gate {
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
-    private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127(\\.\\d{1,3}){3}|\\[[0:]+1])(:\\d+)?");
     private static final String BEARER = "Bearer ";
     private static final Logins.User ANONYMOUS = new Logins.User("", false);
 
@@ -29,23 +27,27 @@ final class Gate {
             @Nullable String password) {}
 
     private final ConsoleSettings settings;
+    private final ServerNames names;
     private final Logins logins;
     private final InstantSource clock;
     private final AtomicLong warnedSecond = new AtomicLong();
 
-    Gate(ConsoleSettings settings, Logins logins, InstantSource clock) {
+    Gate(ConsoleSettings settings, ServerNames names, Logins logins, InstantSource clock) {
         this.settings = settings;
+        this.names = names;
         this.logins = logins;
         this.clock = clock;
     }
 
-    /** Another site can have its own name resolve to the loopback address; with TLS the certificate gives that away. */
+    /** Another site can have its own name resolve to the console's address. */
     void requireOwnSite(HttpServletRequest request) {
         String host = String.valueOf(request.getHeader("Host"));
-        if (!request.isSecure() && !LOOPBACK.matcher(host).matches()) {
+        if (!names.allows(host)) {
             throw new Refusal(
                     HttpServletResponse.SC_FORBIDDEN,
-                    "Without TLS the console is called localhost, or by its loopback address.");
+                    names.hasTls()
+                            ? "This host name is not in the certificate. Use one that is, or an IP address."
+                            : "Without TLS the console is called localhost, or by its loopback address.");
         }
         String origin = request.getHeader("Origin");
         String site = request.getHeader("Sec-Fetch-Site");

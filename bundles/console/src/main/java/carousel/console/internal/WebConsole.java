@@ -21,7 +21,7 @@ import org.slf4j.event.Level;
 @Component(
         service = WebConsole.class,
         immediate = true,
-        configurationPid = "carousel.console",
+        configurationPid = ConsoleSettings.PID,
         property = {"osgi.command.scope=carousel", "osgi.command.function=console"})
 @Requirement(namespace = "osgi.implementation", name = "osgi.http", version = "2.0")
 public final class WebConsole {
@@ -61,11 +61,13 @@ public final class WebConsole {
                 throw new Refusal("http.enabled is false in " + ConsoleSettings.FILE + ".");
             }
             Logins logins = new Logins(settings.accounts(), InstantSource.system());
+            ServerNames names = ServerNames.of(settings);
             WebServer server = new WebServer(
                     context,
                     servers,
                     settings,
-                    new ConsoleServlet(console, new Gate(settings, logins, InstantSource.system())));
+                    names,
+                    new ConsoleServlet(console, new Gate(settings, names, logins, InstantSource.system())));
             LOG.info("The console is at {}", server.url());
             return new Serving(server, logins);
         } catch (RuntimeException e) {

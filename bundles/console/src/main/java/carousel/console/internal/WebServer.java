@@ -1,18 +1,9 @@
 package carousel.console.internal;
 
-import carousel.api.config.AddressText;
-import carousel.api.os.FileErrors;
 import jakarta.servlet.Servlet;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.Inet6Address;
-import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.felix.http.jetty.ConnectorFactory;
@@ -43,11 +34,17 @@ final class WebServer implements AutoCloseable {
     private final String url;
 
     /** @throws Refusal when it cannot listen */
-    WebServer(BundleContext context, ManagedServiceFactory servers, ConsoleSettings settings, Servlet servlet) {
+    WebServer(
+            BundleContext context,
+            ManagedServiceFactory servers,
+            ConsoleSettings settings,
+            ServerNames names,
+            Servlet servlet) {
         this.servers = servers;
         int port = freePort(settings);
         Map<String, Object> properties = properties(settings, port);
-        url = (settings.keystore() == null ? "http://" : "https://") + host(settings.address()) + ":" + port + "/";
+        url = (settings.keystore() == null ? "http://" : "https://")
+                + names.hostForUrl(settings.address(), ServerNames::resolve) + ":" + port + "/";
         registration = context.registerService(
                 Servlet.class,
                 servlet,
@@ -71,17 +68,10 @@ final class WebServer implements AutoCloseable {
         try (ServerSocket probe = new ServerSocket(settings.port(), 1, settings.address())) {
             return probe.getLocalPort();
         } catch (IOException e) {
-            throw new Refusal("cannot listen at " + host(settings.address()) + ":" + settings.port()
+            throw new Refusal("cannot listen at " + ServerNames.hostOf(settings.address()) + ":" + settings.port()
                     + " (http.address and http.port in " + ConsoleSettings.FILE + "): " + e.getMessage()
                     + ". The pages of other nodes show this one, too.");
         }
-    }
-
-    private static String host(InetAddress address) {
-        if (address.isAnyLocalAddress()) {
-            return "localhost";
-        }
-        return address instanceof Inet6Address ? "[" + AddressText.of(address) + "]" : address.getHostAddress();
     }
 
     private static Map<String, Object> properties(ConsoleSettings settings, int port) {
@@ -100,28 +90,13 @@ final class WebServer implements AutoCloseable {
         if (keystore == null) {
             properties.put("org.osgi.service.http.port", port);
         } else {
-            requireKey(keystore, settings.keystorePassword());
+            // The gate checks the host instead. Jetty would reject IP addresses and localhost, which a tunnel needs.
+            properties.put(HTTPS + "ssl.sni.hostCheck", false);
             properties.put("org.osgi.service.http.port.secure", port);
             properties.put(HTTPS + "keystore", keystore.toString());
             properties.put(HTTPS + "keystore.password", settings.keystorePassword());
         }
         return properties;
-    }
-
-    private static void requireKey(Path keystore, String password) {
-        try (InputStream file = Files.newInputStream(keystore)) {
-            KeyStore store = KeyStore.getInstance("PKCS12");
-            store.load(file, password.toCharArray());
-            for (String alias : Collections.list(store.aliases())) {
-                if (store.isKeyEntry(alias)) {
-                    return;
-                }
-            }
-        } catch (IOException | GeneralSecurityException e) {
-            throw ConsoleSettings.wrong(
-                    "tls.keystore " + keystore + " cannot be read as PKCS #12: " + FileErrors.reason(e));
-        }
-        throw ConsoleSettings.wrong("tls.keystore " + keystore + " has no private key");
     }
 
     String url() {

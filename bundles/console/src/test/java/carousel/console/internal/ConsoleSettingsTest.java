@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,11 +34,18 @@ class ConsoleSettingsTest {
                 () -> read(Map.of("http.address", "0.0.0.0", "tls.keystore", "a.p12", "anonymous", "true")));
     }
 
+    @Test
+    void checkReportsAMissingKeystore() {
+        assertEquals(
+                List.of("tls.keystore none/a.p12 cannot be read as PKCS #12: No such file or directory"),
+                new ConsoleSettingsValidator().validate(Map.of("tls.keystore", "a.p12"), Path.of("none")));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "http.address, 0.0.0.0",
         "http.port, 70000",
-        "anonymous, no",
+        "anonymous, never",
         "Anonymous, false",
         "user.admin, operator:word"
     })
