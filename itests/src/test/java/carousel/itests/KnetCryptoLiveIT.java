@@ -68,6 +68,7 @@ class KnetCryptoLiveIT {
 
     static Stream<Arguments> providers() {
         return CarouselPeer.cryptos().stream()
+                .filter(provider -> !provider.model().equals("gcrypt")) // the same code as openssl
                 .flatMap(provider -> Stream.of("nss", "openssl")
                         .map(model -> Arguments.of(provider.getClass().getSimpleName(), provider, model)));
     }

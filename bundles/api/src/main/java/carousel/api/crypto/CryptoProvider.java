@@ -12,7 +12,7 @@ public interface CryptoProvider {
     /** Namespace of the bundle capability. */
     String NAMESPACE = "carousel.crypto";
 
-    /** The value of {@code crypto_model} in corosync.conf: {@code openssl}, {@code nss}. */
+    /** The value of {@code crypto_model} in corosync.conf: {@code openssl}, {@code nss}, {@code gcrypt}. */
     String model();
 
     /**

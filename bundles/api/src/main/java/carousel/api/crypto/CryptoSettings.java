@@ -20,7 +20,7 @@ public final class CryptoSettings {
     /**
      * A configuration.
      *
-     * @param model {@code nss} or {@code openssl}
+     * @param model {@code nss}, {@code openssl} or {@code gcrypt}
      * @param cipher {@code none}, {@code aes128}, {@code aes192} or {@code aes256}
      * @param hash {@code md5}, {@code sha1}, {@code sha256}, {@code sha384} or {@code sha512}; a cipher without a hash is not
      *     allowed

@@ -60,7 +60,9 @@ record NativeCode(Set<String> services, String status) {
     }
 
     private static void load(String name) throws IOException {
-        Path file = Files.createTempFile("carousel-bouncycastle-", ".so");
+        // The launcher may have changed the property, and newer JDKs remember only its initial value.
+        Path file =
+                Files.createTempFile(Path.of(System.getProperty("java.io.tmpdir")), "carousel-bouncycastle-", ".so");
         try {
             try (InputStream in = NativeCode.class.getResourceAsStream(FOLDER + name)) {
                 if (in == null) {

@@ -29,6 +29,7 @@ public final class BouncyCastleCryptoProvider implements CryptoProvider {
     /** Says what the crypto runs on: without native code it takes several times as long. */
     @Activate
     void activate() {
+        random.nextLong(); // the first use opens a device, which the event loop must not do
         if (CryptoServicesRegistrar.hasEnabledService(NativeServices.AES_CBC)) {
             LOG.debug(
                     "crypto model nss runs on Bouncy Castle's native code: {}", CryptoServicesRegistrar.nativeStatus());

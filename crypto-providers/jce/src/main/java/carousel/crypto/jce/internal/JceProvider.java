@@ -11,6 +11,7 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import org.osgi.annotation.bundle.Capability;
+import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 
@@ -19,6 +20,18 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 @Capability(namespace = CryptoProvider.NAMESPACE, attribute = "model=openssl")
 public final class JceProvider implements CryptoProvider {
     private final SecureRandom random = new SecureRandom();
+
+    /** Uses the JDK's providers once, because their first use reads files, which the event loop must not do. */
+    @Activate
+    void activate() {
+        random.nextLong();
+        try {
+            newPacketCrypto(new CryptoSettings(model(), "aes256", "sha256", new byte[CryptoSettings.MIN_KEY_BYTES]))
+                    .close();
+        } catch (IllegalArgumentException e) {
+            // The link manager reports this if the configuration asks for the missing algorithm.
+        }
+    }
 
     @Override
     public String model() {

@@ -1,4 +1,4 @@
-/** Crypto model openssl on the JDK's own providers (knet-wire 2.6). */
+/** Crypto models openssl and gcrypt on the JDK's own providers (knet-wire 2.6). */
 @NullMarked
 package carousel.crypto.jce.internal;
 
