@@ -1,7 +1,7 @@
 /** SPI for link transports: how knet packets get from one address to another. */
 @Export
 @NullMarked
-@Version("1.1.0")
+@Version("1.2.0")
 package carousel.api.transport;
 
 import org.jspecify.annotations.NullMarked;

@@ -8,6 +8,7 @@ import carousel.api.os.SharedMemory;
 import carousel.api.os.SocketErrors;
 import carousel.api.os.VirtualInterfaces;
 import carousel.api.os.Watchdogs;
+import carousel.api.transport.SocketMarks;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +76,7 @@ public final class LibCComponent {
             registrations.add(context.registerService(HostNames.class, hostNames, null));
             registrations.add(context.registerService(VirtualInterfaces.class, virtualInterfaces, null));
             registrations.add(context.registerService(Watchdogs.class, new LibCWatchdogs(), null));
+            registrations.add(context.registerService(SocketMarks.class, new LibCSocketMarks(), null));
         } catch (LinkageError e) {
             LOGGER.warn("The C library cannot be called, the node runs without: {}", reason(e));
             LOGGER.debug("JNA cannot load.", e);
