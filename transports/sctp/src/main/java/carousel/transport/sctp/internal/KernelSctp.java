@@ -38,6 +38,7 @@ final class KernelSctp implements Sctp {
 
     private final EventLoop loop;
     private final Gate gate;
+    private final Marking marking;
     private final Selector selector;
     private final SctpServerChannel server;
     private final Unheeded unheeded = new Unheeded();
@@ -54,7 +55,8 @@ final class KernelSctp implements Sctp {
      * @throws IOException when the address cannot be had
      * @throws UnsupportedOperationException when the system has no SCTP
      */
-    KernelSctp(EventLoop loop, InetSocketAddress local, Gate gate) throws IOException {
+    KernelSctp(EventLoop loop, InetSocketAddress local, Gate gate, Marking marking) throws IOException {
+        this.marking = marking;
         this.loop = loop;
         this.gate = gate;
         incoming = new PacketBatches<>(loop, SctpLink.MAX_PACKET_BYTES, KernelAssociation::deliver);
@@ -66,6 +68,7 @@ final class KernelSctp implements Sctp {
             server.bind(local);
             server.register(opened, SelectionKey.OP_ACCEPT);
             localAddress = new InetSocketAddress(local.getAddress(), portOf(server));
+            marking.apply(localAddress);
         } catch (IOException | RuntimeException e) {
             server.close();
             if (opened != null) {
@@ -98,6 +101,8 @@ final class KernelSctp implements Sctp {
             prepare(channel);
             // from the link's address, for the peer knows it by that
             channel.bind(new InetSocketAddress(localAddress.getAddress(), 0));
+            marking.apply((InetSocketAddress)
+                    channel.getAllLocalAddresses().iterator().next());
             boolean isConnected = channel.connect(remote);
             register(association, isConnected ? SelectionKey.OP_READ : SelectionKey.OP_CONNECT);
             if (isConnected) {
@@ -208,6 +213,7 @@ final class KernelSctp implements Sctp {
             SctpChannel channel = server.accept();
             if (channel != null) {
                 prepare(channel);
+                marking.apply(localAddress); // not all kernels copy the marks of the listening socket
                 InetSocketAddress source = (InetSocketAddress)
                         channel.getRemoteAddresses().iterator().next();
                 KernelAssociation association = new KernelAssociation(this, channel, null);

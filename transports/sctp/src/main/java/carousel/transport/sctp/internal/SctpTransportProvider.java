@@ -1,6 +1,7 @@
 package carousel.transport.sctp.internal;
 
 import carousel.api.loop.EventLoop;
+import carousel.api.transport.SocketMarks;
 import carousel.api.transport.TransportEndpoint;
 import carousel.api.transport.TransportListener;
 import carousel.api.transport.TransportProvider;
@@ -10,10 +11,15 @@ import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** The transport {@code sctp}. There also where the system has no SCTP: each link then says so, and comes up when that changes. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
@@ -23,6 +29,13 @@ public final class SctpTransportProvider implements TransportProvider {
     private static final int HEADER_BYTES = 28;
 
     private final Set<SctpEndpoint> endpoints = ConcurrentHashMap.newKeySet();
+
+    /** Absent where the C library cannot be called. */
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    private volatile @Nullable SocketMarks marks;
 
     @Override
     public String name() {
@@ -43,7 +56,7 @@ public final class SctpTransportProvider implements TransportProvider {
         }
         SctpEndpoint endpoint = new SctpEndpoint(loop, listener, endpoints::remove);
         try {
-            endpoint.use(new KernelSctp(loop, local, endpoint));
+            endpoint.use(new KernelSctp(loop, local, endpoint, new Marking(() -> marks, settings)));
         } catch (IOException e) {
             throw new IOException(text(local) + ": " + e.getMessage(), e);
         } catch (UnsupportedOperationException e) {
