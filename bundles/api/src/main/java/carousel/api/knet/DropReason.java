@@ -2,7 +2,7 @@ package carousel.api.knet;
 
 /** Why a packet or message went no further. */
 public enum DropReason {
-    /** Sealed by another key or another configuration, changed on its way, or not sealed at all. */
+    /** Sealed by another key or another configuration, changed on its way, or not sealed at all. Includes failed TLS handshakes. */
     NOT_AUTHENTIC,
     /** Came in clear, no crypto configuration is there, and clear traffic is refused. */
     CLEAR_REFUSED,
@@ -26,7 +26,7 @@ public enum DropReason {
     NO_CHANNEL,
     /** A message that the listener did not accept. */
     FILTERED,
-    /** Not sent, because the crypto configuration has no provider: nothing leaves unprotected. */
+    /** Not sent or not decrypted, because the crypto configuration has no provider: nothing leaves unprotected. */
     NO_CRYPTO,
     /** A message for a host that is not reachable. */
     NO_ROUTE

@@ -1,6 +1,7 @@
 package carousel.api.knet;
 
 import carousel.api.crypto.CryptoSettings;
+import carousel.api.transport.LinkKeys;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -113,6 +114,9 @@ public interface Knet extends AutoCloseable {
      * @throws IllegalArgumentException when there is no such slot, or it is empty
      */
     void useCrypto(int slot);
+
+    /** Sets the cluster keys for transports that authenticate their peers, for open links and later ones. */
+    default void setLinkKeys(LinkKeys keys) {}
 
     /** Whether packets that no slot can open are taken for clear ones. At first true without crypto settings, else false. */
     void setClearTrafficAllowed(boolean allowed);

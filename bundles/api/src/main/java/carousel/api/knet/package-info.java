@@ -1,7 +1,7 @@
 /** The link manager: reliable choice of links below, one datagram service to every node above. */
 @Export
 @NullMarked
-@Version("1.1.0")
+@Version("1.2.0")
 package carousel.api.knet;
 
 import org.jspecify.annotations.NullMarked;

@@ -35,4 +35,7 @@ public interface TransportListener {
     default void refused(TransportLink link, String reason) {
         unreachable(link, reason);
     }
+
+    /** Counts a connection that was rejected because the two ends have different keys. The transport logs it. */
+    default void authenticationFailed(InetSocketAddress peer) {}
 }

@@ -8,6 +8,7 @@ import carousel.api.knet.Knet;
 import carousel.api.loop.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +34,7 @@ final class Compression {
     private final EventLoop loop;
     private final HandleCounters counters;
     private final MissingDecompressor missingDecompressor;
+    private final MissingProviders missingProviders;
     private @Nullable CompressionSettings settings;
     private List<CompressionProvider> available = List.of();
 
@@ -43,7 +45,6 @@ final class Compression {
     /** Model with which the others compress, if they have the same configuration; unknown below {@link #NONE}. */
     private int clusterModelNumber = NONE;
 
-    private boolean isAbsenceLogged;
     private boolean isFailureLogged;
     private boolean isHoldingBackLogged;
 
@@ -51,7 +52,12 @@ final class Compression {
     private final @Nullable Decompressor[] decompressors = new @Nullable Decompressor[MAX_MODEL_NUMBER + 1];
     private @Nullable ByteBuffer decompressed;
 
-    Compression(EventLoop loop, @Nullable CompressionSettings settings, HandleCounters counters) {
+    Compression(
+            EventLoop loop,
+            @Nullable CompressionSettings settings,
+            HandleCounters counters,
+            MissingProviders missingProviders) {
+        this.missingProviders = missingProviders;
         this.loop = loop;
         this.settings = settings;
         this.counters = counters;
@@ -66,7 +72,7 @@ final class Compression {
 
     /** Logs, once, that links are down because messages of the others cannot be read. */
     void reportMissingDecompressor() {
-        if (settings != null) {
+        if (settings != null && missingProviders.isStartOver()) {
             missingDecompressor.report(settings.model());
         }
     }
@@ -95,9 +101,6 @@ final class Compression {
         isHoldingBackLogged = false;
         noteClusterModel(wanted, provider);
         missingDecompressor.found(); // the next message shows whether it is
-        if (wanted != null) {
-            logAbsence(wanted, provider);
-        }
     }
 
     /** The number of the model that outgoing messages are compressed with now, {@link #NONE} without one. */
@@ -225,11 +228,12 @@ final class Compression {
         return null;
     }
 
-    private void logAbsence(CompressionSettings wanted, @Nullable CompressionProvider best) {
-        if (best == null && !isAbsenceLogged) {
-            LOG.warn("compress: No provider for model {}: messages are sent uncompressed", wanted.model());
-        }
-        isAbsenceLogged = best == null;
+    /** Returns a log message if the configured model has no provider. */
+    Optional<String> missingProvider() {
+        return settings == null || transmitProvider != null
+                ? Optional.empty()
+                : Optional.of(
+                        "compress: No provider for model " + settings.model() + ": messages are sent uncompressed");
     }
 
     private void logHoldingBack(CompressionSettings wanted) {
@@ -243,7 +247,6 @@ final class Compression {
 
     private void useTransmitProvider(CompressionSettings wanted) {
         CompressionProvider best = bestFor(wanted);
-        logAbsence(wanted, best);
         if (best == transmitProvider) {
             return;
         }

@@ -18,12 +18,15 @@ final class CryptoSlot {
     private @Nullable CryptoProvider provider;
     private @Nullable PacketCrypto packetCrypto;
     private CryptoOverhead overhead = CryptoOverhead.CLEAR;
-    private boolean isAbsenceLogged;
     private boolean isFailureLogged;
     private String refusal = "No provider is there.";
 
     CryptoSlot(CryptoSettings settings) {
         this.settings = settings;
+    }
+
+    CryptoSettings settings() {
+        return settings;
     }
 
     boolean isReady() {
@@ -74,10 +77,6 @@ final class CryptoSlot {
             }
         }
         close();
-        if (!isAbsenceLogged) {
-            LOG.error("crypto: No provider for {}: nothing is sent until one comes", settings);
-            isAbsenceLogged = true;
-        }
     }
 
     /** Lets go of the provider. */
@@ -98,7 +97,6 @@ final class CryptoSlot {
         try {
             PacketCrypto made = candidate.newPacketCrypto(settings);
             close();
-            isAbsenceLogged = false;
             isFailureLogged = false;
             provider = candidate;
             packetCrypto = made;

@@ -4,6 +4,7 @@ import carousel.api.crypto.CryptoProvider;
 import carousel.api.crypto.CryptoSettings;
 import carousel.api.knet.Knet;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,27 @@ final class CryptoSlots {
             }
         }
         return false;
+    }
+
+    /** Returns whether every configured slot has a provider, so that a packet that none decrypts has a wrong key. */
+    boolean canReceive() {
+        for (CryptoSlot slot : slots) {
+            if (slot != null && !slot.isReady()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns a log message for each configured slot that has no provider. */
+    List<String> missingProviders() {
+        List<String> messages = new ArrayList<>();
+        for (CryptoSlot slot : slots) {
+            if (slot != null && !slot.isReady()) {
+                messages.add("crypto: No provider for " + slot.settings() + ": nothing is sent until one comes");
+            }
+        }
+        return messages;
     }
 
     /** Whether outgoing packets have to be sealed, be it possible or not. */

@@ -2,6 +2,7 @@ package carousel.knet.internal;
 
 import carousel.api.knet.LinkSettings;
 import carousel.api.loop.EventLoop;
+import carousel.api.transport.LinkKeys;
 import carousel.api.transport.TransportProvider;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ final class Endpoints {
     private final int ipDscp;
     private final List<SharedEndpoint> endpoints = new ArrayList<>();
     private List<TransportProvider> providers = List.of();
+    private @Nullable LinkKeys keys;
 
     Endpoints(
             EventLoop loop,
@@ -67,6 +69,7 @@ final class Endpoints {
             endpoint = new SharedEndpoint(
                     loop, receiver, linkStates, crypto, settings.transport(), settings.local(), interfaces, ipDscp);
             endpoints.add(endpoint);
+            endpoint.useKeys(keys);
             endpoint.useProviders(providers);
         }
         endpoint.add(link);
@@ -79,6 +82,20 @@ final class Endpoints {
             endpoints.remove(endpoint);
             endpoint.close();
         }
+    }
+
+    void useKeys(LinkKeys newKeys) {
+        keys = newKeys;
+        for (SharedEndpoint endpoint : List.copyOf(endpoints)) {
+            endpoint.useKeys(newKeys);
+        }
+    }
+
+    /** Returns a log message for each address whose transport has no provider. */
+    List<String> missingProviders() {
+        return endpoints.stream()
+                .flatMap(endpoint -> endpoint.missingProvider().stream())
+                .toList();
     }
 
     void useProviders(List<TransportProvider> available) {

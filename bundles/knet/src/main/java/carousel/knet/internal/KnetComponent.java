@@ -7,12 +7,15 @@ import carousel.api.knet.KnetFactory;
 import carousel.api.knet.KnetListener;
 import carousel.api.knet.KnetSettings;
 import carousel.api.loop.EventLoop;
+import carousel.api.node.Node;
 import carousel.api.transport.TransportProvider;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
@@ -37,6 +40,9 @@ public final class KnetComponent implements KnetFactory {
     private final InterfaceNumbers interfaces = new SystemInterfaceNumbers();
     private final List<KnetHandle> handles = new CopyOnWriteArrayList<>();
 
+    /** The node while it is ready. Until then, providers may still be starting. */
+    private final AtomicReference<@Nullable Node> readyNode = new AtomicReference<>();
+
     @Override
     public Knet open(KnetSettings settings, EventLoop loop, KnetListener listener) {
         KnetHandle handle = new KnetHandle(settings, loop, listener, interfaces, handles::remove);
@@ -46,7 +52,26 @@ public final class KnetComponent implements KnetFactory {
         } else {
             loop.execute(() -> handle.start(providers()));
         }
+        if (readyNode.get() != null) {
+            loop.execute(handle::startIsOver);
+        }
         return handle;
+    }
+
+    @Reference(
+            target = "(" + Node.READY + "=true)",
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    void bindReadyNode(Node node) {
+        readyNode.set(node);
+        for (KnetHandle handle : handles) {
+            var unused = handle.loop().tryExecute(handle::startIsOver);
+        }
+    }
+
+    void unbindReadyNode(Node node) {
+        readyNode.compareAndSet(node, null);
     }
 
     /** Closes what its users left open. */

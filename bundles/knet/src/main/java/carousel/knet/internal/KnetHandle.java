@@ -13,6 +13,7 @@ import carousel.api.knet.LinkPolicy;
 import carousel.api.knet.LinkSettings;
 import carousel.api.knet.LinkStatus;
 import carousel.api.loop.EventLoop;
+import carousel.api.transport.LinkKeys;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,6 +44,7 @@ public final class KnetHandle implements Knet {
     private final Channels channels = new Channels();
     private final Endpoints endpoints;
     private final Heartbeat heartbeat;
+    private final MissingProviders missingProviders;
     private boolean closed;
 
     KnetHandle(
@@ -51,6 +53,18 @@ public final class KnetHandle implements Knet {
             KnetListener listener,
             InterfaceNumbers interfaces,
             Consumer<KnetHandle> whenClosed) {
+        this(settings, loop, listener, interfaces, whenClosed, LOG);
+    }
+
+    /** @param logger receives the reports of missing providers and wrong keys */
+    KnetHandle(
+            KnetSettings settings,
+            EventLoop loop,
+            KnetListener listener,
+            InterfaceNumbers interfaces,
+            Consumer<KnetHandle> whenClosed,
+            Logger logger) {
+        missingProviders = new MissingProviders(logger);
         this.nodeId = settings.hostId();
         this.settings = new CurrentSettings(settings);
         this.loop = loop;
@@ -63,7 +77,7 @@ public final class KnetHandle implements Knet {
             crypto.allowClear(false);
         }
         SequenceNumbers sequence = new SequenceNumbers();
-        compression = new Compression(loop, settings.compression(), counters);
+        compression = new Compression(loop, settings.compression(), counters, missingProviders);
         linkStates = new LinkStates(loop, this.settings, hosts, crypto, listener);
         control = new ControlSender(nodeId, loop, hosts, sequence, crypto, compression, counters);
         loopback = new Loopback(nodeId, loop, listener);
@@ -89,7 +103,8 @@ public final class KnetHandle implements Knet {
                 pool,
                 counters,
                 listener,
-                channels);
+                channels,
+                new SealingMismatch(loop, hosts, logger));
         endpoints = new Endpoints(loop, receiver, linkStates, crypto, interfaces, settings.ipDscp());
         heartbeat = new Heartbeat(loop, hosts, linkStates, control, compression);
     }
@@ -114,6 +129,21 @@ public final class KnetHandle implements Knet {
             linkStates.searchMtusAnew();
         }
         endpoints.useProviders(providers.transports());
+        reportMissingProviders();
+    }
+
+    /** Notes that all bundles have started, so that a provider that is missing now is a fault. */
+    void startIsOver() {
+        missingProviders.startIsOver();
+        if (!closed) {
+            reportMissingProviders();
+        }
+    }
+
+    private void reportMissingProviders() {
+        List<String> warnings = new ArrayList<>(endpoints.missingProviders());
+        compression.missingProvider().ifPresent(warnings::add);
+        missingProviders.report(crypto.missingProviders(), warnings);
     }
 
     EventLoop loop() {
@@ -165,6 +195,7 @@ public final class KnetHandle implements Knet {
         linkStates.usableLinksChanged(host);
         endpoints.add(added);
         heartbeat.begin(added);
+        reportMissingProviders();
     }
 
     @Override
@@ -238,11 +269,18 @@ public final class KnetHandle implements Knet {
         CurrentSettings checked = new CurrentSettings(settings.get().withCompression(wanted));
         compression.configure(wanted);
         settings.set(checked.get());
+        reportMissingProviders();
     }
 
     @Override
     public void setCrypto(int slot, @Nullable CryptoSettings wanted) {
         crypto.configure(slot, wanted);
+        reportMissingProviders();
+    }
+
+    @Override
+    public void setLinkKeys(LinkKeys keys) {
+        endpoints.useKeys(keys);
     }
 
     @Override

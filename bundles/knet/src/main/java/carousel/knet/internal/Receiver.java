@@ -48,7 +48,8 @@ final class Receiver {
             ReassemblyPool pool,
             HandleCounters counters,
             KnetListener listener,
-            Channels channels) {
+            Channels channels,
+            SealingMismatch mismatch) {
         this.loop = loop;
         this.settings = settings;
         this.hosts = hosts;
@@ -61,7 +62,7 @@ final class Receiver {
         this.listener = listener;
         this.channels = channels;
         this.dropLog = new LimitedLog(loop, LOG);
-        this.mismatch = new SealingMismatch(loop, hosts, LOG);
+        this.mismatch = mismatch;
         this.rejectLog = new LimitedLog(loop, LOG);
     }
 
@@ -76,6 +77,9 @@ final class Receiver {
                 plain.flip();
             } else if (crypto.isClearAllowed()) {
                 plain = packet;
+            } else if (!crypto.canReceive()) {
+                drop(DropReason.NO_CRYPTO, "no crypto provider", source);
+                return;
             } else {
                 mismatch.notAuthentic(packet, source);
                 drop(DropReason.NOT_AUTHENTIC, "not authentic", source);
@@ -89,9 +93,7 @@ final class Receiver {
         int at = plain.position();
         int length = plain.remaining();
         if (dropIfMalformed(Header.validate(plain, at, length), source)) {
-            if (!crypto.isReceiveSealed()) {
-                mismatch.unreadable(source);
-            }
+            misread(source);
             return;
         }
         Host host = hosts.get(Header.node(plain, at));
@@ -103,6 +105,20 @@ final class Receiver {
             receivedControl(host, plain, at, length, source);
         } else {
             receivedData(host, plain, at, length, source);
+        }
+    }
+
+    /** Counts a connection that a transport has rejected and logged. */
+    void connectionNotAuthentic(InetSocketAddress peer) {
+        drop(DropReason.NOT_AUTHENTIC, "a connection with another key", peer);
+    }
+
+    /** Notes a packet that looks encrypted, or has an HMAC appended, although this node has removed all that it expects. */
+    private void misread(InetSocketAddress source) {
+        if (!crypto.isReceiveSealed()) {
+            mismatch.unreadable(source);
+        } else if (crypto.canReceive()) {
+            mismatch.otherKey(source); // with the same key and hash, only the cipher may differ
         }
     }
 
@@ -140,6 +156,7 @@ final class Receiver {
 
     private void receivedPing(Link link, ByteBuffer packet, int at, int length, InetSocketAddress source) {
         if (dropIfMalformed(Ping.validate(length), source)) {
+            misread(source);
             return;
         }
         link.counters.ping.received(length);

@@ -3,6 +3,7 @@ package carousel.knet.internal;
 import carousel.api.config.AddressText;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
+import carousel.api.transport.LinkKeys;
 import carousel.api.transport.TransportEndpoint;
 import carousel.api.transport.TransportLink;
 import carousel.api.transport.TransportListener;
@@ -15,6 +16,7 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +49,8 @@ final class SharedEndpoint implements TransportListener {
     /** Why the provider cannot open it; empty when it can, or there is none. */
     private String problem = "";
 
-    private boolean isAbsenceLogged;
+    /** Null if the owner of the link manager has set none. */
+    private @Nullable LinkKeys keys;
 
     SharedEndpoint(
             EventLoop loop,
@@ -130,14 +133,30 @@ final class SharedEndpoint implements TransportListener {
         for (TransportProvider candidate : available) {
             if (candidate.name().equals(transport)) {
                 provider = candidate;
-                isAbsenceLogged = false;
                 open();
                 return;
             }
         }
-        if (!isAbsenceLogged) {
-            LOG.warn("transport: No provider for {}: links at {} wait for one", transport, local);
-            isAbsenceLogged = true;
+    }
+
+    /** Returns a log message if the transport has no provider. */
+    Optional<String> missingProvider() {
+        return provider != null
+                ? Optional.empty()
+                : Optional.of("transport: No provider for " + transport + ": links at " + local + " wait for one");
+    }
+
+    void useKeys(@Nullable LinkKeys newKeys) {
+        keys = newKeys;
+        TransportEndpoint open = endpoint;
+        if (open == null || newKeys == null) {
+            return;
+        }
+        try {
+            open.useKeys(newKeys);
+        } catch (RuntimeException e) {
+            closeEndpoint(); // it may still accept a key that was dropped
+            failed(Link.text(local) + ": " + transport + " failed to change its key: " + e, e);
         }
     }
 
@@ -169,6 +188,11 @@ final class SharedEndpoint implements TransportListener {
         if (endpoint != null) {
             receiver.received(packet, source);
         }
+    }
+
+    @Override
+    public void authenticationFailed(InetSocketAddress peer) {
+        receiver.connectionNotAuthentic(peer);
     }
 
     @Override
@@ -260,6 +284,10 @@ final class SharedEndpoint implements TransportListener {
             return;
         } catch (RuntimeException e) {
             failed(Link.text(local) + ": " + transport + " failed: " + e, e);
+            return;
+        }
+        useKeys(keys);
+        if (endpoint == null) {
             return;
         }
         if (!problem.isEmpty()) {

@@ -103,7 +103,7 @@ class CryptoPipelineTest {
         assertFalse(node.status(2, 0).connected());
         assertFalse(nodes.get(1).status(1, 0).connected());
         assertTrue(node.handle.statistics().dropped(DropReason.NO_CRYPTO) > 1);
-        assertTrue(node.handle.statistics().dropped(DropReason.NOT_AUTHENTIC) > 1);
+        assertEquals(0, node.handle.statistics().dropped(DropReason.NOT_AUTHENTIC), "the peer's key is not wrong");
         assertEquals(
                 List.of(1), node.received.stream().map(TestNode.Message::source).toList());
 

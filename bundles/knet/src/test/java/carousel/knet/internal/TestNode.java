@@ -11,8 +11,13 @@ import carousel.itest.doubles.VirtualClock;
 import carousel.itest.doubles.VirtualLoop;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import org.slf4j.event.SubstituteLoggingEvent;
+import org.slf4j.helpers.MessageFormatter;
+import org.slf4j.helpers.SubstituteLogger;
 
 /** A link manager on virtual time that remembers what it was told. Node N's link L has the address 10.L.N or fd00::L:N. */
 final class TestNode implements KnetListener {
@@ -26,6 +31,7 @@ final class TestNode implements KnetListener {
     final KnetHandle handle;
     final List<Message> received = new ArrayList<>();
     final List<String> reachability = new ArrayList<>();
+    private final Queue<SubstituteLoggingEvent> logged = new ArrayDeque<>();
     boolean refuseAll;
     private ProviderSet providers;
     private Runnable whenReceived = () -> {};
@@ -37,7 +43,8 @@ final class TestNode implements KnetListener {
     TestNode(VirtualClock clock, KnetSettings settings, ProviderSet providers, InterfaceNumbers interfaces) {
         this.id = settings.hostId();
         this.loop = new VirtualLoop(clock);
-        this.handle = new KnetHandle(settings, loop, this, interfaces, closed -> {});
+        this.handle = new KnetHandle(
+                settings, loop, this, interfaces, closed -> {}, new SubstituteLogger("KNET", logged, false));
         this.providers = providers;
         loop.run(() -> handle.start(providers));
     }
@@ -88,6 +95,14 @@ final class TestNode implements KnetListener {
 
     void unicast(int target, byte[] message) {
         loop.run(() -> handle.unicast(target, ByteBuffer.wrap(message)));
+    }
+
+    /** Returns the reports of missing providers and wrong keys, each with its level. */
+    List<String> log() {
+        return logged.stream()
+                .map(event -> event.getLevel() + " "
+                        + MessageFormatter.basicArrayFormat(event.getMessage(), event.getArgumentArray()))
+                .toList();
     }
 
     /** Called within each delivery. */

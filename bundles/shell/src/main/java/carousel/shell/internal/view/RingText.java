@@ -1,5 +1,6 @@
 package carousel.shell.internal.view;
 
+import carousel.api.knet.DropReason;
 import carousel.api.node.NodeStatus;
 import carousel.api.totem.RingStatus;
 import carousel.shell.internal.command.Sentences;
@@ -29,7 +30,11 @@ final class RingText {
         line(text, "Retransmissions", ring.retransmissions());
         line(text, "Tokens received", ring.tokensReceived());
         line(text, "Token losses", ring.tokenLosses());
-        line(text, "Datagrams dropped", ring.datagramsDropped());
+        line(text, "Datagrams dropped", datagramsDropped(status));
+        long notAuthentic = status.knet().dropped(DropReason.NOT_AUTHENTIC);
+        if (notAuthentic > 0) {
+            line(text, "Not authenticated", notAuthentic + " (wrong key, cipher or hash; the log names the sender)");
+        }
         return text.toString().stripTrailing() + LinksText.problems(status.links());
     }
 
@@ -56,7 +61,15 @@ final class RingText {
                 .with("retransmissions", ring.retransmissions())
                 .with("tokens_received", ring.tokensReceived())
                 .with("token_losses", ring.tokenLosses())
-                .with("datagrams_dropped", ring.datagramsDropped());
+                .with("datagrams_dropped", datagramsDropped(status))
+                .with("not_authenticated", status.knet().dropped(DropReason.NOT_AUTHENTIC));
+    }
+
+    /** Adds the packets that the links could not read to those that the ring could not read. */
+    private static long datagramsDropped(NodeStatus status) {
+        return status.ring().datagramsDropped()
+                + status.knet().dropped(DropReason.NOT_AUTHENTIC)
+                + status.knet().dropped(DropReason.MALFORMED);
     }
 
     /** A node's id and, where it is known, its name. */

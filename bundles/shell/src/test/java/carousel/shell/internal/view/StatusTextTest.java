@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.knet.DropReason;
+import carousel.api.knet.DurationStatistics;
 import carousel.api.knet.KnetStatistics;
 import carousel.api.knet.LinkStatistics;
 import carousel.api.knet.LinkStatus;
@@ -44,6 +46,10 @@ public class StatusTextTest {
     }
 
     public static NodeStatus status(String compression, String crypto) {
+        return status(compression, crypto, KnetStatistics.NONE);
+    }
+
+    private static NodeStatus status(String compression, String crypto, KnetStatistics counters) {
         return new NodeStatus(
                 "cc",
                 3,
@@ -104,7 +110,7 @@ public class StatusTextTest {
                                 65421,
                                 0,
                                 counted(1, 2, 3, 4, 1, 0))),
-                KnetStatistics.NONE,
+                counters,
                 1397,
                 compression,
                 crypto);
@@ -148,6 +154,15 @@ public class StatusTextTest {
                 Tokens received     900
                 Token losses        1
                 Datagrams dropped   6""", command.ring(NOTHING));
+    }
+
+    @Test
+    void countsPacketsWithAWrongKeyAsDropped() {
+        DurationStatistics none = DurationStatistics.NONE;
+        Map<DropReason, Long> dropped = Map.of(DropReason.NOT_AUTHENTIC, 40L, DropReason.DUPLICATE, 500L);
+        KnetStatistics counters = new KnetStatistics(0, 0, 0, 0, none, 0, 0, 0, none, 0, 0, none, 0, none, dropped);
+        String text = RingText.of(status("none", "none", counters));
+        assertTrue(text.contains("Datagrams dropped   46\nNot authenticated   40 (wrong key"), text);
     }
 
     @Test

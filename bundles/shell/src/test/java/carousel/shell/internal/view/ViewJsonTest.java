@@ -74,7 +74,8 @@ class ViewJsonTest {
                   "retransmissions": 2,
                   "tokens_received": 900,
                   "token_losses": 1,
-                  "datagrams_dropped": 6
+                  "datagrams_dropped": 6,
+                  "not_authenticated": 0
                 }""", command.ring(new String[] {"--json"}));
         assertEquals(Usage.RING, command.ring(new String[] {"-h"}));
         assertEquals(

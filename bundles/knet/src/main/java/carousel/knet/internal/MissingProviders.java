@@ -1,0 +1,47 @@
+package carousel.knet.internal;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+
+/**
+ * Logs providers that the configuration needs and that are missing, once for each absence. Logs nothing while the node
+ * starts, because the bundles of providers may start after the engine.
+ */
+final class MissingProviders {
+    private final Logger logger;
+    private Set<String> logged = Set.of();
+    private boolean isStartOver;
+
+    MissingProviders(Logger logger) {
+        this.logger = logger;
+    }
+
+    void startIsOver() {
+        isStartOver = true;
+    }
+
+    boolean isStartOver() {
+        return isStartOver;
+    }
+
+    /** Logs the messages that the previous call did not have. */
+    void report(List<String> errors, List<String> warnings) {
+        if (!isStartOver) {
+            return;
+        }
+        Set<String> current = new HashSet<>();
+        for (String error : errors) {
+            if (current.add(error) && !logged.contains(error)) {
+                logger.error("{}", error);
+            }
+        }
+        for (String warning : warnings) {
+            if (current.add(warning) && !logged.contains(warning)) {
+                logger.warn("{}", warning);
+            }
+        }
+        logged = current;
+    }
+}
