@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -151,6 +152,40 @@ class TlsLinksIT {
         }
         awaitLinks("tls", NODES - 1);
         assertNoException();
+    }
+
+    /** Node 3 follows the first change of the key, and misses the second. */
+    @Test
+    void aKeyChangeKeepsTheRingAndExcludesNodesWithTheOldKey() throws Exception {
+        start((unused, id) -> {}, "--set", OVER_TLS, "--set", "totem.token_coefficient=0", "--set", "totem.ip_dscp=46");
+        String sockets = ring.cluster().run("exec", "1", "ss", "-tnH", "--tos", "state", "established", "state", "listening", "src", "10.77.0.1");
+        assertTrue(sockets.contains("LISTEN") && sockets.contains("ESTAB"), sockets);
+        assertTrue(sockets.lines().allMatch(line -> line.contains("tos:0xb8") && line.contains("class_id:0x6")), sockets);
+        load.underLoad(1, 1, () -> {
+            load.newKey(1);
+            ring.cluster().run("exec", "1", "corosync-cfgtool", "-R");
+            for (int id = 1; id <= NODES; id++) {
+                awaitLog(id, "Links over tls use a new key");
+            }
+        });
+        for (int id = 1; id <= NODES; id++) {
+            assertFalse(ring.log(id).contains("different cluster key"), ring.log(id));
+        }
+
+        Path keyOfThree = ring.configuration(3).resolveSibling("authkey");
+        load.newKey(2);
+        Files.write(keyOfThree, ReloadRing.key(1));
+        ring.cluster().run("exec", "1", "corosync-cfgtool", "-R");
+        ring.awaitRing(1, 2);
+        awaitLog(1, "refuses 10.77.0.3:");
+        awaitLog(3, "it has a different cluster key");
+        String status = ring.node(3).shell("carousel:ring");
+        assertTrue(status.contains("Not authenticated"), status);
+        assertNoException();
+    }
+
+    private void awaitLog(int id, String text) throws InterruptedException {
+        Await.until("node " + id + " logs: " + text, NamespaceRing.PATIENCE, () -> ring.log(id).contains(text));
     }
 
     /** A node that may connect to others, and to which nobody may. */

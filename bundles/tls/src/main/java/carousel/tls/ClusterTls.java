@@ -7,11 +7,13 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
@@ -19,7 +21,16 @@ import javax.net.ssl.X509TrustManager;
 public final class ClusterTls {
     private static final String VERSION = "TLSv1.3";
 
+    /**
+     * The JDK issues no session tickets if sessions outlive the seven days that TLS 1.3 allows. A resumed session skips
+     * the check of the certificate, so a ticket would stay valid after a key change.
+     */
+    private static final int NO_TICKETS_SECONDS = 8 * 24 * 60 * 60;
+
     private final byte[] clusterKey;
+    private final String own;
+    private final String peer;
+    private final Trust trust;
     private final SSLContext context;
 
     /**
@@ -29,18 +40,44 @@ public final class ClusterTls {
      * @param peer what the other end has to prove; the same where both ends are alike
      */
     public ClusterTls(byte[] clusterKey, String own, String peer) throws GeneralSecurityException {
-        this.clusterKey = clusterKey.clone();
-        context = context(this.clusterKey, own, peer);
-        rehearse(context(this.clusterKey, peer, own));
+        this(clusterKey, List.of(clusterKey), own, peer);
+        rehearse(new ClusterTls(clusterKey, List.of(clusterKey), peer, own).context);
     }
 
-    private static SSLContext context(byte[] clusterKey, String own, String peer) throws GeneralSecurityException {
-        SSLContext made = SSLContext.getInstance(VERSION);
-        made.init(
-                new KeyManager[] {new OwnKey(Credentials.make(clusterKey, own))},
-                new TrustManager[] {new Trust(clusterKey, peer)},
-                null);
-        return made;
+    private ClusterTls(byte[] ownKey, List<byte[]> acceptedKeys, String own, String peer)
+            throws GeneralSecurityException {
+        clusterKey = ownKey.clone();
+        this.own = own;
+        this.peer = peer;
+        trust = new Trust(acceptedKeys.stream().map(byte[]::clone).toList(), peer);
+        context = SSLContext.getInstance(VERSION);
+        context.init(new KeyManager[] {new OwnKey(clusterKey, own)}, new TrustManager[] {trust}, null);
+        context.getServerSessionContext().setSessionTimeout(NO_TICKETS_SECONDS);
+    }
+
+    /**
+     * Returns an instance with the same roles and other keys. May be called on the event loop, because the first
+     * handshake creates the credentials on another thread.
+     *
+     * @param ownKey the key that this end proves to have
+     * @param acceptedKeys the keys of which the peer must have one
+     */
+    public ClusterTls withKeys(byte[] ownKey, List<byte[]> acceptedKeys) {
+        try {
+            return new ClusterTls(ownKey, acceptedKeys, own, peer);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("The JDK no longer offers " + VERSION + ".", e);
+        }
+    }
+
+    /** Returns whether the peer has completed its handshake with an accepted key. The handler may be of another instance. */
+    public boolean trustsPeer(SslHandler handler) {
+        try {
+            return handler.engine().getSession().getPeerCertificates()[0] instanceof X509Certificate certificate
+                    && trust.isProven(certificate);
+        } catch (SSLPeerUnverifiedException | GeneralSecurityException e) {
+            return false;
+        }
     }
 
     /** Whether it was made with this key. */
@@ -99,18 +136,27 @@ public final class ClusterTls {
 
     /** Goes by the proof in the certificate alone: its name, its issuer and its dates say nothing. */
     private static final class Trust implements X509TrustManager {
-        private final byte[] clusterKey;
+        private final List<byte[]> keys;
         private final String expected;
 
-        Trust(byte[] clusterKey, String expected) {
-            this.clusterKey = clusterKey;
+        Trust(List<byte[]> keys, String expected) {
+            this.keys = keys;
             this.expected = expected;
+        }
+
+        boolean isProven(X509Certificate certificate) throws GeneralSecurityException {
+            for (byte[] key : keys) {
+                if (Credentials.isProven(key, expected, certificate)) {
+                    return true;
+                }
+            }
+            return false;
         }
 
         private void check(X509Certificate[] chain) throws CertificateException {
             boolean isProven;
             try {
-                isProven = Credentials.isProven(clusterKey, expected, chain[0]);
+                isProven = isProven(chain[0]);
             } catch (GeneralSecurityException e) {
                 throw new CertificateException(e);
             }

@@ -1,6 +1,7 @@
 package carousel.tls;
 
 import java.net.Socket;
+import java.security.GeneralSecurityException;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -13,14 +14,29 @@ import org.jspecify.annotations.Nullable;
 final class OwnKey extends X509ExtendedKeyManager {
     private static final String ALIAS = "own";
 
-    private final Credentials credentials;
+    private final byte[] clusterKey;
+    private final String purpose;
+    private @Nullable Credentials credentials;
 
-    OwnKey(Credentials credentials) {
-        this.credentials = credentials;
+    OwnKey(byte[] clusterKey, String purpose) {
+        this.clusterKey = clusterKey;
+        this.purpose = purpose;
+    }
+
+    /** Creates the credentials at their first use, which is in a delegated task of a handshake. */
+    private synchronized Credentials credentials() {
+        if (credentials == null) {
+            try {
+                credentials = Credentials.make(clusterKey, purpose);
+            } catch (GeneralSecurityException e) {
+                throw new IllegalStateException("The JDK cannot create a TLS certificate: " + e.getMessage(), e);
+            }
+        }
+        return credentials;
     }
 
     private @Nullable String aliasFor(String... keyTypes) {
-        return Arrays.asList(keyTypes).contains(credentials.key().getAlgorithm()) ? ALIAS : null;
+        return Arrays.asList(keyTypes).contains(credentials().key().getAlgorithm()) ? ALIAS : null;
     }
 
     @Override
@@ -55,11 +71,11 @@ final class OwnKey extends X509ExtendedKeyManager {
 
     @Override
     public X509Certificate[] getCertificateChain(String alias) {
-        return new X509Certificate[] {credentials.certificate()};
+        return new X509Certificate[] {credentials().certificate()};
     }
 
     @Override
     public PrivateKey getPrivateKey(String alias) {
-        return credentials.key();
+        return credentials().key();
     }
 }

@@ -13,6 +13,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
@@ -89,5 +90,18 @@ class ClusterTlsTest {
         ClusterTls tls = new ClusterTls(key(1), "node", "node");
         assertTrue(tls.isOf(key(1)));
         assertFalse(tls.isOf(key(2)));
+    }
+
+    @Test
+    void acceptsASecondKeyDuringAChange() throws GeneralSecurityException, InterruptedException {
+        ClusterTls old = new ClusterTls(key(1), "node", "node");
+        ClusterTls prepared = old.withKeys(key(1), List.of(key(1), key(2)));
+        ClusterTls active = old.withKeys(key(2), List.of(key(2), key(1)));
+        ClusterTls done = old.withKeys(key(2), List.of(key(2)));
+        assertTrue(canTalk(old, prepared));
+        assertTrue(canTalk(prepared, active));
+        assertTrue(canTalk(active, done));
+        assertFalse(canTalk(prepared, done));
+        assertFalse(canTalk(done, prepared));
     }
 }

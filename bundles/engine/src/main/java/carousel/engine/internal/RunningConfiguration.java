@@ -9,6 +9,7 @@ import carousel.api.config.LoggingConfiguration;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.config.ReloadPlan.LinkChange;
+import carousel.api.crypto.ClusterSecret;
 import carousel.api.crypto.CryptoSettings;
 import carousel.api.knet.Knet;
 import carousel.api.knet.KnetSettings;
@@ -44,6 +45,7 @@ final class RunningConfiguration {
     private final Knet knet;
     private final Totem totem;
     private final Log log;
+    private final LinkKeyChange linkKey;
     private ClusterConfiguration current;
     /** The slot that outgoing packets use, or {@link Knet#CLEAR}. */
     private int cryptoSlot;
@@ -61,6 +63,7 @@ final class RunningConfiguration {
         this.knet = knet;
         this.totem = totem;
         this.log = log;
+        linkKey = new LinkKeyChange(knet::setLinkKeys);
         current = configuration;
         cryptoSlot = configuration.knet().crypto() == null ? Knet.CLEAR : 1;
     }
@@ -71,6 +74,7 @@ final class RunningConfiguration {
 
     /** Makes all other nodes and their links known. */
     void openLinks() {
+        linkKey.replace(current.key());
         NodeConfiguration local = current.local();
         local.addresses().keySet().forEach(number -> tellLink(current, number));
         for (NodeConfiguration peer : current.nodes()) {
@@ -148,6 +152,10 @@ final class RunningConfiguration {
 
     private void prepareCrypto(ReloadPlan change, Deque<Runnable> undo) {
         if (!change.cryptoChanged()) {
+            if (change.keyChanged()) {
+                linkKey.replace(change.next().key());
+                undo.push(() -> linkKey.replace(change.running().key()));
+            }
             return;
         }
         CryptoSettings next = change.next().knet().crypto();
@@ -156,7 +164,10 @@ final class RunningConfiguration {
             throw new IllegalArgumentException("The key before the running one is still in use, reload again later");
         }
         if (ready == null) {
-            makeReady(next);
+            if (!Objects.equals(next, change.running().knet().crypto())) {
+                makeReady(next);
+            }
+            linkKey.prepare(change.next().key());
             undo.push(this::forgetKey);
         }
     }
@@ -180,6 +191,7 @@ final class RunningConfiguration {
         }
         try {
             makeReady(next);
+            linkKey.prepare(ClusterSecret.of(next.key()));
         } catch (IllegalArgumentException e) {
             LOG.debug("The change will be refused", e);
         }
@@ -187,6 +199,7 @@ final class RunningConfiguration {
 
     /** Takes back what was made ready, unless it is in use. */
     void forgetKey() {
+        linkKey.forget();
         CryptoMove move = cryptoMove;
         if (move == null || cryptoSlot == move.to()) {
             return;
@@ -201,11 +214,12 @@ final class RunningConfiguration {
 
     /** Whether a new key is ready, or in use but not the only one yet. */
     boolean isCryptoChanging() {
-        return cryptoMove != null;
+        return cryptoMove != null || linkKey.isChanging();
     }
 
     /** Second phase: every member can open what is sent now. */
     void activateCrypto() {
+        linkKey.activate();
         CryptoMove move = cryptoMove;
         if (move != null) {
             knet.useCrypto(move.to());
@@ -219,6 +233,7 @@ final class RunningConfiguration {
 
     /** Third phase: nobody sends by the old key any more. */
     void cleanUpCrypto() {
+        linkKey.cleanUp();
         CryptoMove move = cryptoMove;
         if (move == null || cryptoSlot != move.to()) {
             return;

@@ -1,86 +1,90 @@
 package carousel.transport.tcp.internal;
 
-import carousel.api.config.ClusterConfiguration;
-import carousel.api.node.Node;
-import carousel.tls.ClusterKey;
+import carousel.api.crypto.ClusterSecret;
+import carousel.api.transport.LinkKeys;
 import carousel.tls.ClusterTls;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
-import java.security.GeneralSecurityException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** TLS by the key of the cluster that the node is in. The key may come later than the links, and may change: then it is for new connections. */
+/** TLS with the cluster key, for the connections of one endpoint. Used on the loop only, and never blocks. */
 final class ClusterSeal implements Seal {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
-    private static final String PURPOSE = "carousel link";
 
-    private final AtomicBoolean isLooking = new AtomicBoolean();
-    private volatile @Nullable Node node;
-    private volatile @Nullable ClusterTls tls;
-    private volatile String problem = "the node has no configuration yet";
+    private final CompletableFuture<ClusterTls> template;
+    private LinkKeys keys = LinkKeys.NONE;
+    private String loggedProblem = "";
 
-    /** Takes the key of this node's configuration. */
-    void follow(Node newNode) {
-        node = newNode;
-        look();
+    /** For the current keys; null until the first connection needs it. */
+    private @Nullable ClusterTls tls;
+
+    /** @param template completes when the JDK's TLS is initialized; its key is never used */
+    ClusterSeal(CompletableFuture<ClusterTls> template) {
+        this.template = template;
     }
 
-    /** The node stops; what is known of its key stays in use. */
-    void leave(Node old) {
-        if (old.equals(node)) {
-            node = null;
+    @Override
+    public void useKeys(LinkKeys newKeys) {
+        if (keys.own().isPresent() && !keys.own().equals(newKeys.own())) {
+            LOG.info("transport: Links over tls use a new key; connections with the old key are closed");
         }
+        keys = newKeys;
+        tls = null;
+        String problem = newKeys.own().problem();
+        if (!problem.isEmpty() && !problem.equals(loggedProblem)) {
+            LOG.error(
+                    "transport: Links over tls wait for the cluster's key: {} Then run corosync-cfgtool -R.", problem);
+        }
+        loggedProblem = problem;
+    }
+
+    @Override
+    public ClusterSecret ownKey() {
+        return keys.own();
     }
 
     @Override
     public SslHandler newHandler(boolean isClient) throws IOException {
-        ClusterTls ready = tls;
-        if (ready == null) {
-            look();
-            throw new IOException(problem);
-        }
-        return ready.newHandler(isClient);
+        return tls().newHandler(isClient);
     }
 
     @Override
-    public void keyRefused() {
-        look();
-    }
-
-    /** Reads the key again, on another thread than the loop: it may be in a file, and credentials take their time. */
-    private void look() {
-        Node asked = node;
-        if (asked == null || !isLooking.compareAndSet(false, true)) {
-            return;
-        }
-        var unused = asked.configuration().thenAcceptAsync(this::use).whenComplete((nothing, failure) -> {
-            isLooking.set(false);
-            if (failure != null) {
-                LOG.debug("transport: tls did not get the node's configuration", failure);
-            }
-        });
-    }
-
-    private void use(ClusterConfiguration configuration) {
+    public boolean trustsPeer(SslHandler handler) {
         try {
-            use(ClusterKey.of(configuration.knet().crypto(), configuration.keys()));
-        } catch (IOException | GeneralSecurityException | RuntimeException e) { // the last of a Java without TLS 1.3
-            String text = String.valueOf(e.getMessage());
-            if (!text.equals(problem)) {
-                problem = text;
-                LOG.error("transport: Links over tls wait for the cluster's key: {}", text);
-            }
+            return tls().trustsPeer(handler);
+        } catch (IOException e) {
+            return false; // without a key, no peer is trusted
         }
     }
 
-    /** Seals new connections by this key. Takes longer than a loop may wait. */
-    void use(byte[] clusterKey) throws GeneralSecurityException {
-        ClusterTls before = tls;
-        if (before == null || !before.isOf(clusterKey)) {
-            tls = new ClusterTls(clusterKey, PURPOSE, PURPOSE);
+    private ClusterTls tls() throws IOException {
+        ClusterTls current = tls;
+        if (current == null) {
+            byte[] own = keys.own().bytes();
+            List<byte[]> accepted = new ArrayList<>();
+            for (ClusterSecret key : keys.accepted()) {
+                accepted.add(key.bytes());
+            }
+            current = readyTemplate().withKeys(own, accepted);
+            tls = current;
+        }
+        return current;
+    }
+
+    private ClusterTls readyTemplate() throws IOException {
+        if (!template.isDone()) {
+            throw new IOException("TLS is still being initialized");
+        }
+        try {
+            return template.join();
+        } catch (CompletionException e) {
+            throw new IOException("TLS is not available: " + e.getCause(), e);
         }
     }
 }

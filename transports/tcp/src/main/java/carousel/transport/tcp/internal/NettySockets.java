@@ -1,10 +1,12 @@
 package carousel.transport.tcp.internal;
 
 import carousel.api.loop.LoopTimer;
+import carousel.api.transport.LinkKeys;
 import carousel.api.transport.TransportSettings;
 import carousel.loop.NettyEventLoop;
 import carousel.transport.tcp.internal.Refusals.Cause;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -16,6 +18,7 @@ import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.SocketChannelConfig;
 import io.netty.channel.socket.SocketProtocolFamily;
+import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -48,6 +51,13 @@ final class NettySockets implements Sockets {
     private static final int TOS_LOW_DELAY = 0x10;
     private static final int DSCP_SHIFT = 2;
 
+    private static final int SOL_SOCKET = 1;
+    private static final int PRIORITY_INTERACTIVE = 6;
+    private static final IntegerUnixChannelOption SO_PRIORITY =
+            new IntegerUnixChannelOption("SO_PRIORITY", SOL_SOCKET, 12);
+    private static final IntegerUnixChannelOption IP_TOS = new IntegerUnixChannelOption("RAW_IP_TOS", 0, 1);
+    private static final IntegerUnixChannelOption IPV6_TCLASS = new IntegerUnixChannelOption("IPV6_TCLASS", 41, 67);
+
     private final NettyEventLoop loop;
     private final Seal seal;
     private final Gate gate;
@@ -59,6 +69,9 @@ final class NettySockets implements Sockets {
 
     /** Made by others, and open. */
     private final Set<TcpConnection> accepted = new HashSet<>();
+
+    /** All connections in both directions, including those that are still being set up. */
+    private final Set<TcpConnection> connections = new HashSet<>();
 
     /**
      * Listens. On the loop only.
@@ -80,6 +93,7 @@ final class NettySockets implements Sockets {
         }
         try {
             server.config().setOption(EpollChannelOption.IP_FREEBIND, true);
+            markHandshakes(server.config());
             server.pipeline().addLast(new Entrance());
             complete(loop.netty().register(server));
             complete(server.bind(local));
@@ -88,6 +102,12 @@ final class NettySockets implements Sockets {
             throw new IOException(reason(e), e);
         }
         localAddress = server.localAddress();
+    }
+
+    /** Marks the listening socket, which sends the SYN-ACK. Netty offers IP_TOS there only as a raw option. */
+    private void markHandshakes(ChannelConfig config) {
+        config.setOption(family == SocketProtocolFamily.INET6 ? IPV6_TCLASS : IP_TOS, typeOfService);
+        config.setOption(SO_PRIORITY, PRIORITY_INTERACTIVE);
     }
 
     /** Takes the result of an operation: on the loop's own thread Netty has it done before it returns. */
@@ -143,7 +163,7 @@ final class NettySockets implements Sockets {
         try {
             SslHandler tls = seal.newHandler(false);
             channel.config().setAllocator(server.alloc());
-            TcpConnection connection = new TcpConnection(this, channel, source, tls != null, null);
+            TcpConnection connection = new TcpConnection(this, channel, source, tls, null);
             register(channel, tls, connection);
             accepted.add(connection);
             channel.closeFuture().addListener(closed -> accepted.remove(connection));
@@ -175,7 +195,7 @@ final class NettySockets implements Sockets {
         ChannelFuture attempt;
         try {
             SocketChannel channel = loop.newSocketChannel(family);
-            connection = new TcpConnection(this, channel, remote, tls != null, listener);
+            connection = new TcpConnection(this, channel, remote, tls, listener);
             register(channel, tls, connection);
             // from the link's address, for the peer knows it by that
             attempt = channel.connect(remote, new InetSocketAddress(localAddress.getAddress(), 0));
@@ -200,6 +220,7 @@ final class NettySockets implements Sockets {
                             new AdaptiveRecvByteBufAllocator(FIRST_READ_BYTES, FIRST_READ_BYTES, LONGEST_READ_BYTES)
                                     .maxMessagesPerRead(READS_IN_A_TURN));
             config.setOption(ChannelOption.IP_TOS, typeOfService);
+            config.setOption(SO_PRIORITY, PRIORITY_INTERACTIVE); // after IP_TOS, which sets a priority of its own
             config.setOption(EpollChannelOption.IP_FREEBIND, true);
         } catch (ChannelException e) {
             channel.unsafe().closeForcibly();
@@ -209,7 +230,15 @@ final class NettySockets implements Sockets {
             channel.pipeline().addLast(tls);
         }
         channel.pipeline().addLast(connection);
+        connections.add(connection);
+        channel.closeFuture().addListener(closed -> connections.remove(connection));
         ChannelFuture unused = loop.netty().register(channel);
+    }
+
+    @Override
+    public void useKeys(LinkKeys keys) {
+        seal.useKeys(keys);
+        Set.copyOf(connections).forEach(TcpConnection::checkKeys);
     }
 
     @Override

@@ -10,15 +10,16 @@ import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /** The addresses that a transport has open. */
 final class OpenEndpoints {
     private final Set<TcpEndpoint> endpoints = ConcurrentHashMap.newKeySet();
-    private final Seal seal;
+    private final Supplier<Seal> seals;
 
-    /** @param seal what connections are sealed with */
-    OpenEndpoints(Seal seal) {
-        this.seal = seal;
+    /** @param seals creates the seal of each endpoint */
+    OpenEndpoints(Supplier<Seal> seals) {
+        this.seals = seals;
     }
 
     /** See {@link carousel.api.transport.TransportProvider#open}. */
@@ -34,7 +35,7 @@ final class OpenEndpoints {
         }
         TcpEndpoint endpoint = new TcpEndpoint(loop, listener, endpoints::remove);
         try {
-            endpoint.use(new NettySockets(nettyLoop, local, settings, seal, endpoint));
+            endpoint.use(new NettySockets(nettyLoop, local, settings, seals.get(), endpoint));
         } catch (IOException e) {
             throw new IOException(text(local) + ": " + e.getMessage(), e);
         }

@@ -1,8 +1,9 @@
 package carousel.transport.tcp.internal;
 
 import carousel.api.loop.EventLoop;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,8 @@ final class Refusals {
         NO_GREETING("it is no node of Carousel, or one of another version"),
         ONLY_PEER_HAS_TLS("it speaks TLS; knet_transport has to be the same on all nodes"),
         ONLY_THIS_END_HAS_TLS("it does not speak TLS; knet_transport has to be the same on all nodes"),
-        OTHER_KEY("it does not prove that it has this cluster's key; compare the key files"),
+        OTHER_KEY("it has a different cluster key; give all nodes the same key (totem.keyfile, totem.key or"
+                + " /etc/corosync/authkey) and reload or restart the node that has the wrong one"),
         SYSTEM("the system has no socket for it");
 
         private final String sentence;
@@ -34,6 +36,9 @@ final class Refusals {
         }
     }
 
+    /** A wrong key is logged for each peer. Only addresses of the nodelist reach the handshake, which bounds their number. */
+    private record Subject(Cause cause, @Nullable InetAddress peer) {}
+
     private static final class Told {
         private long nanos;
         private long silent;
@@ -44,7 +49,7 @@ final class Refusals {
 
     private final EventLoop loop;
     private final String local;
-    private final Map<Cause, Told> told = new EnumMap<>(Cause.class);
+    private final Map<Subject, Told> told = new HashMap<>();
 
     /** @param local the address that is listened at */
     Refusals(EventLoop loop, String local) {
@@ -59,7 +64,8 @@ final class Refusals {
      */
     void tell(Cause cause, @Nullable InetSocketAddress peer) {
         long now = loop.nanoTime();
-        Told before = told.get(cause);
+        Subject subject = new Subject(cause, cause == Cause.OTHER_KEY && peer != null ? peer.getAddress() : null);
+        Told before = told.get(subject);
         if (before != null && now - before.nanos < PERIOD_NANOS) {
             before.silent++;
             return;
@@ -70,6 +76,6 @@ final class Refusals {
         LOG.warn("transport: {} refuses {}: {}{}", local, who, cause.sentence(), more);
         line.nanos = now;
         line.silent = 0;
-        told.put(cause, line);
+        told.put(subject, line);
     }
 }

@@ -1,5 +1,7 @@
 package carousel.transport.tcp.internal;
 
+import carousel.api.crypto.ClusterSecret;
+import carousel.api.transport.LinkKeys;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,16 @@ interface Seal {
     @Nullable
     SslHandler newHandler(boolean isClient) throws IOException;
 
-    /** Notes that an end did not take the other's key. The key may have changed. */
-    default void keyRefused() {}
+    /** Sets the keys for the calls that follow. */
+    default void useKeys(LinkKeys keys) {}
+
+    /** Returns the key with which new connections authenticate this node. */
+    default ClusterSecret ownKey() {
+        return ClusterSecret.NONE;
+    }
+
+    /** Returns whether the peer of a completed handshake used a key that is accepted now. */
+    default boolean trustsPeer(SslHandler handler) {
+        return true;
+    }
 }

@@ -1,5 +1,6 @@
 package carousel.transport.tcp.internal;
 
+import carousel.api.transport.LinkKeys;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,6 +20,9 @@ interface Sockets {
          */
         @Nullable
         ConnectionListener accepted(Connection connection, InetSocketAddress peer);
+
+        /** Notes that a handshake failed because the peer has another key. */
+        void authenticationFailed(InetSocketAddress peer);
     }
 
     /** Address and port in use. */
@@ -30,6 +34,9 @@ interface Sockets {
      * @throws IOException when that cannot even begin
      */
     Connection connect(InetSocketAddress remote, ConnectionListener listener) throws IOException;
+
+    /** Sets the cluster keys and ends the connections that they do not allow. */
+    void useKeys(LinkKeys keys);
 
     /** Listens no more, and ends the connections that nobody has yet. */
     void close();

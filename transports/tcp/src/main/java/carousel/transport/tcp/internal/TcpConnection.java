@@ -1,5 +1,6 @@
 package carousel.transport.tcp.internal;
 
+import carousel.api.crypto.ClusterSecret;
 import carousel.api.loop.LoopTimer;
 import carousel.transport.tcp.internal.Refusals.Cause;
 import io.netty.buffer.ByteBuf;
@@ -10,6 +11,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,7 +30,11 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     private final NettySockets owner;
     private final SocketChannel channel;
     private final InetSocketAddress peer;
-    private final boolean isSealed;
+    private final @Nullable SslHandler tls;
+
+    /** The key with which this end authenticates itself on this connection. */
+    private final ClusterSecret ownKey;
+
     private final LoopTimer deadline;
     private final ByteBuf greeting = Unpooled.buffer(Wire.GREETING_BYTES, Wire.GREETING_BYTES);
     private final PacketReader reader = new PacketReader(this::deliver);
@@ -45,12 +51,13 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
             NettySockets owner,
             SocketChannel channel,
             InetSocketAddress peer,
-            boolean isSealed,
+            @Nullable SslHandler tls,
             @Nullable ConnectionListener listener) {
         this.owner = owner;
         this.channel = channel;
         this.peer = peer;
-        this.isSealed = isSealed;
+        this.tls = tls;
+        ownKey = owner.seal().ownKey();
         this.listener = listener;
         deadline = owner.loop().newTimer(() -> refuse(Cause.SILENCE));
     }
@@ -73,7 +80,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        if (!isSealed) {
+        if (tls == null) {
             greet();
         }
     }
@@ -97,6 +104,10 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     private void takeGreeting(ByteBuf in) {
         in.readBytes(greeting, Math.min(in.readableBytes(), greeting.writableBytes()));
         if (greeting.isWritable()) {
+            return;
+        }
+        if (!isPeerTrusted()) {
+            retire(); // the peer's key was dropped during the handshake
             return;
         }
         int port = Wire.port(greeting);
@@ -128,6 +139,34 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         if (!isOver) {
             owner.refusals().tell(cause, peer);
             end(cause.sentence(), false);
+        }
+    }
+
+    // ---- key changes
+
+    /** Ends the connection if either end uses a key that is no longer valid. */
+    void checkKeys() {
+        if (!ownKey.equals(owner.seal().ownKey()) || (isOpen && !isPeerTrusted())) {
+            retire();
+        }
+    }
+
+    private boolean isPeerTrusted() {
+        return tls == null || owner.seal().trustsPeer(tls);
+    }
+
+    private void retire() {
+        if (isOver) {
+            return;
+        }
+        if (isOpen) {
+            close();
+        } else {
+            abort(); // the peer would take an alert during the handshake for a wrong key
+        }
+        ConnectionListener told = listener;
+        if (told != null) {
+            told.ended("the cluster key has changed", false);
         }
     }
 
@@ -213,8 +252,8 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
             refuse(Cause.ONLY_THIS_END_HAS_TLS);
         } else {
             LOG.debug("transport: No TLS with {}", peer, cause);
+            owner.gate().authenticationFailed(peer);
             refuse(Cause.OTHER_KEY);
-            owner.seal().keyRefused();
         }
     }
 

@@ -1,6 +1,7 @@
 package carousel.transport.tcp.internal;
 
 import carousel.api.loop.EventLoop;
+import carousel.api.transport.LinkKeys;
 import carousel.api.transport.TransportEndpoint;
 import carousel.api.transport.TransportLink;
 import carousel.api.transport.TransportListener;
@@ -68,6 +69,17 @@ final class TcpEndpoint implements TransportEndpoint, Sockets.Gate {
             }
         }
         return null;
+    }
+
+    @Override
+    public void authenticationFailed(InetSocketAddress peer) {
+        listener.authenticationFailed(peer);
+    }
+
+    @Override
+    public void useKeys(LinkKeys keys) {
+        links.forEach(TcpLink::expectReconnect);
+        sockets().useKeys(keys);
     }
 
     @Override

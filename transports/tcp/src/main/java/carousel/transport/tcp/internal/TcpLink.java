@@ -30,6 +30,9 @@ final class TcpLink implements TransportLink {
     /** Pings are answered; a connection on which nothing was is of no use, whatever the kernel hopes for. */
     static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** Both ends replace their connections at a key change, and the link stays up for this long without one. */
+    static final long KEY_CHANGE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private final Sockets sockets;
     private final EventLoop loop;
     private final TransportListener listener;
@@ -58,6 +61,10 @@ final class TcpLink implements TransportLink {
     /** Whether the peer was heard since the own connection was begun. */
     private boolean isHeard;
 
+    /** Whether the link was up at the last key change. */
+    private boolean hasKeyChanged;
+
+    private long keyChangeNanos;
     private long lostPackets;
     private boolean isClosed;
 
@@ -231,7 +238,18 @@ final class TcpLink implements TransportLink {
 
     @Override
     public boolean isConnected() {
-        return isOwnOpen || theirs != null || isBeingMended;
+        return isOwnOpen || theirs != null || isBeingMended || isChangingKey();
+    }
+
+    /** Notes a key change, which may end the connections although the peer is healthy. */
+    void expectReconnect() {
+        hasKeyChanged = isConnected();
+        keyChangeNanos = loop.nanoTime();
+        pauseNanos = FIRST_PAUSE_NANOS;
+    }
+
+    private boolean isChangingKey() {
+        return hasKeyChanged && !isClosed && !isRefused && loop.nanoTime() - keyChangeNanos < KEY_CHANGE_NANOS;
     }
 
     @Override

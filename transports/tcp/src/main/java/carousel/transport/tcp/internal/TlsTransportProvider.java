@@ -1,21 +1,26 @@
 package carousel.transport.tcp.internal;
 
+import carousel.api.crypto.ClusterSecret;
+import carousel.api.crypto.CryptoSettings;
 import carousel.api.loop.EventLoop;
-import carousel.api.node.Node;
+import carousel.api.transport.LinkKeys;
 import carousel.api.transport.TransportEndpoint;
 import carousel.api.transport.TransportListener;
 import carousel.api.transport.TransportProvider;
 import carousel.api.transport.TransportSettings;
+import carousel.tls.ClusterTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.security.GeneralSecurityException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
-import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.component.annotations.ReferenceCardinality;
-import org.osgi.service.component.annotations.ReferencePolicy;
-import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The transport {@code tls}: as {@code tcp}, within TLS 1.3 between those that have the cluster's key. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
@@ -24,8 +29,25 @@ public final class TlsTransportProvider implements TransportProvider {
     /** Header, type and tag of a record. */
     private static final int RECORD_BYTES = 22;
 
-    final ClusterSeal seal = new ClusterSeal();
-    private final OpenEndpoints endpoints = new OpenEndpoints(seal);
+    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final String PURPOSE = "carousel link";
+
+    private final OpenEndpoints endpoints = new OpenEndpoints(this::newSeal);
+    private final @Nullable LinkKeys initialKeys;
+
+    /** Null until a link needs TLS. */
+    private @Nullable CompletableFuture<ClusterTls> template;
+
+    /** Creates the transport. Its endpoints get their keys from the link manager. */
+    public TlsTransportProvider() {
+        initialKeys = null;
+    }
+
+    /** Creates a transport whose endpoints start with a key, for use without a node. Blocks until TLS is initialized. */
+    TlsTransportProvider(byte[] key) {
+        initialKeys = LinkKeys.of(ClusterSecret.of(key));
+        template = CompletableFuture.completedFuture(initializeTls());
+    }
 
     @Override
     public String name() {
@@ -44,18 +66,25 @@ public final class TlsTransportProvider implements TransportProvider {
         return endpoints.open(loop, local, settings, listener);
     }
 
-    /** The node comes a moment after its first links were opened. */
-    @Reference(
-            cardinality = ReferenceCardinality.OPTIONAL,
-            policy = ReferencePolicy.DYNAMIC,
-            policyOption = ReferencePolicyOption.GREEDY)
-    void bindNode(Node node) {
-        seal.follow(node);
+    private synchronized Seal newSeal() {
+        if (template == null) {
+            template = CompletableFuture.supplyAsync(TlsTransportProvider::initializeTls);
+        }
+        ClusterSeal seal = new ClusterSeal(template);
+        if (initialKeys != null) {
+            seal.useKeys(initialKeys);
+        }
+        return seal;
     }
 
-    /** What was read of it stays in use. */
-    void unbindNode(Node node) {
-        seal.leave(node);
+    /** Loads the JDK's TLS, which reads files and takes too long for the loop. No connection uses the key given here. */
+    private static ClusterTls initializeTls() {
+        try {
+            return new ClusterTls(new byte[CryptoSettings.MIN_KEY_BYTES], PURPOSE, PURPOSE);
+        } catch (GeneralSecurityException | RuntimeException e) {
+            LOG.error("transport: Links over tls cannot work with this JDK: {}", e.getMessage());
+            throw new CompletionException(e);
+        }
     }
 
     @Deactivate

@@ -1,5 +1,6 @@
 package carousel.transport.tcp.internal;
 
+import carousel.api.transport.LinkKeys;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -64,6 +65,11 @@ final class FakeSockets implements Sockets {
         FakeConnection connection = new FakeConnection(listener);
         made.add(connection);
         return connection;
+    }
+
+    @Override
+    public void useKeys(LinkKeys keys) {
+        // the test ends the connections itself
     }
 
     @Override

@@ -7,12 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.transport.LinkKeys;
 import carousel.api.transport.TransportLink;
 import carousel.itest.doubles.ManualLoop;
 import carousel.itest.support.PacketRecorder;
 import carousel.transport.tcp.internal.FakeSockets.FakeConnection;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +63,17 @@ class TcpEndpointTest {
         assertNotNull(told);
         told.opened();
         return new Arrival(connection, told);
+    }
+
+    @Test
+    void staysUpForALimitedTimeWhileAKeyChangeReplacesItsConnection() {
+        TransportLink link = connected();
+        endpoint.useKeys(LinkKeys.NONE);
+        system.last().listener.ended("the cluster key has changed", false);
+        assertTrue(link.isConnected());
+        assertEquals(List.of(), List.copyOf(listener.news));
+        loop.advanceMillis(TimeUnit.NANOSECONDS.toMillis(TcpLink.KEY_CHANGE_NANOS));
+        assertFalse(link.isConnected());
     }
 
     @Test

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import carousel.api.crypto.ClusterSecret;
+import carousel.api.transport.LinkKeys;
 import carousel.api.transport.TransportEndpoint;
 import carousel.api.transport.TransportLink;
 import carousel.api.transport.TransportProvider;
@@ -14,8 +16,7 @@ import carousel.transport.tcp.internal.Refusals.Cause;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
-import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,15 +31,30 @@ class TlsTransportTest extends ConnectionContract {
 
     /** A transport of a node that has a key of its own. */
     private static TlsTransportProvider tls(int fill) {
-        byte[] key = new byte[256];
-        Arrays.fill(key, (byte) fill);
-        TlsTransportProvider provider = new TlsTransportProvider();
-        try {
-            provider.seal.use(key);
-        } catch (GeneralSecurityException e) {
-            throw new AssertionError(e);
-        }
-        return provider;
+        return new TlsTransportProvider(bytes(256, fill));
+    }
+
+    private static ClusterSecret key(int fill) {
+        return ClusterSecret.of(bytes(256, fill));
+    }
+
+    private void useKeys(TransportEndpoint endpoint, int own, int other) throws Exception {
+        run(() -> {
+            endpoint.useKeys(new LinkKeys(key(own), key(other)));
+            return null;
+        });
+    }
+
+    /** Sends until a packet arrives, because packets are lost while a connection is replaced. */
+    private void awaitDelivery(TransportLink link) throws Exception {
+        run(() -> {
+            there.packets.clear();
+            return null;
+        });
+        await("a packet arrives", () -> {
+            link.send(ByteBuffer.allocateDirect(1), 1);
+            return !there.packets.isEmpty();
+        });
     }
 
     /** What is said at this end of a link to a peer that has another transport, or another key. */
@@ -79,21 +95,60 @@ class TlsTransportTest extends ConnectionContract {
                 "unreachable: " + Cause.ONLY_THIS_END_HAS_TLS.sentence(), reasonAgainst(new TcpTransportProvider()));
     }
 
-    /** A new key is for new connections; those that are there stay. */
     @Test
-    void aKeyMayChangeWhileALinkIsUp() throws Exception {
+    void keepsTheLinkUpThroughAllPhasesOfAKeyChange() throws Exception {
         TransportEndpoint one = open("127.0.0.1", here);
         TransportEndpoint other = open("127.0.0.2", there);
-        TransportLink before = connect(one, other);
-        byte[] next = new byte[256];
-        TLS.seal.use(next);
-        send(before, new byte[] {1}, 1);
-        assertEquals(ByteBuffer.wrap(new byte[] {1}), take(there).bytes());
+        TransportLink link = connect(one, other);
+        here.news.clear();
+        for (int[] phase : new int[][] {{1, 2}, {2, 1}, {2, 2}}) {
+            for (TransportEndpoint endpoint : List.of(one, other)) {
+                useKeys(endpoint, phase[0], phase[1]);
+                awaitDelivery(link);
+            }
+        }
+        assertEquals(List.of(), List.copyOf(here.news));
+    }
+
+    @Test
+    void closesConnectionsOnWhichThePeerUsedADroppedKey() throws Exception {
+        TransportEndpoint one = open("127.0.0.1", here);
+        TransportEndpoint other = open("127.0.0.2", there);
+        useKeys(one, 1, 2);
+        useKeys(other, 2, 1);
+        TransportLink link = connect(one, other);
+        awaitDelivery(link);
         run(() -> {
-            before.close();
+            other.useKeys(LinkKeys.of(key(2)));
+            there.packets.clear();
+            link.send(ByteBuffer.allocateDirect(1), 1);
             return null;
         });
-        send(connect(one, other), new byte[] {2}, 1);
-        assertEquals(ByteBuffer.wrap(new byte[] {2}), take(there).bytes());
+        assertLinkStaysDown(link);
+    }
+
+    /** The handshakes start while the peer's key is still accepted, and complete afterwards. */
+    @Test
+    void rejectsHandshakesThatWereInFlightWhenTheKeyWasDropped() throws Exception {
+        TransportEndpoint one = open("127.0.0.1", here);
+        TransportEndpoint other = open("127.0.0.2", there);
+        useKeys(one, 1, 2);
+        useKeys(other, 2, 1);
+        TransportLink link = run(() -> {
+            TransportLink made = other.connect(one.localAddress());
+            one.connect(other.localAddress());
+            other.useKeys(LinkKeys.of(key(2)));
+            return made;
+        });
+        await("the old connection is rejected", () -> {
+            assertFalse(link.isConnected());
+            return there.news.contains("unreachable: the cluster key has changed");
+        });
+    }
+
+    private void assertLinkStaysDown(TransportLink link) throws Exception {
+        await("the link is down", () -> !link.isConnected());
+        await("the key is named", () -> there.news.contains("unreachable: " + Cause.OTHER_KEY.sentence()));
+        assertEquals(List.of(), List.copyOf(there.packets));
     }
 }
