@@ -131,6 +131,17 @@ final class TransportVerdicts {
         refused("udp", noAddress, NODES, link("knet_link_priority: 2"));
         refused("udp", "failed to parse bindnet address '::1'", NODES.replace("127.0.0.", "::"), CLUSTER);
         refused("udp", "failed to parse mcast address 'foo'", NODES, link("mcastaddr: foo"));
+        refused(
+                "udp",
+                PARSE_ERROR + "mcastaddr is not a correct multicast address for interface 0",
+                NODES,
+                link("mcastaddr: 10.0.0.255"));
+        refused(
+                "udp",
+                PARSE_ERROR + "Multicast address family does not match bind address family for interface 0",
+                NODES,
+                "ip_version: ipv4-6",
+                link("mcastaddr: ff15::1"));
         refused("udp", TOO_MANY, TWO_LINKS, CLUSTER, link("ttl: 3"));
         refused(
                 "udpu",

@@ -92,9 +92,12 @@ public final class ConfigurationCheck {
         Links links = new Links(keys, transports);
 
         nodes.resolve(resolver, problems);
-        links.validateTexts(resolver, problems);
+        links.validateTexts(transport, nodes.linkNumbers(), resolver, problems);
         nodes.validateIds(transport, problems);
         links.validateNumbers(transport, nodes.linkNumbers(), problems);
+        if (transport == TotemTransport.UDP) {
+            links.validateGroups(nodes.localAddresses(), resolver, problems);
+        }
         nodes.validateLocal(localName, problems);
         if (keys.number("totem.version", 0) != 2 && !keys.isRefused("totem.version")) {
             problems.invalid("This totem parser can only parse version 2 configurations.");
@@ -138,8 +141,9 @@ public final class ConfigurationCheck {
                         .withNodeIds(nodes.identified())
                         .withMulticastAddresses(
                                 transport == TotemTransport.UDP
-                                        ? links.multicastAddresses(linkNumbers)
-                                        : new TreeMap<>())
+                                        ? links.multicastAddresses(nodes.localAddresses())
+                                        : new TreeMap<>(),
+                                interfaces)
                         .withSettings(timers, totem, knet)
                         .withLinks(interfaces)
                         .build(),

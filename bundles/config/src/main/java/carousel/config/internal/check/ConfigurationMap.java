@@ -10,6 +10,7 @@ import carousel.config.internal.grammar.ConfigurationKeys;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -38,8 +39,12 @@ public final class ConfigurationMap {
     }
 
     /** Where links by multicast send to. */
-    ConfigurationMap withMulticastAddresses(SortedMap<Integer, String> addresses) {
-        addresses.forEach((link, text) -> map.put("totem.interface." + link + ".mcastaddr", CmapValue.of(text)));
+    ConfigurationMap withMulticastAddresses(
+            SortedMap<Integer, String> addresses, SortedMap<Integer, InterfaceConfiguration> links) {
+        addresses.forEach((link, text) -> {
+            map.put("totem.interface." + link + ".mcastaddr", CmapValue.of(text));
+            map.putIfAbsent("totem.interface." + link + ".mcastport", port(Objects.requireNonNull(links.get(link))));
+        });
         return this;
     }
 

@@ -4,10 +4,13 @@ import carousel.api.config.InterfaceConfiguration;
 import carousel.config.internal.grammar.ConfigurationKeys;
 import carousel.config.internal.grammar.LaterRule;
 import carousel.config.internal.grammar.Problems;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -55,8 +58,11 @@ public final class Links {
     }
 
     /** What Corosync finds while it reads the sections. */
-    void validateTexts(AddressResolver resolver, Problems problems) {
+    void validateTexts(TotemTransport transport, Set<Integer> addressed, AddressResolver resolver, Problems problems) {
         for (int link : configured()) {
+            if (transport == TotemTransport.UDP && !addressed.contains(link)) {
+                continue; // Corosync does not read such a section
+            }
             String multicast = keys.text(key(link, "mcastaddr"));
             if (multicast != null && resolver.resolve(multicast) == null) {
                 problems.plain("failed to parse mcast address '" + multicast + "'");
@@ -110,6 +116,23 @@ public final class Links {
         }
     }
 
+    /** Checks that {@code mcastaddr} is a multicast group of the node's own address family. */
+    void validateGroups(Map<Integer, InetAddress> localAddresses, AddressResolver resolver, Problems problems) {
+        localAddresses.forEach((link, local) -> {
+            String text = keys.text(key(link, "mcastaddr"));
+            InetAddress group = text == null || isBroadcast(link) ? null : resolver.resolve(text);
+            if (group != null && group.getClass() != local.getClass()) {
+                problems.invalid("Multicast address family does not match bind address family for interface " + link);
+            } else if (group != null && !group.isMulticastAddress()) {
+                problems.invalid("mcastaddr is not a correct multicast address for interface " + link);
+            }
+        });
+    }
+
+    private boolean isBroadcast(int link) {
+        return "yes".equals(keys.text(key(link, "broadcast")));
+    }
+
     /** What Corosync finds when it starts; a token that is too short by itself was reported already. */
     void validatePingTimeouts(Set<Integer> linkNumbers, long tokenMillis, Problems problems) {
         for (int link : linkNumbers) {
@@ -137,17 +160,12 @@ public final class Links {
     }
 
     /** Of each link by multicast: the file's, or one made of the cluster's name (config reference 4.2). */
-    SortedMap<Integer, String> multicastAddresses(Set<Integer> linkNumbers) {
+    SortedMap<Integer, String> multicastAddresses(Map<Integer, InetAddress> localAddresses) {
         SortedMap<Integer, String> addresses = new TreeMap<>();
-        boolean isIpv6 = keys.text("totem.ip_version", "ipv4").startsWith("ipv6");
-        for (int link : linkNumbers) {
-            if ("yes".equals(keys.text(key(link, "broadcast")))) {
-                addresses.put(link, "255.255.255.255");
-            } else {
-                String configured = keys.text(key(link, "mcastaddr"));
-                addresses.put(link, configured != null ? configured : groupOf(link, isIpv6));
-            }
-        }
+        localAddresses.forEach((link, local) -> {
+            String derived = isBroadcast(link) ? "255.255.255.255" : groupOf(link, local instanceof Inet6Address);
+            addresses.put(link, keys.text(key(link, "mcastaddr"), derived));
+        });
         return addresses;
     }
 

@@ -252,6 +252,11 @@ final class Nodes {
         return Objects.requireNonNull(local);
     }
 
+    /** Returns the local node's resolved addresses by link number; empty if there is no local node. */
+    SortedMap<Integer, InetAddress> localAddresses() {
+        return local == null ? new TreeMap<>() : addressesOf(local);
+    }
+
     /** Index of the local node in {@link #configurations}. */
     int localIndex() {
         return entries.indexOf(local);
