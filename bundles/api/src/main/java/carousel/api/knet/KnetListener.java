@@ -34,6 +34,11 @@ public interface KnetListener {
      */
     default void hostGone(int hostId) {}
 
+    /** Returns whether a host is in this node's ring. Links without heartbeats report this as their state. */
+    default boolean isMember(int hostId) {
+        return false;
+    }
+
     /** A link came up or went down. */
     default void linkChanged(int hostId, int linkNumber, boolean connected) {}
 

@@ -128,6 +128,11 @@ final class RingOverLinks implements KnetListener, TotemNetwork {
     }
 
     @Override
+    public boolean isMember(int hostId) {
+        return totem.status().members().contains(hostId);
+    }
+
+    @Override
     public void hostGone(int hostId) {
         totem.memberGone(hostId);
     }

@@ -1,5 +1,7 @@
 package carousel.totemudp.internal;
 
+import static carousel.totemudp.internal.LinkAddresses.text;
+
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.crypto.CryptoSettings;
@@ -43,6 +45,9 @@ final class UdpLinks implements Knet {
     private static final int HEADER_BYTES = 13;
     private static final byte MAGIC_LOW = 0x70;
 
+    /** A daemon reports {@code totem.netmtu} less two multicast headers as the MTU. */
+    private static final int MTU_OVERHEAD_BYTES = 2 * 45;
+
     /** A member, and what went to it and came from it. */
     private static final class Peer {
         final int nodeId;
@@ -51,6 +56,7 @@ final class UdpLinks implements Knet {
         @Nullable
         InetSocketAddress address;
 
+        int linkNumber;
         long sentPackets;
         long sentBytes;
         long receivedPackets;
@@ -64,6 +70,7 @@ final class UdpLinks implements Knet {
 
     private final int nodeId;
     private final String transport;
+    private final int dataMtuBytes;
     private final EventLoop loop;
     private final KnetListener listener;
     private final LinkAddresses addresses;
@@ -85,6 +92,7 @@ final class UdpLinks implements Knet {
         NodeConfiguration local = configuration.local();
         nodeId = local.nodeId();
         transport = configuration.keys().getOrDefault("totem.transport", "udpu");
+        dataMtuBytes = configuration.totem().netMtuBytes() - MTU_OVERHEAD_BYTES;
         isOpenToAll = !configuration.knet().accessLists();
         this.loop = loop;
         this.listener = listener;
@@ -102,17 +110,13 @@ final class UdpLinks implements Knet {
                 problem = "";
             }
         } catch (IOException e) {
-            String sentence = text(addresses.local()) + ": " + e.getMessage();
+            String sentence = String.valueOf(e.getMessage());
             if (!sentence.equals(problem)) {
                 problem = sentence;
                 LOG.error("transport: {}", sentence);
             }
             retry.start(RETRY_NANOS);
         }
-    }
-
-    private static String text(InetSocketAddress address) {
-        return address.getAddress().getHostAddress() + ":" + address.getPort();
     }
 
     // ---- peers
@@ -136,6 +140,7 @@ final class UdpLinks implements Knet {
             throw new IllegalArgumentException("Node " + hostId + " has no address");
         }
         peer.address = remote;
+        peer.linkNumber = settings.linkNumber();
         peersByAddress.put(remote.getAddress(), peer);
     }
 
@@ -215,6 +220,9 @@ final class UdpLinks implements Knet {
         if (isClosed || datagram.remaining() < HEADER_BYTES) {
             return;
         }
+        if (source.equals(addresses.local())) {
+            return; // broadcasts also reach their sender
+        }
         Peer peer = peersByAddress.get(source.getAddress());
         if (peer == null && !isOpenToAll) {
             LOG.debug("transport: a datagram of {} is dropped, who is not in the nodelist", source);
@@ -235,7 +243,7 @@ final class UdpLinks implements Knet {
 
     @Override
     public int dataMtuBytes() {
-        return 0;
+        return dataMtuBytes;
     }
 
     @Override
@@ -253,22 +261,24 @@ final class UdpLinks implements Knet {
         TrafficStatistics none = TrafficStatistics.NONE;
         TrafficStatistics data =
                 new TrafficStatistics(peer.sentPackets, peer.sentBytes, 0, 0, peer.receivedPackets, peer.receivedBytes);
-        boolean isOpen = sockets != null || kind.equals("loopback");
+        boolean isLoopback = peer.nodeId == nodeId;
+        boolean isOpen = isLoopback || sockets != null;
+        boolean isConnected = isLoopback || (isOpen && listener.isMember(peer.nodeId));
         return new LinkStatus(
                 peer.nodeId,
                 peer.name,
-                0,
+                peer.linkNumber,
                 kind,
                 local,
                 remote,
                 isOpen,
-                isOpen,
+                isConnected,
                 false,
-                isOpen,
+                isConnected,
                 0,
                 0,
                 0,
-                0,
+                dataMtuBytes,
                 0,
                 new LinkStatistics(data, none, none, none, 0, 0, 0, 0, 0, 0, List.of(), List.of()),
                 local.isEmpty() ? "" : problem);

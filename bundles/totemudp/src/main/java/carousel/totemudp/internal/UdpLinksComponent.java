@@ -7,6 +7,7 @@ import carousel.api.knet.DirectLinksFactory;
 import carousel.api.knet.Knet;
 import carousel.api.knet.KnetListener;
 import carousel.api.loop.EventLoop;
+import carousel.api.transport.SocketMarks;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,49 +16,73 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** Opens the link that the file describes. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
 public final class UdpLinksComponent implements DirectLinksFactory {
-    private static final int LINK = 0;
+    private static final int DSCP_SHIFT = 2;
+
+    /** Absent where the C library cannot be called. */
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    private volatile @Nullable SocketMarks marks;
 
     @Override
     public Knet open(ClusterConfiguration configuration, EventLoop loop, KnetListener listener) {
+        int link = configuration.local().addresses().firstKey();
         InterfaceConfiguration settings =
-                Objects.requireNonNull(configuration.interfaces().get(LINK), "link 0");
-        InetAddress address =
-                Objects.requireNonNull(configuration.local().addresses().get(LINK), "ring0_addr");
-        InetSocketAddress local = new InetSocketAddress(address, settings.port());
-        LinkAddresses addresses = new LinkAddresses(local, group(configuration, settings.port()), ttl(configuration));
+                Objects.requireNonNull(configuration.interfaces().get(link));
+        InetSocketAddress local =
+                new InetSocketAddress(configuration.local().addresses().get(link), settings.port());
+        String section = "totem.interface." + link + ".";
+        LinkAddresses addresses = new LinkAddresses(
+                local,
+                group(configuration, section, local),
+                Integer.parseInt(configuration.keys().getOrDefault(section + "ttl", "1")),
+                configuration.knet().ipDscp() << DSCP_SHIFT);
         UdpLinks links = new UdpLinks(
-                configuration, loop, listener, addresses, receiver -> new UdpSockets(addresses, loop, receiver));
+                configuration, loop, listener, addresses, receiver -> new UdpSockets(addresses, marks, loop, receiver));
         links.open();
         return links;
     }
 
     /** Where messages for all go; none with udpu, which sends them to each. */
-    private static @Nullable InetSocketAddress group(ClusterConfiguration configuration, int port) {
+    private static @Nullable InetSocketAddress group(
+            ClusterConfiguration configuration, String section, InetSocketAddress local) {
         boolean isMulticast = "udp".equals(configuration.keys().get("totem.transport"));
-        if (!isMulticast
-                || !(configuration.map().get("totem.interface." + LINK + ".mcastaddr")
-                        instanceof CmapValue.StringValue address)) {
+        if (!isMulticast || !(configuration.map().get(section + "mcastaddr") instanceof CmapValue.StringValue text)) {
             return null;
         }
-        try {
-            return new InetSocketAddress(InetAddress.getAllByName(address.text())[0], port);
-        } catch (UnknownHostException e) {
-            throw new IllegalArgumentException("The multicast address " + address.text() + " is none.", e);
+        if ("yes".equals(configuration.keys().get(section + "broadcast"))) {
+            return new InetSocketAddress("255.255.255.255", local.getPort());
         }
-    }
-
-    private static int ttl(ClusterConfiguration configuration) {
-        return Integer.parseInt(configuration.keys().getOrDefault("totem.interface." + LINK + ".ttl", "1"));
+        try {
+            for (InetAddress address : InetAddress.getAllByName(text.text())) {
+                if (address.getClass() == local.getAddress().getClass()) {
+                    return new InetSocketAddress(address, local.getPort());
+                }
+            }
+            throw new UnknownHostException("it has no address of the node's IP version");
+        } catch (UnknownHostException e) {
+            throw new IllegalArgumentException(
+                    "mcastaddr " + text.text() + " cannot be resolved: " + e.getMessage(), e);
+        }
     }
 
     /** How sockets are opened. */
     @FunctionalInterface
     interface Opener {
-        /** Has the receiver told of datagrams, on the loop. */
+        /**
+         * Has the receiver told of datagrams, on the loop.
+         *
+         * @throws IOException with a message that begins with the address that could not be used
+         */
         Sockets open(Sockets.Receiver receiver) throws IOException;
     }
 }

@@ -1,6 +1,8 @@
 package carousel.totemudp.internal;
 
+import carousel.api.config.AddressText;
 import carousel.api.loop.EventLoop;
+import carousel.api.transport.SocketMarks;
 import carousel.loop.PacketBatches;
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -32,28 +34,38 @@ final class UdpSockets implements Sockets {
     private final PacketBatches<InetSocketAddress> incoming;
     private volatile boolean isClosed;
 
-    /** @throws IOException when an address cannot be had; nothing stays open */
-    UdpSockets(LinkAddresses addresses, EventLoop loop, Receiver receiver) throws IOException {
+    /**
+     * Opens the sockets.
+     *
+     * @param marks sets the socket priority; null if the C library cannot be called
+     * @throws IOException when an address cannot be had; the message names it, and nothing stays open
+     */
+    UdpSockets(LinkAddresses addresses, @Nullable SocketMarks marks, EventLoop loop, Receiver receiver)
+            throws IOException {
         incoming = new PacketBatches<>(loop, LONGEST_BYTES, receiver::received);
-        InetAddress address = addresses.local().getAddress();
-        ProtocolFamily family =
-                address instanceof Inet6Address ? StandardProtocolFamily.INET6 : StandardProtocolFamily.INET;
+        InetSocketAddress opening = addresses.local();
         selector = Selector.open();
         DatagramChannel first = null;
         DatagramChannel second = null;
         try {
-            first = open(family);
-            first.bind(addresses.local());
+            first = open(familyOf(opening));
+            first.bind(opening);
+            mark(first, addresses, marks);
+            first.register(selector, SelectionKey.OP_READ);
             InetSocketAddress target = addresses.group();
             if (target != null) {
-                second = openGroup(family, first, target, addresses);
+                opening = target;
+                second = target.getAddress().isMulticastAddress()
+                        ? joinGroup(first, target, addresses)
+                        : openBroadcast(first, target, addresses);
+                second.register(selector, SelectionKey.OP_READ);
             }
-            first.register(selector, SelectionKey.OP_READ);
         } catch (IOException | RuntimeException e) {
             close(second);
             close(first);
             selector.close();
-            throw e;
+            String reason = e.getMessage() == null ? e.toString() : e.getMessage();
+            throw new IOException(LinkAddresses.text(opening) + ": " + reason, e);
         }
         own = first;
         group = second;
@@ -71,26 +83,85 @@ final class UdpSockets implements Sockets {
         return channel;
     }
 
-    /** The node's own socket sends to the group, so that others see its address; its own messages do not come back. */
-    private DatagramChannel openGroup(
-            ProtocolFamily family, DatagramChannel sender, InetSocketAddress target, LinkAddresses addresses)
+    private static ProtocolFamily familyOf(InetSocketAddress address) {
+        return address.getAddress() instanceof Inet6Address
+                ? StandardProtocolFamily.INET6
+                : StandardProtocolFamily.INET;
+    }
+
+    private static void mark(DatagramChannel sender, LinkAddresses addresses, @Nullable SocketMarks marks)
             throws IOException {
-        NetworkInterface network =
-                NetworkInterface.getByInetAddress(addresses.local().getAddress());
+        sender.setOption(StandardSocketOptions.IP_TOS, addresses.typeOfService());
+        if (marks == null) {
+            return;
+        }
+        try {
+            marks.mark(SocketMarks.UDP, (InetSocketAddress) sender.getLocalAddress(), addresses.typeOfService());
+        } catch (IOException e) {
+            LOG.warn(
+                    "transport: Cannot set the priority of {}: {}",
+                    LinkAddresses.text(addresses.local()),
+                    e.getMessage());
+        }
+    }
+
+    /** The node's own socket sends to the group, so that others see its address; its own messages do not come back. */
+    private static DatagramChannel joinGroup(DatagramChannel sender, InetSocketAddress target, LinkAddresses addresses)
+            throws IOException {
+        NetworkInterface network = interfaceOf(addresses.local().getAddress());
+        sender.setOption(StandardSocketOptions.IP_MULTICAST_IF, network);
+        sender.setOption(StandardSocketOptions.IP_MULTICAST_TTL, addresses.ttl());
+        sender.setOption(StandardSocketOptions.IP_MULTICAST_LOOP, false);
+        InetAddress group = target.getAddress();
+        if (group instanceof Inet6Address) { // a link-local group can be bound only together with its interface
+            group = Inet6Address.getByAddress(null, group.getAddress(), network.getIndex());
+        }
+        DatagramChannel channel = openShared(familyOf(target), new InetSocketAddress(group, target.getPort()));
+        try {
+            channel.join(group, network);
+            return channel;
+        } catch (IOException | RuntimeException e) {
+            channel.close();
+            throw e;
+        }
+    }
+
+    /** All of 127.0.0.0/8 can be bound, although the loopback interface lists only one address. */
+    private static NetworkInterface interfaceOf(InetAddress local) throws IOException {
+        NetworkInterface network = NetworkInterface.getByInetAddress(local);
+        if (network == null && local.isLoopbackAddress()) {
+            network = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
+        }
+        if (network == null) {
+            throw new IOException("no network interface has the address " + AddressText.of(local));
+        }
+        return network;
+    }
+
+    /** The JDK refuses to bind an IPv4 socket to 255.255.255.255, but it binds an IPv6 socket to the mapped address. */
+    private static DatagramChannel openBroadcast(
+            DatagramChannel sender, InetSocketAddress target, LinkAddresses addresses) throws IOException {
+        if (addresses.local().getAddress() instanceof Inet6Address) {
+            throw new IOException("IPv6 has no broadcast; remove \"broadcast: yes\" to use multicast");
+        }
+        sender.setOption(StandardSocketOptions.SO_BROADCAST, true);
+        try {
+            return openShared(StandardProtocolFamily.INET6, target);
+        } catch (UnsupportedOperationException e) {
+            // Without IPv6, the wildcard address remains. The sender shares its port only while that is bound, so that
+            // a second node with the same address still fails.
+            sender.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+            DatagramChannel channel = openShared(StandardProtocolFamily.INET, new InetSocketAddress(target.getPort()));
+            sender.setOption(StandardSocketOptions.SO_REUSEADDR, false);
+            return channel;
+        }
+    }
+
+    private static DatagramChannel openShared(ProtocolFamily family, InetSocketAddress address) throws IOException {
         DatagramChannel channel = open(family);
         try {
             channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-            channel.bind(target);
-            if (target.getAddress().isMulticastAddress()) {
-                channel.join(target.getAddress(), network);
-                sender.setOption(StandardSocketOptions.IP_MULTICAST_IF, network);
-                sender.setOption(StandardSocketOptions.IP_MULTICAST_TTL, addresses.ttl());
-                sender.setOption(StandardSocketOptions.IP_MULTICAST_LOOP, false);
-            } else {
-                sender.setOption(StandardSocketOptions.SO_BROADCAST, true);
-            }
-            channel.register(selector, SelectionKey.OP_READ);
-            return channel;
+            return channel.bind(address);
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;

@@ -7,6 +7,7 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.knet.KnetListener;
 import carousel.api.knet.LinkSettings;
+import carousel.api.knet.LinkStatus;
 import carousel.itest.doubles.KeysAlone;
 import carousel.itest.doubles.ManualLoop;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -28,6 +30,7 @@ class UdpLinksTest {
     private final ManualLoop loop = new ManualLoop();
     private final List<String> sent = new ArrayList<>();
     private final List<String> received = new ArrayList<>();
+    private Set<Integer> members = Set.of(1);
     private Sockets.@Nullable Receiver network;
     private @Nullable String refusal;
 
@@ -42,7 +45,7 @@ class UdpLinksTest {
                 List.of(new NodeConfiguration(1, "node1", new TreeMap<>())));
         ClusterConfiguration configuration = file.withKnet(file.knet().withAccessLists(accessLists));
         UdpLinks links = new UdpLinks(
-                configuration, loop, new Listener(), new LinkAddresses(address(1), group, 1), this::openSockets);
+                configuration, loop, new Listener(), new LinkAddresses(address(1), group, 1, 0), this::openSockets);
         links.open();
         for (int peer = 2; peer <= 3; peer++) {
             links.addHost(peer, "node" + peer);
@@ -77,6 +80,11 @@ class UdpLinksTest {
 
         @Override
         public void reachabilityChanged(int hostId, boolean reachable) {}
+
+        @Override
+        public boolean isMember(int hostId) {
+            return members.contains(hostId);
+        }
     }
 
     /** A header of the ring's, whose target is what happened to be there. */
@@ -145,5 +153,26 @@ class UdpLinksTest {
         assertEquals("", links.links().get(1).problem());
         links.close();
         assertEquals("closed", sent.get(2));
+    }
+
+    @Test
+    void reportsOnlyMembersOfTheRingAsConnected() {
+        UdpLinks links = open(null, true);
+        members = Set.of(1, 3);
+        assertEquals(
+                List.of(true, false, true),
+                links.links().stream().map(LinkStatus::connected).toList());
+        members = Set.of(1, 2);
+        assertEquals(
+                List.of(true, true, false),
+                links.links().stream().map(LinkStatus::connected).toList());
+        assertTrue(links.links().stream().allMatch(LinkStatus::enabled));
+    }
+
+    @Test
+    void ignoresItsOwnBroadcasts() {
+        open(GROUP, false);
+        arrive(address(1), datagram(1, ByteOrder.LITTLE_ENDIAN));
+        assertEquals(List.of(), received);
     }
 }

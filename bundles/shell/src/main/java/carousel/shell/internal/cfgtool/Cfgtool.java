@@ -106,7 +106,8 @@ final class Cfgtool {
     }
 
     private void head(List<NodeState> states) {
-        output.line("Local node ID " + Integer.toUnsignedString(localId(states)) + ", transport knet");
+        String transport = states.isEmpty() ? "knet" : states.get(0).ringTransport();
+        output.line("Local node ID " + Integer.toUnsignedString(localId(states)) + ", transport " + transport);
     }
 
     private void links(boolean brief) throws CommandFailure, InterruptedException {
@@ -117,7 +118,7 @@ final class Cfgtool {
                 .flatMap(node -> node.links().stream())
                 .toList();
         for (NodeLink end : ends) {
-            output.line("LINK ID " + end.linkNumber() + " " + end.transport());
+            output.line("LINK ID " + end.linkNumber() + " " + (states.get(0).usesKnet() ? end.transport() : ""));
             output.line("\taddr\t= " + end.localAddress());
             if (brief) {
                 String status = states.stream()
@@ -163,19 +164,21 @@ final class Cfgtool {
         List<NodeState> states = states();
         head(states);
         for (NodeState node : states) {
-            if (!node.local()) {
+            if (!node.local() && (node.usesKnet() || node.reachable())) {
                 output.line(
                         "nodeid: " + Integer.toUnsignedString(node.nodeId()) + (node.reachable() ? " reachable" : ""));
-                node.links().stream().filter(NodeLink::enabled).forEach(this::nodeLink);
+                node.links().stream().filter(NodeLink::enabled).forEach(link -> nodeLink(node, link));
                 output.line("");
             }
         }
     }
 
-    private void nodeLink(NodeLink link) {
-        output.line("   LINK: " + link.linkNumber() + " " + link.transport() + " (" + link.localAddress() + "->"
-                + link.remoteAddress() + ") enabled" + (link.connected() ? " connected" : "") + " mtu: "
-                + link.mtuBytes());
+    private void nodeLink(NodeState node, NodeLink link) {
+        String path = node.usesKnet()
+                ? link.transport() + " (" + link.localAddress() + "->" + link.remoteAddress() + ")"
+                : " (" + link.remoteAddress() + ")";
+        output.line("   LINK: " + link.linkNumber() + " " + path + " enabled" + (link.connected() ? " connected" : "")
+                + " mtu: " + link.mtuBytes());
     }
 
     private void reload(boolean json) throws CommandFailure, InterruptedException {

@@ -38,7 +38,8 @@ final class NodeStates {
             ends.add(new NodeLink(
                     number, transport(configuration, number), true, true, false, OWN_MTU_BYTES, text, text));
         });
-        return new NodeState(configuration.local().nodeId(), true, true, ONWIRE_VERSION, ends);
+        return new NodeState(
+                configuration.local().nodeId(), true, true, ONWIRE_VERSION, ends, ringTransport(configuration));
     }
 
     private static NodeState peer(
@@ -62,7 +63,11 @@ final class NodeStates {
                     .ifPresent(links::add);
         });
         boolean reachable = links.stream().anyMatch(NodeLink::connected);
-        return new NodeState(node.nodeId(), false, reachable, ONWIRE_VERSION, links);
+        return new NodeState(node.nodeId(), false, reachable, ONWIRE_VERSION, links, ringTransport(configuration));
+    }
+
+    private static String ringTransport(ClusterConfiguration configuration) {
+        return configuration.keys().getOrDefault("totem.transport", "knet");
     }
 
     private static String transport(ClusterConfiguration configuration, int link) {
