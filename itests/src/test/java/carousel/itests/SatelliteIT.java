@@ -132,6 +132,8 @@ class SatelliteIT {
         assertEquals(messages("ring.log"), messages("outside.log"));
         assertTrue(messages("ring.log").stream().anyMatch(line -> line.startsWith("M " + ID + " ")));
         assertTrue(tool(1, "corosync-cpgtool", "-e").matches("(?s).*\\s" + ID + " \\(.*"));
+        String listed = tool(2, "corosync-cpgtool");
+        assertTrue(listed.contains(ID + " (10.77.0.4)"), listed);
     }
 
     private static List<String> messages(String log) throws IOException {
@@ -166,6 +168,29 @@ class SatelliteIT {
         assertEquals(
                 "runtime.satellite.nodeid (u32) = " + ID + "\n",
                 tool(PLACE, "corosync-cmapctl", "-g", "runtime.satellite.nodeid"));
+    }
+
+    @Test
+    @Order(3)
+    void quorumtoolAnswersDuringAMove() throws Exception {
+        int next = 5 - parent();
+        List<String> quorumtool = new ArrayList<>(ring.cluster().inside(PLACE));
+        quorumtool.addAll(List.of("corosync-quorumtool", "-s"));
+        List<ProgramRun> runs = new ArrayList<>();
+        ring.node(next).shell("carousel:satellites move " + ID + " " + next);
+        Await.until("the satellite has moved", NamespaceRing.PATIENCE, () -> {
+            runs.add(ProgramRun.of(folder, quorumtool));
+            return parent() == next;
+        });
+        for (ProgramRun run : runs) {
+            assertTrue(run.output().contains("Quorate:"), run::toString);
+        }
+        Await.untilHolds("the satellite sees the ring again", NamespaceRing.PATIENCE, () -> {
+            String links = tool(PLACE, "corosync-cfgtool", "-s", "-b");
+            assertTrue(links.contains("status\t= 333n"), links);
+        });
+        inRing.awaitMembers(2, NamespaceRing.PATIENCE);
+        outside.awaitMembers(2, NamespaceRing.PATIENCE);
     }
 
     /** All its connections were made by somebody else: they end at the port where it listens. */

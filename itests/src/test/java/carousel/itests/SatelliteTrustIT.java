@@ -1,6 +1,7 @@
 package carousel.itests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -105,9 +106,26 @@ class SatelliteTrustIT {
                 .filter(line -> line.startsWith("    new"))
                 .collect(Collectors.joining("\n"))
                 .replace("IP:10.0.0.21", "DNS:localhost");
+        make(commands);
+        NodeProcess satellite = start("satellite", 1001, certificates("edge"));
+        NodeProcess parent = start("full", 1, certificates("parent"));
+        awaitHeld(parent);
+        assertFalse((parent.log() + satellite.log()).contains("expires"), parent::log);
+
+        String shortLived = commands.lines()
+                .filter(line -> line.contains("new()") || line.contains("new edge"))
+                .collect(Collectors.joining("\n"))
+                .replace("-days 3650", "-days 10");
+        make(shortLived);
+        satellite.shell("carousel:cfgtool -R");
+        Await.untilHolds("both warn about the new certificate", NamespaceRing.PATIENCE, () -> {
+            assertTrue(satellite.log().contains("edge.pem expires at"), satellite::log);
+            assertTrue(parent.log().contains("\"CN=edge\" of the peer expires at"), parent::log);
+        });
+    }
+
+    private void make(String commands) throws IOException, InterruptedException {
         ProgramRun made = ProgramRun.of(folder, List.of("sh", "-ec", "cd \"$0\"\n" + commands, folder.toString()));
         assertEquals(0, made.status(), made::toString);
-        start("satellite", 1001, certificates("edge"));
-        awaitHeld(start("full", 1, certificates("parent")));
     }
 }
