@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -237,5 +238,47 @@ class ConsoleAccessIT {
         assertHas("401 ", call("api/details", "", "1"));
         assertHas("401 ", call("api/views", "", ""));
         assertHas("200 {\"bundles", call("api/details", operator(), "1"));
+        for (String host : List.of("localhost", "node1", "other.example")) {
+            try (Socket socket = tls.getSocketFactory()
+                    .createSocket(
+                            InetAddress.getLoopbackAddress(), URI.create(url).getPort())) {
+                socket.getOutputStream().write(("GET / HTTP/1.1\r\nHost: " + host + "\r\n\r\n").getBytes(UTF_8));
+                assertHas(host.equals("other.example") ? "403" : "200", status(socket));
+            }
+        }
+    }
+
+    private String forecastOfStop(String operator, String bundle) throws Exception {
+        String id =
+                node.shell("lb -s").replaceAll("(?s).*\n *(\\d+)\\|[^\n]*\\|" + Pattern.quote(bundle) + " .*", "$1");
+        return call("api/forecast", operator, "{\"kind\": \"STOP_BUNDLE\", \"node\": 1, \"subject\": \"" + id + "\"}");
+    }
+
+    @Test
+    void stoppingABundleThatClientsNeedWarnsAndNamesThem() throws Exception {
+        Optional<String> missing = Clients.missing();
+        assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
+        url = configure("http.port = 0\nanonymous = true\n");
+        String operator = operator();
+        try (BackgroundRun client = new BackgroundRun(folder, List.of("stdbuf", "-oL", "corosync-quorumtool", "-m"))) {
+            client.awaitText("Quorum information");
+            for (String bundle : List.of(
+                    "carousel.ipc",
+                    "carousel.service.cfg",
+                    "carousel.service.cmap",
+                    "carousel.service.quorum",
+                    "carousel.service.mon",
+                    "carousel.service.sam",
+                    "com.sun.jna",
+                    "io.netty.buffer")) {
+                String forecast = forecastOfStop(operator, bundle);
+                assertHas("\"danger\":true", forecast);
+                assertHas("Connected programs: corosync-quorum.", forecast);
+            }
+        }
+        assertHas("and so do carousel.ipc", forecastOfStop(operator, "carousel.service.cfg"));
+        for (String bundle : List.of("carousel.metrics", "carousel.service.notify", "org.tukaani.xz")) {
+            assertHas("\"danger\":false", forecastOfStop(operator, bundle));
+        }
     }
 }
