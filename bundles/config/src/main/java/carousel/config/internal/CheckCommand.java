@@ -9,6 +9,7 @@ import carousel.config.internal.check.Links;
 import carousel.config.internal.grammar.Release;
 import carousel.config.internal.installation.Installation;
 import carousel.config.internal.installation.MissingBundles;
+import carousel.config.internal.installation.ServiceIds;
 import carousel.config.internal.installation.SettingsCheck;
 import carousel.config.internal.installation.Validators;
 import java.io.PrintStream;
@@ -122,6 +123,7 @@ public final class CheckCommand {
         MissingBundles missing = new MissingBundles(installation, configuration);
         warnings.addAll(missing.warnings(transports));
         warnings.addAll(validators.ofSections(configuration));
+        warnings.addAll(ServiceIds.conflicts(installation, configuration));
         if (missing.usesKnet() && leavesEncryptionToTheRelease(configuration.keys())) {
             output.println("note: the file has no crypto_cipher and no crypto_hash, so this node does not encrypt."
                     + " Corosync releases after " + Release.NEWEST + " encrypt with the same file, and form no ring"
