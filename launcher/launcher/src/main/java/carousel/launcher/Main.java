@@ -95,6 +95,7 @@ public final class Main {
         try {
             openLog(folder);
             TemporaryDirectory.choose(folder.path(), home);
+            StateMigration.runFor(folder.path());
             node = NodeFramework.start(settings, folder, OWN_TIME);
         } catch (NodeFailure e) {
             folder.close();
