@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster that is updated as docs/distributions.md says, node by node, from the version of commit 963ccc9 to today's, and one node back: the ring
+ * A cluster that is updated as docs/distributions.md says, node by node, from each released version to today's, and one node back: the ring
  * has both versions meanwhile, the others stay quorate, and no message of theirs is lost.
  */
 @Timeout(400)
@@ -52,9 +53,10 @@ class RollingUpdateIT {
         return folder.resolve("node" + id);
     }
 
-    private void start() throws Exception {
+    private void start(EarlierDistribution release, String sections, Version settings) throws Exception {
         Path earlier = Files.createDirectory(folder.resolve("earlier"));
-        EarlierDistribution.unpack(earlier);
+        release.unpack(earlier);
+        settings.unpack(earlier);
         StringBuilder text = new StringBuilder("""
                 system {
                   sched_rr: no
@@ -79,7 +81,8 @@ class RollingUpdateIT {
             text.append("  node {\n    name: node%d\n    nodeid: %d\n    ring0_addr: 127.0.0.%d\n  }\n"
                     .formatted(id, id, id));
         }
-        Path configuration = Files.writeString(folder.resolve("corosync.conf"), text.append("}\n"));
+        Path configuration = Files.writeString(
+                folder.resolve("corosync.conf"), text.append("}\n").append(sections));
         for (int id = 1; id <= 3; id++) {
             nodes.put(
                     id,
@@ -155,14 +158,65 @@ class RollingUpdateIT {
 
     @Test
     void nodesAreUpdatedOneByOneUnderLoadAndOneGoesBack() throws Exception {
-        start();
+        EarlierDistribution release = EarlierDistribution.MINIMAL_0_1;
+        start(release, "", home -> {});
         for (int id = 1; id <= 3; id++) {
-            replace(id, home -> UnpackedNode.unpack(Path.of(System.getProperty("minimal.archive")), home));
+            upgrade(id, release);
         }
-        replace(2, home -> {
-            clear(home);
-            EarlierDistribution.unpack(home);
+        rollBack(2, release);
+        stopAll();
+    }
+
+    @Test
+    void builtInServicesOfBothVersionsCooperateDuringAnUpgrade() throws Exception {
+        EarlierDistribution release = EarlierDistribution.FULL_0_2;
+        start(release, "maglev {\npool {\nweb {\nbackends: 10.77.0.1\n}\n}\n}\n", home -> {
+            Path key = Files.writeString(home.resolve("etc/administration.key"), "a key for this test\n".repeat(16));
+            Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("r--------"));
+            Files.writeString(home.resolve("etc/carousel.administration.cfg"), "key=administration.key\n");
         });
+        for (int id = 1; id <= 3; id++) {
+            upgrade(id, release);
+            assertServicesCooperate();
+        }
+        rollBack(2, release);
+        assertServicesCooperate();
+        stopAll();
+    }
+
+    /** Administration commands and changes of the load balancer's configuration from each node reach all nodes. */
+    private void assertServicesCooperate() throws Exception {
+        for (int id : nodes.keySet()) {
+            NodeProcess node = nodes.get(id);
+            Await.untilHolds(
+                    "node " + id + " reaches all nodes",
+                    PATIENCE,
+                    () -> assertEquals(
+                            "node1: 1\nnode2: 2\nnode3: 3",
+                            node.shell("on all 'cmapctl -q -g runtime.votequorum.this_node_id'")));
+            String backend = "10.77." + round + "." + id;
+            node.shell("cmapctl -s maglev.pool.web.backends str " + backend);
+            for (NodeProcess other : nodes.values()) {
+                Await.untilHolds(
+                        "the backend of node " + id + " is known to all",
+                        PATIENCE,
+                        () -> assertEquals(backend, other.shell("cmapctl -q -g maglev.pool.web.backends")));
+            }
+        }
+    }
+
+    private void upgrade(int id, EarlierDistribution from) throws Exception {
+        replace(id, home -> UnpackedNode.unpack(from.currentArchive(), home));
+    }
+
+    private void rollBack(int id, EarlierDistribution to) throws Exception {
+        replace(id, home -> {
+            clear(home);
+            to.unpack(home);
+        });
+    }
+
+    private void stopAll() throws InterruptedException {
         for (NodeProcess node : nodes.values()) {
             assertEquals(0, node.stop(), node::log);
         }

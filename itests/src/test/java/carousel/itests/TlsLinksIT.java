@@ -158,9 +158,22 @@ class TlsLinksIT {
     @Test
     void aKeyChangeKeepsTheRingAndExcludesNodesWithTheOldKey() throws Exception {
         start((unused, id) -> {}, "--set", OVER_TLS, "--set", "totem.token_coefficient=0", "--set", "totem.ip_dscp=46");
-        String sockets = ring.cluster().run("exec", "1", "ss", "-tnH", "--tos", "state", "established", "state", "listening", "src", "10.77.0.1");
+        String sockets = ring.cluster()
+                .run(
+                        "exec",
+                        "1",
+                        "ss",
+                        "-tnH",
+                        "--tos",
+                        "state",
+                        "established",
+                        "state",
+                        "listening",
+                        "src",
+                        "10.77.0.1");
         assertTrue(sockets.contains("LISTEN") && sockets.contains("ESTAB"), sockets);
-        assertTrue(sockets.lines().allMatch(line -> line.contains("tos:0xb8") && line.contains("class_id:0x6")), sockets);
+        assertTrue(
+                sockets.lines().allMatch(line -> line.contains("tos:0xb8") && line.contains("class_id:0x6")), sockets);
         load.underLoad(1, 1, () -> {
             load.newKey(1);
             ring.cluster().run("exec", "1", "corosync-cfgtool", "-R");
@@ -185,7 +198,10 @@ class TlsLinksIT {
     }
 
     private void awaitLog(int id, String text) throws InterruptedException {
-        Await.until("node " + id + " logs: " + text, NamespaceRing.PATIENCE, () -> ring.log(id).contains(text));
+        Await.until(
+                "node " + id + " logs: " + text,
+                NamespaceRing.PATIENCE,
+                () -> ring.log(id).contains(text));
     }
 
     /** A node that may connect to others, and to which nobody may. */

@@ -36,8 +36,16 @@ class WithoutKnetIT {
         loaded.underLoad(1, 3, () -> {});
         NamespaceRing ring = loaded.ring();
         assertEquals(
-                ring.cluster().run("exec", "1", "corosync-cfgtool", "-n").lines().filter(line -> line.contains("(10.77.0.2)")).toList(),
-                ring.node(3).shell("carousel:cfgtool -n").lines().filter(line -> line.contains("(10.77.0.2)")).toList());
+                ring.cluster()
+                        .run("exec", "1", "corosync-cfgtool", "-n")
+                        .lines()
+                        .filter(line -> line.contains("(10.77.0.2)"))
+                        .toList(),
+                ring.node(3)
+                        .shell("carousel:cfgtool -n")
+                        .lines()
+                        .filter(line -> line.contains("(10.77.0.2)"))
+                        .toList());
         String sockets = ring.cluster().run("exec", "3", "ss", "-uanH", "--tos", "src", "10.77.0.3:5405");
         assertTrue(sockets.contains("tos:0xb8") && sockets.contains("class_id:0x6"), sockets);
         ring.kill(3);
