@@ -87,6 +87,7 @@ Feeds the receive path with packets that a coverage-guided fuzzer makes up. Inpu
 
   knet     the link manager, its crypto and its compression models
   ipc      the services of the IPC server, with requests instead of packets
+  network  satellite frames, TCP link framing and the messages of the internal groups
 
 "./carousel fuzz KIND --help" tells more. Exit status: 0 nothing was found, 1 something was, 2 wrong use.
 END
@@ -104,8 +105,9 @@ fuzz() {
             run_tool itests/fuzz carousel.itest.fuzz.FuzzIpcCommand \
                 --recordings "$root/itests/recordings/src/main/resources/ipc" --work "$instances/fuzz" "$@"
             ;;
+        network) run_tool itests/fuzz carousel.itest.fuzz.FuzzNetworkCommand --work "$instances/fuzz" "$@" ;;
         --help | -h) help_fuzz ;;
-        "") misuse "fuzz needs to know what: knet or ipc" ;;
+        "") misuse "fuzz needs to know what: knet, ipc or network" ;;
         *) misuse "fuzz does not know \"$kind\"" ;;
     esac
 }
