@@ -8,8 +8,9 @@
   <name>Carousel Bundle Parent</name>
   <packaging>pom</packaging>
   <properties>
-    <!-- false in modules whose exported packages are for users -->
-    <baseline.skip>true</baseline.skip>
+    <!-- false in modules whose exported packages were released for users in 0.1.0, or in 0.2.0 -->
+    <baseline1.skip>true</baseline1.skip>
+    <baseline2.skip>${baseline1.skip}</baseline2.skip>
   </properties>
   <dependencies>
     <dependency><groupId>org.osgi</groupId><artifactId>osgi.annotation</artifactId><scope>provided</scope></dependency>
@@ -74,8 +75,11 @@
         <plugins>
           <plugin>
             <groupId>biz.aQute.bnd</groupId><artifactId>bnd-baseline-maven-plugin</artifactId>
-            <configuration><skip>${baseline.skip}</skip><base><version>0.0.1</version></base><includeDistributionManagement>false</includeDistributionManagement><fullReport>false</fullReport></configuration>
-            <executions><execution><id>baseline</id><goals><goal>baseline</goal></goals></execution></executions>
+            <configuration><includeDistributionManagement>false</includeDistributionManagement><fullReport>false</fullReport></configuration>
+            <executions>
+              <execution><id>baseline-0.1.0</id><goals><goal>baseline</goal></goals><configuration><skip>${baseline1.skip}</skip><base><version>0.1.0</version></base></configuration></execution>
+              <execution><id>baseline-0.2.0</id><goals><goal>baseline</goal></goals><configuration><skip>${baseline2.skip}</skip><base><version>0.2.0</version></base></configuration></execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

@@ -6,5 +6,5 @@
   <artifactId>carousel.api</artifactId>
   <name>Carousel API</name>
   <description>What applications and providers of a cluster node are written against</description>
-  <properties><baseline.skip>false</baseline.skip><maven.javadoc.skip>false</maven.javadoc.skip></properties>
+  <properties><baseline1.skip>false</baseline1.skip><maven.javadoc.skip>false</maven.javadoc.skip></properties>
 </project>

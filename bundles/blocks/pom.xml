@@ -6,7 +6,7 @@
   <artifactId>carousel.blocks</artifactId>
   <name>Carousel Blocks</name>
   <description>A replicated map, a counter, a lock and requests on process groups</description>
-  <properties><maven.javadoc.skip>false</maven.javadoc.skip></properties>
+  <properties><baseline2.skip>false</baseline2.skip><maven.javadoc.skip>false</maven.javadoc.skip></properties>
   <dependencies>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
   </dependencies>

@@ -6,7 +6,7 @@
   <!-- For tests of programs that use Carousel: nodes in the test's own JVM. docs/testing.md tells how it is used. -->
   <artifactId>carousel.itest.support</artifactId>
   <name>Carousel Test Support</name>
-  <properties><baseline.skip>false</baseline.skip><maven.javadoc.skip>false</maven.javadoc.skip></properties>
+  <properties><baseline1.skip>false</baseline1.skip><maven.javadoc.skip>false</maven.javadoc.skip></properties>
   <dependencies>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.framework</artifactId></dependency>

@@ -6,6 +6,7 @@
   <!-- For the class path of programs that run under a node. It has no dependencies, and is no bundle. -->
   <artifactId>carousel-sam-client</artifactId>
   <name>Carousel SAM Client</name>
+  <properties><japicmp.skip>false</japicmp.skip></properties>
   <dependencies>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
