@@ -27,6 +27,22 @@ class VerifyIpcCommandTest {
         assertEquals(0, outcome.status());
     }
 
+    /** Replaces an ASCII name by one with as many bytes: "älph", Latin-1 "café!", and the device "€". */
+    @ParameterizedTest
+    @CsvSource({
+        "cmapctl-prefix-nodelist, 616c706861, c3a46c7068",
+        "api-cmap, 68656c6c6f, c3a46c7068",
+        "api-cmap, 68656c6c6f, 636166e921",
+        "api-votequorum, 646576, e282ac"
+    })
+    void measuresNonAsciiStringsInBytes(String file, String ascii, String replacement) throws IOException {
+        String json = Files.readString(RECORDINGS.resolve(file + ".json"));
+        assertTrue(json.contains(ascii), "the recording has no " + ascii);
+        Files.writeString(folder.resolve(file + ".json"), json.replace(ascii, replacement));
+        Outcome outcome = Outcome.of(VerifyIpcCommand.commandLine(), folder.toString());
+        assertEquals(0, outcome.status(), outcome::toString);
+    }
+
     @Test
     void aMissingFolderIsNamed() {
         Outcome outcome = Outcome.of(

@@ -6,6 +6,7 @@ import carousel.api.cmap.CmapValue.BinaryValue;
 import carousel.api.cmap.CmapValue.DecimalValue;
 import carousel.api.cmap.CmapValue.IntegerValue;
 import carousel.api.cmap.CmapValue.StringValue;
+import carousel.ipc.internal.message.TextBytes;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;

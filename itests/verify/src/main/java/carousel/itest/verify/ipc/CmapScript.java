@@ -9,9 +9,9 @@ import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
 import carousel.api.ipc.IpcService;
 import carousel.ipc.internal.cmap.CmapIpcService;
+import carousel.ipc.internal.message.TextBytes;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -159,7 +159,7 @@ final class CmapScript extends Script implements Cmap {
                 .order(ByteOrder.nativeOrder());
         return switch (type) {
             case STRING -> {
-                String text = new String(bytes, 0, Math.max(0, bytes.length - 1), StandardCharsets.ISO_8859_1);
+                String text = TextBytes.read(bytes, Math.max(0, bytes.length - 1));
                 yield new CmapValue.StringValue(any ? text.replace('\0', 'x') : text);
             }
             case BINARY -> new CmapValue.BinaryValue(bytes);
@@ -180,7 +180,7 @@ final class CmapScript extends Script implements Cmap {
             return binary.bytes();
         }
         if (value instanceof CmapValue.StringValue text) {
-            return (text.text() + "\0").getBytes(StandardCharsets.ISO_8859_1);
+            return TextBytes.of(text.text() + "\0");
         }
         ByteBuffer buffer = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder());
         if (value instanceof CmapValue.IntegerValue integer) {

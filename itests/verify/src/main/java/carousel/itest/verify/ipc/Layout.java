@@ -196,9 +196,9 @@ final class Layout {
             case "u8" -> (long) Byte.toUnsignedInt(message.get(at));
             case "i32" -> (long) message.getInt(at);
             case "i64", "handle" -> message.getLong(at);
-            case "key" -> text(message, at + KEY_TEXT, Short.toUnsignedInt(message.getShort(at)));
+            case "key" -> key(message, at + KEY_TEXT, Short.toUnsignedInt(message.getShort(at)));
             case "group" -> hex(message, at + KEY_TEXT, message.getInt(at));
-            case "text" -> zeroEnded(text(message, at, Integer.parseInt(field.count)));
+            case "text" -> text(message, at, Integer.parseInt(field.count));
             case "texts" -> texts(message, at, field, before);
             case "bytes" -> hex(message, at, before.integer(field.count));
             case "rest" -> hex(message, at, Math.min(message.limit() - at, restBytes(field, before)));
@@ -215,7 +215,7 @@ final class Layout {
         int roomBytes = Integer.parseInt(roomAndCount[0]);
         List<String> texts = new ArrayList<>();
         for (int i = 0; i < before.integer(roomAndCount[1]); i++) {
-            texts.add(zeroEnded(text(message, at + i * roomBytes, roomBytes)));
+            texts.add(text(message, at + i * roomBytes, roomBytes));
         }
         return texts;
     }
@@ -242,15 +242,22 @@ final class Layout {
         return words;
     }
 
-    private static String text(ByteBuffer message, int at, int length) {
+    /** Reads a cmap key, which has one character per byte in the Java API. */
+    private static String key(ByteBuffer message, int at, int length) {
         byte[] bytes = new byte[length];
         message.get(at, bytes);
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
-    private static String zeroEnded(String text) {
-        int end = text.indexOf(0);
-        return end < 0 ? text : text.substring(0, end);
+    /** Reads UTF-8 up to the first zero byte or the end of the field. */
+    private static String text(ByteBuffer message, int at, int fieldBytes) {
+        byte[] bytes = new byte[fieldBytes];
+        message.get(at, bytes);
+        int length = 0;
+        while (length < fieldBytes && bytes[length] != 0) {
+            length++;
+        }
+        return new String(bytes, 0, length, StandardCharsets.UTF_8);
     }
 
     private static String hex(ByteBuffer message, int at, int length) {

@@ -1,4 +1,4 @@
-package carousel.ipc.internal.cmap;
+package carousel.ipc.internal.message;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;

@@ -1,4 +1,4 @@
-package carousel.ipc.internal.cmap;
+package carousel.ipc.internal.message;
 
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -13,14 +13,15 @@ import java.util.Arrays;
  * Texts as programs in C have them: bytes, which are UTF-8 for most. A byte that is not goes into the text as a lone surrogate, from {@code U+DC80}
  * to {@code U+DCFF}, which no UTF-8 can make, and so comes back as it was.
  */
-final class TextBytes {
+public final class TextBytes {
     private static final char ESCAPE = '\uDC00';
     private static final char FIRST_ESCAPE = '\uDC80';
     private static final char LAST_ESCAPE = '\uDCFF';
 
     private TextBytes() {}
 
-    static String read(byte[] bytes, int length) {
+    /** Decodes the first bytes of an array. */
+    public static String read(byte[] bytes, int length) {
         CharsetDecoder decoder = StandardCharsets.UTF_8
                 .newDecoder()
                 .onMalformedInput(CodingErrorAction.REPORT)
@@ -39,7 +40,7 @@ final class TextBytes {
     }
 
     /** The bytes of a text; a surrogate that stands for no byte is a question mark. */
-    static byte[] of(String text) {
+    public static byte[] of(String text) {
         CharsetEncoder encoder = StandardCharsets.UTF_8
                 .newEncoder()
                 .onMalformedInput(CodingErrorAction.REPORT)
