@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -26,6 +27,13 @@ final class TrackingFile {
     TrackingFile(Path stateDirectory, Executor threads) {
         file = stateDirectory.resolve("ev_tracking");
         this.threads = threads;
+    }
+
+    /** Runs a write on its own thread. In the common pool, a stalled disk would delay the quorum listeners. */
+    static void runOnNewThread(Runnable write) {
+        Thread thread = new Thread(write, "carousel-ev-tracking");
+        thread.setDaemon(true);
+        thread.start();
     }
 
     /** 0 when there is none yet, or it cannot be used. */
@@ -52,15 +60,18 @@ final class TrackingFile {
     }
 
     private void write(long expectedVotes) {
-        Path newFile = file.resolveSibling("ev_tracking.new");
+        byte[] bytes = ByteBuffer.allocate(Integer.BYTES)
+                .order(ByteOrder.nativeOrder())
+                .putInt((int) expectedVotes)
+                .array();
         try {
-            Files.write(
-                    newFile,
-                    ByteBuffer.allocate(Integer.BYTES)
-                            .order(ByteOrder.nativeOrder())
-                            .putInt((int) expectedVotes)
-                            .array());
-            Files.move(newFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            if (Files.isRegularFile(file) && Files.isWritable(file)) {
+                // Overwriting in place needs no free block, so it works on a full disk.
+                Files.write(file, bytes, StandardOpenOption.WRITE);
+            } else {
+                Path newFile = Files.write(file.resolveSibling("ev_tracking.new"), bytes);
+                Files.move(newFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            }
         } catch (IOException e) {
             LOG.warn("Unable to update ev_tracking_barrier on disk data!!! {}", e.toString());
         }

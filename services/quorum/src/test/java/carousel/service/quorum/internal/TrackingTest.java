@@ -47,6 +47,16 @@ class TrackingTest {
                 .array();
     }
 
+    /** A directory in place of the temporary file makes its creation fail, as a full disk does. */
+    @Test
+    void updatesAnExistingFileWithoutCreatingAnother() throws IOException {
+        TrackingFile tracking = new TrackingFile(state, Runnable::run);
+        tracking.store(3);
+        Files.createDirectory(state.resolve("ev_tracking.new"));
+        tracking.store(5);
+        assertEquals(5, tracking.load());
+    }
+
     /** The manual page's use case, with 7 nodes and 3 expected votes. */
     @Test
     void nodesThatLeaveInOrderAreExpectedNoMoreDownToWhatIsConfigured() {
