@@ -53,13 +53,21 @@ public interface Votequorum {
     }
 
     /**
-     * Attaches information to this node, for instance a quorum device's; all members know it until the node ends. Done when it is sent.
+     * Attaches information to this node, for instance a quorum device's; all members know it until the node stops or its quorum device unregisters. Done when it is sent.
      *
      * @param information at most 4096 bytes, else it fails with INVALID_PARAM; none take it away
      */
     default CompletableFuture<Void> setExtraInformation(byte[] information) {
         return CompletableFuture.failedFuture(
                 new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "This votequorum has no extra information."));
+    }
+
+    /**
+     * Works like {@link #setExtraInformation}, but fails with NOT_EXIST unless a quorum device is registered on this node.
+     * C clients have this behaviour.
+     */
+    default CompletableFuture<Void> setDeviceExtraInformation(byte[] information) {
+        return setExtraInformation(information);
     }
 
     /** For a quorum device. */

@@ -22,4 +22,12 @@ public interface VotequorumListener {
 
     /** The expected votes are others, unsigned 32 bit. */
     default void expectedVotesChanged(long expectedVotes) {}
+
+    /**
+     * Reports new extra information of a node. A new listener receives the existing information of all nodes before its
+     * first {@link #quorumChanged}.
+     *
+     * @param information empty when it was removed; the array belongs to the listener
+     */
+    default void extraInformationChanged(int nodeId, byte[] information) {}
 }

@@ -1,7 +1,7 @@
 /** Who may go on: the cluster's quorum (votequorum(5), services reference 3 and 4). */
 @Export
 @NullMarked
-@Version("1.1.0")
+@Version("1.2.0")
 package carousel.api.quorum;
 
 import org.jspecify.annotations.NullMarked;

@@ -20,6 +20,7 @@ import java.util.List;
  * 4 expected votes (event)  40     context u64 24, votes 32
  * 5 nodes (event)         56+4n    context u64 24, ring 32, count 48, nodes from 56
  * 6 extra information      32+n    length 24, data from 28
+ * 7 extra information (event)  48+n  context u64 24, node 32, length 40, data from 48
  * </pre>
  */
 final class VotequorumAnswers {
@@ -29,6 +30,7 @@ final class VotequorumAnswers {
     static final int EXPECTED_VOTES = 4;
     static final int NODES = 5;
     static final int EXTRA = 6;
+    static final int EXTRA_CHANGED = 7;
 
     private static final int INFORMATION_BYTES = 320;
     private static final int EXTRA_BYTES = 32;
@@ -81,6 +83,14 @@ final class VotequorumAnswers {
         return Messages.message(EXTRA, EXTRA_BYTES + information.length)
                 .putInt(24, information.length)
                 .put(EXTRA_DATA, information);
+    }
+
+    static ByteBuffer extraChanged(long context, int nodeId, byte[] information) {
+        return Messages.message(EXTRA_CHANGED, 48 + information.length)
+                .putLong(24, context)
+                .putInt(32, nodeId)
+                .putInt(40, information.length)
+                .put(48, information);
     }
 
     static ByteBuffer noExtra(CorosyncStatus status) {

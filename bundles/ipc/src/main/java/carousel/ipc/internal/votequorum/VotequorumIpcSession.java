@@ -12,9 +12,11 @@ import carousel.ipc.internal.message.Messages;
 import carousel.ipc.internal.message.Replies;
 import carousel.ipc.internal.message.Tracking;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** A program's connection to votequorum. */
@@ -23,8 +25,18 @@ final class VotequorumIpcSession implements IpcSession {
     private final IpcClient client;
     private final Replies replies;
     private final Tracking tracking;
+    private final IntPredicate hasNewLibrary;
+
+    /** Whether the client has sent a request that only a library with extra information has. */
+    private volatile boolean usesExtraInformation;
 
     VotequorumIpcSession(Votequorum votequorum, IpcClient client) {
+        this(votequorum, client, ClientLibrary::knowsExtraInformation);
+    }
+
+    /** The predicate receives a process id and returns whether that process can receive extra information events. */
+    VotequorumIpcSession(Votequorum votequorum, IpcClient client, IntPredicate hasNewLibrary) {
+        this.hasNewLibrary = hasNewLibrary;
         this.votequorum = votequorum;
         this.client = client;
         replies = new Replies(client);
@@ -34,6 +46,9 @@ final class VotequorumIpcSession implements IpcSession {
     @Override
     public Progress request(int requestId, ByteBuffer request) {
         QuorumDevice device = votequorum.device();
+        if (requestId == VotequorumRequests.SET_EXTRA || requestId == VotequorumRequests.GET_EXTRA) {
+            usesExtraInformation = true;
+        }
         return switch (requestId) {
             case VotequorumRequests.INFORMATION ->
                 replies.when(
@@ -78,7 +93,7 @@ final class VotequorumIpcSession implements IpcSession {
     private Progress setExtra(byte @Nullable [] information) {
         return information == null
                 ? replies.now(Messages.error(VotequorumAnswers.STATUS, CorosyncStatus.INVALID_PARAM))
-                : status(votequorum.setExtraInformation(information));
+                : status(votequorum.setDeviceExtraInformation(information));
     }
 
     private Progress status(CompletableFuture<Void> done) {
@@ -103,7 +118,39 @@ final class VotequorumIpcSession implements IpcSession {
 
     /** Told by another thread, does all on the loop. */
     private VotequorumListener listener(long context, Tracking.Follower follower) {
+        int processId = client.processId();
         return new VotequorumListener() {
+            /** The initial extra information, which a daemon sends after the first quorum event. On the loop only. */
+            private final List<ByteBuffer> initialExtras = new ArrayList<>();
+
+            /** On the loop only. */
+            private boolean begun;
+
+            /** Null until the first extra information arrives. Used by the listener's calls only. */
+            private @Nullable Boolean newLibrary;
+
+            @Override
+            public void extraInformationChanged(int nodeId, byte[] information) {
+                if (!usesExtraInformation && !isNewLibrary()) {
+                    return;
+                }
+                ByteBuffer event = VotequorumAnswers.extraChanged(context, nodeId, information);
+                client.loop().execute(() -> {
+                    if (begun) {
+                        follower.tell(event);
+                    } else {
+                        initialExtras.add(event);
+                    }
+                });
+            }
+
+            private boolean isNewLibrary() {
+                if (newLibrary == null) {
+                    newLibrary = hasNewLibrary.test(processId);
+                }
+                return newLibrary;
+            }
+
             @Override
             public void nodesChanged(RingId ring, List<Integer> members) {
                 client.loop().execute(() -> follower.tell(VotequorumAnswers.nodes(context, ring, members)));
@@ -113,6 +160,9 @@ final class VotequorumIpcSession implements IpcSession {
             public void quorumChanged(boolean quorate, List<NodeVotes> nodes) {
                 client.loop().execute(() -> {
                     follower.tell(VotequorumAnswers.quorum(context, quorate, nodes));
+                    initialExtras.forEach(follower::tell);
+                    initialExtras.clear();
+                    begun = true;
                     follower.begin();
                 });
             }

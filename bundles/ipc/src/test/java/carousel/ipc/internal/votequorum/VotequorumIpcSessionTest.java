@@ -1,6 +1,8 @@
 package carousel.ipc.internal.votequorum;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
@@ -14,9 +16,12 @@ import carousel.ipc.internal.message.Recording;
 import carousel.ipc.internal.message.Tracking;
 import carousel.itest.doubles.FakeVotequorum;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** ipc-wire 11: a client of votequorum, with recorded requests and a service that writes down what it is asked. */
 class VotequorumIpcSessionTest {
@@ -25,7 +30,9 @@ class VotequorumIpcSessionTest {
 
     private final AskedVotequorum votequorum = new AskedVotequorum();
     private final FakeClient client = new FakeClient();
-    private final VotequorumIpcSession session = new VotequorumIpcSession(votequorum, client);
+    private boolean hasNewLibrary;
+    private final VotequorumIpcSession session =
+            new VotequorumIpcSession(votequorum, client, processId -> hasNewLibrary);
 
     /** Writes down questions, too. */
     private static final class AskedVotequorum extends FakeVotequorum {
@@ -37,6 +44,10 @@ class VotequorumIpcSessionTest {
         @Override
         public CompletableFuture<VotequorumInfo> info(int nodeId) {
             return done("info " + nodeId).thenCompose(asked -> super.info(nodeId));
+        }
+
+        void tellExtra(int nodeId, byte... information) {
+            List.copyOf(voteListeners).forEach(listener -> listener.extraInformationChanged(nodeId, information));
         }
 
         void tell() {
@@ -55,6 +66,46 @@ class VotequorumIpcSessionTest {
         return ask(FakeClient.request(VotequorumRequests.TRACK, 32)
                 .putLong(16, context)
                 .putInt(24, flags));
+    }
+
+    @Test
+    void sendsExtraInformationAfterTheFirstQuorumEventAndAtEachChange() {
+        hasNewLibrary = true;
+        track(2, 77);
+        votequorum.tellExtra(1, (byte) 5);
+        votequorum.tell();
+        votequorum.tellExtra(2, (byte) 8, (byte) 9);
+        client.runLoop();
+        ByteBuffer expected = FakeClient.request(7, 50)
+                .putInt(16, 1)
+                .putLong(24, 77)
+                .putInt(32, 2)
+                .putInt(40, 2)
+                .put(48, new byte[] {8, 9});
+        assertEquals(expected, client.last());
+        assertEquals(List.of("5 1", "3 1", "7 1", "0 1", "7 1"), client.taken());
+    }
+
+    @Test
+    void withholdsExtraInformationEventsUntilAClientShowsThatItKnowsThem() {
+        track(2, 77);
+        votequorum.tell();
+        votequorum.tellExtra(2, (byte) 8);
+        client.runLoop();
+        assertEquals(List.of("5 1", "3 1", "0 1"), client.taken());
+        ask(FakeClient.request(VotequorumRequests.GET_EXTRA, 24));
+        votequorum.tellExtra(2, (byte) 9);
+        client.runLoop();
+        assertEquals(List.of("6 1", "7 1"), client.taken());
+    }
+
+    @Test
+    void recognisesTheOldLibraryInAMemoryMap(@TempDir Path folder) throws Exception {
+        Path map = folder.resolve("maps");
+        assertFalse(ClientLibrary.knowsExtraInformation(map), "an unreadable map");
+        String line = "7f00-7f01 r-xp 00002000 08:01 42  /usr/lib/libvotequorum.so.";
+        assertFalse(ClientLibrary.knowsExtraInformation(Files.writeString(map, line + "8.0.0 (deleted)\n")));
+        assertTrue(ClientLibrary.knowsExtraInformation(Files.writeString(map, line + "8.1.0\n")));
     }
 
     @Test

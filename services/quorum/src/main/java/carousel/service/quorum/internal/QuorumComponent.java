@@ -56,7 +56,7 @@ public final class QuorumComponent implements Quorum, Votequorum {
             voteListeners,
             quorum::decided,
             keys,
-            node -> new TrackingFile(node.control().stateDirectory(), ForkJoinPool.commonPool()));
+            node -> new TrackingFile(node.control().stateDirectory(), TrackingFile::runOnNewThread));
     private final VotequorumCalls calls = new VotequorumCalls(loopCalls, votequorum, voteListeners);
 
     /** Guarded by itself. */
@@ -197,6 +197,11 @@ public final class QuorumComponent implements Quorum, Votequorum {
     @Override
     public CompletableFuture<Void> setExtraInformation(byte[] information) {
         return calls.setExtraInformation(information);
+    }
+
+    @Override
+    public CompletableFuture<Void> setDeviceExtraInformation(byte[] information) {
+        return calls.setDeviceExtraInformation(information);
     }
 
     @Override

@@ -28,6 +28,9 @@ final class QuorumDeviceState {
 
         /** The others, and this node in turn, learn how this node and its device stand. */
         void announce();
+
+        /** Replaces this node's extra information; an empty array removes it. */
+        void setExtraInformation(byte[] information);
     }
 
     private final Cluster cluster;
@@ -100,6 +103,9 @@ final class QuorumDeviceState {
 
     void unregister(String oldName) {
         require(oldName);
+        if (count.own().has(VoterFlags.EXTRA_INFORMATION)) {
+            cluster.setExtraInformation(new byte[0]);
+        }
         silence.cancel();
         awaited = false;
         setFlags(count.own().flags
@@ -153,10 +159,14 @@ final class QuorumDeviceState {
         }
     }
 
-    private void require(String device) {
+    void requireRegistered() {
         if (!isRegistered()) {
             throw new CorosyncException(CorosyncStatus.NOT_EXIST, "No quorum device is registered with this node.");
         }
+    }
+
+    private void require(String device) {
+        requireRegistered();
         if (!device.equals(name)) {
             throw new CorosyncException(
                     CorosyncStatus.INVALID_PARAM, "The quorum device is " + name + ", not " + device + ".");

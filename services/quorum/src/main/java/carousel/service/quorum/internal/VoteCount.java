@@ -153,6 +153,9 @@ final class VoteCount {
         Voter.Known before = voter.known();
         voter.votes = votes;
         voter.flags = flags;
+        if (!voter.has(VoterFlags.EXTRA_INFORMATION)) {
+            voter.clearExtraInformation(); // or it would reappear with the flag, before the new information arrives
+        }
         boolean isLeaving = voter.has(VoterFlags.LEAVING);
         voter.state = isLeaving ? NodeVotes.State.LEAVING : NodeVotes.State.MEMBER;
         boolean knowsBetter = voter.has(VoterFlags.QUORATE) && !quorate;

@@ -26,8 +26,8 @@ final class VoteMessages {
     static final int QDEVICE_REG = 2;
     static final int QDEVICE_RECONFIGURE = 3;
     static final int EXTRA_INFORMATION = 4;
-    /** How many functions have counters ({@code runtime.services.*}): message 4 has none at daemons up to 3.1.10. */
-    static final int FUNCTIONS = 4;
+    /** How many functions have counters ({@code runtime.services.*}). Daemons up to 3.1.10 have none for message 4. */
+    static final int FUNCTIONS = 5;
 
     /** Most bytes of extra information. */
     static final int MAX_EXTRA_BYTES = 4096;

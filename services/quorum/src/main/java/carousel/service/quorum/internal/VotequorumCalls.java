@@ -11,7 +11,9 @@ import carousel.api.service.LoopCalls;
 import carousel.api.totem.RingId;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -113,6 +115,14 @@ final class VotequorumCalls implements QuorumDevice {
     }
 
     CompletableFuture<@Nullable Void> setExtraInformation(byte[] information) {
+        return setExtraInformation(information, false);
+    }
+
+    CompletableFuture<@Nullable Void> setDeviceExtraInformation(byte[] information) {
+        return setExtraInformation(information, true);
+    }
+
+    private CompletableFuture<@Nullable Void> setExtraInformation(byte[] information, boolean needsDevice) {
         byte[] copy = information.clone();
         return order(session -> {
             if (copy.length > VoteMessages.MAX_EXTRA_BYTES) {
@@ -120,6 +130,9 @@ final class VotequorumCalls implements QuorumDevice {
                         CorosyncStatus.INVALID_PARAM,
                         "Extra information of " + copy.length + " bytes, expected at most "
                                 + VoteMessages.MAX_EXTRA_BYTES + ".");
+            }
+            if (needsDevice) {
+                session.device().requireRegistered();
             }
             requireRoom();
             service.setExtraInformation(copy);
@@ -215,10 +228,17 @@ final class VotequorumCalls implements QuorumDevice {
             List<Integer> members = List.copyOf(session.count().partition().members());
             boolean quorate = session.count().isQuorate();
             List<NodeVotes> nodes = VotequorumService.nodesAndDevice(session);
+            Map<Integer, byte[]> extras = new LinkedHashMap<>();
+            for (Voter voter : session.count().voters()) {
+                if (voter.extraInformation().length > 0) {
+                    extras.put(voter.nodeId, voter.extraInformation().clone());
+                }
+            }
             listeners.begin(listener, follower -> {
                 if (!ring.equals(RingId.NONE)) {
                     follower.nodesChanged(ring, members);
                 }
+                extras.forEach(follower::extraInformationChanged);
                 follower.quorumChanged(quorate, nodes);
             });
         });

@@ -12,6 +12,7 @@ import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -143,6 +144,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
             return;
         }
         boolean isOwn = senderNodeId == running.ring.nodeId();
+        byte[] extraBefore = extraInformationOf(running.count, senderNodeId);
         switch (function) {
             case VoteMessages.NODEINFO -> nodeInfo(running.count, senderNodeId, message);
             case VoteMessages.RECONFIGURE -> reconfigured(running.count, message, senderNodeId);
@@ -153,6 +155,18 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
             default ->
                 running.device.renameReceived(
                         VoteMessages.oldName(message), VoteMessages.newName(message), senderNodeId);
+        }
+        reportExtraInformation(senderNodeId, extraBefore, extraInformationOf(running.count, senderNodeId));
+    }
+
+    private static byte[] extraInformationOf(VoteCount count, int nodeId) {
+        Voter voter = count.voter(nodeId);
+        return voter == null ? new byte[0] : voter.extraInformation();
+    }
+
+    private void reportExtraInformation(int nodeId, byte[] before, byte[] after) {
+        if (!Arrays.equals(before, after)) {
+            listeners.tell(listener -> listener.extraInformationChanged(nodeId, after.clone()));
         }
     }
 
@@ -185,11 +199,14 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
     }
 
     /** Attaches information to this node, or with no bytes takes it away. */
-    void setExtraInformation(byte[] information) {
+    @Override
+    public void setExtraInformation(byte[] information) {
         Session running = session;
         if (running != null) {
             Voter own = running.count.own();
+            byte[] before = own.extraInformation();
             own.setExtraInformation(information);
+            reportExtraInformation(own.nodeId, before, information);
             announce();
             say(VoteMessages.extraInformation(own.nodeId, information));
         }

@@ -31,6 +31,10 @@ final class Voter {
         return has(VoterFlags.EXTRA_INFORMATION) ? extraInformation : NOTHING;
     }
 
+    void clearExtraInformation() {
+        setExtraInformation(NOTHING);
+    }
+
     void setExtraInformation(byte[] information) {
         extraInformation = information;
         flags = VoterFlags.with(flags, VoterFlags.EXTRA_INFORMATION, information.length > 0);

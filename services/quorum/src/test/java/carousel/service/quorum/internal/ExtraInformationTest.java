@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.api.quorum.VotequorumListener;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -19,7 +21,7 @@ class ExtraInformationTest {
     private static final byte[] INFORMATION = {7, 0, -1};
     private static final byte[] NOTHING = {};
 
-    private final VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(3));
+    private final VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(3).device(2L));
 
     private byte[] seen(int by, int node) {
         return cluster.node(by).calls.extraInformation(node).join();
@@ -43,6 +45,54 @@ class ExtraInformationTest {
         assertArrayEquals(NOTHING, seen(1, 0));
         set(2, NOTHING);
         assertArrayEquals(NOTHING, seen(1, 2));
+    }
+
+    private void register(int id) {
+        CompletableFuture<Void> registered = cluster.node(id).calls.register("disk");
+        cluster.deliverAll();
+        registered.join();
+    }
+
+    private void unregister(int id) {
+        cluster.node(id).calls.unregister("disk").join();
+        cluster.deliverAll();
+    }
+
+    private List<String> changesSeenBy(int id) {
+        List<String> changes = new ArrayList<>();
+        cluster.node(id).calls.follow(new VotequorumListener() {
+            @Override
+            public void extraInformationChanged(int nodeId, byte[] information) {
+                changes.add(nodeId + ": " + information.length + " bytes");
+            }
+        });
+        return changes;
+    }
+
+    @Test
+    void informationOfADeviceNeedsItsRegistrationAndEndsWithIt() {
+        assertEquals(CorosyncStatus.NOT_EXIST, refusal(cluster.node(2).calls.setDeviceExtraInformation(INFORMATION)));
+        register(2);
+        cluster.node(2).calls.setDeviceExtraInformation(INFORMATION).join();
+        cluster.deliverAll();
+        assertArrayEquals(INFORMATION, seen(1, 2));
+        unregister(2);
+        register(2);
+        assertArrayEquals(NOTHING, seen(1, 2));
+        assertArrayEquals(NOTHING, seen(2, 0));
+    }
+
+    @Test
+    void listenersReceiveExistingInformationAndEachChangeOnce() {
+        register(2);
+        set(2, INFORMATION);
+        List<String> remote = changesSeenBy(1);
+        List<String> local = changesSeenBy(2);
+        cluster.ring(List.of(1, 2, 3));
+        set(2, new byte[1]);
+        unregister(2);
+        assertEquals(List.of("2: 3 bytes", "2: 1 bytes", "2: 0 bytes"), remote);
+        assertEquals(remote, local);
     }
 
     @Test

@@ -1,0 +1,38 @@
+package carousel.ipc.internal.votequorum;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out whether a client can receive the event for extra information. The released libvotequorum fails with {@code
+ * CS_ERR_LIBRARY} on an unknown event, which would stop corosync-qdevice, and the protocol has no version number.
+ */
+final class ClientLibrary {
+    private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
+
+    /** The file name of the library in the Corosync 3 releases that lack extra information. */
+    private static final String OLD_LIBRARY = "/libvotequorum.so.8.0.0";
+
+    private ClientLibrary() {}
+
+    /** Reads the memory map of a process. Must not be called on the event loop. */
+    static boolean knowsExtraInformation(int processId) {
+        return knowsExtraInformation(Path.of("/proc", Integer.toUnsignedString(processId), "maps"));
+    }
+
+    /** Returns false when the old library is mapped, and when that cannot be determined. */
+    static boolean knowsExtraInformation(Path memoryMap) {
+        try (Stream<String> lines = Files.lines(memoryMap, StandardCharsets.ISO_8859_1)) {
+            return lines.noneMatch(line -> line.contains(OLD_LIBRARY));
+        } catch (IOException | UncheckedIOException e) {
+            LOG.debug("Cannot read {}: {}", memoryMap, e.toString());
+            return false;
+        }
+    }
+}
