@@ -131,12 +131,14 @@ final class CfgAnswers {
         return Messages.message(LOCAL_NODE, SHORT_BYTES).putInt(24, nodeId);
     }
 
-    /** Onwire versions are 0, as Corosync 3.1.7 has them. */
-    static ByteBuffer nodeStatus(NodeState node) {
+    /** The wire version is kronosnet's highest and current one. Released daemons report 0, as all do for the lowest. */
+    static ByteBuffer nodeStatus(NodeState node, byte wireVersion) {
         ByteBuffer answer = Messages.message(NODE_STATUS, NODE_STATUS_BYTES)
                 .putInt(24, 1)
                 .putInt(28, node.nodeId())
-                .put(32, bit(node.reachable()));
+                .put(32, bit(node.reachable()))
+                .put(36, wireVersion)
+                .put(37, wireVersion);
         for (NodeLink link : node.links()) {
             if (link.linkNumber() < STATUS_LINKS) {
                 int at = LINKS + link.linkNumber() * LINK_BYTES;

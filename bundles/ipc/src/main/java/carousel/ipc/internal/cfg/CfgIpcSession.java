@@ -22,6 +22,7 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
 
     private final Cfg cfg;
     private final CompletableFuture<Integer> nodeId;
+    private final CompletableFuture<Byte> wireVersion;
     private final IpcClient client;
     private final Replies replies;
     private @Nullable CfgTrack track;
@@ -32,7 +33,8 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
     /** It asked itself for the shutdown, and so has nothing against it. */
     private @Nullable CompletableFuture<Void> shutdown;
 
-    CfgIpcSession(Cfg cfg, CompletableFuture<Integer> nodeId, IpcClient client) {
+    CfgIpcSession(Cfg cfg, CompletableFuture<Integer> nodeId, CompletableFuture<Byte> wireVersion, IpcClient client) {
+        this.wireVersion = wireVersion;
         this.cfg = cfg;
         this.nodeId = nodeId;
         this.client = client;
@@ -88,7 +90,7 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
         return CfgRequests.version(request) == STATUS_VERSION
                 ? replies.when(
                         cfg.node(CfgRequests.nodeId(request)),
-                        CfgAnswers::nodeStatus,
+                        node -> CfgAnswers.nodeStatus(node, wireVersion.getNow((byte) 0)),
                         status -> CfgAnswers.refusal(CfgAnswers.NODE_STATUS, status))
                 : replies.now(CfgAnswers.refusal(CfgAnswers.NODE_STATUS, CorosyncStatus.NOT_SUPPORTED));
     }

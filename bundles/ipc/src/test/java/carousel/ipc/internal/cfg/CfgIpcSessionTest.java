@@ -22,6 +22,7 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +36,9 @@ class CfgIpcSessionTest {
 
     private final FakeCfg cfg = new FakeCfg();
     private final FakeClient client = new FakeClient();
-    private final CfgIpcSession session = new CfgIpcSession(cfg, CompletableFuture.completedFuture(1), client);
+    private final CompletableFuture<Byte> wireVersion = new CompletableFuture<>();
+    private final CfgIpcSession session =
+            new CfgIpcSession(cfg, CompletableFuture.completedFuture(1), wireVersion, client);
 
     private static final class FakeCfg implements Cfg {
         private final List<String> asked = new ArrayList<>();
@@ -181,6 +184,15 @@ class CfgIpcSessionTest {
         assertEquals(10_272, client.last().limit());
         ask(FakeClient.request(CfgRequests.KILL_NODE, 288));
         assertEquals(List.of("11 12", "16 12", "0 12", "8 12"), client.taken());
+    }
+
+    @Test
+    void reportsWireVersionOfTheConfiguredRelease() {
+        assertEquals(0, CfgIpcService.wireVersion(Map.of()));
+        assertEquals(0, CfgIpcService.wireVersion(Map.of("totem.corosync_release", "3.1.10")));
+        wireVersion.complete(CfgIpcService.wireVersion(Map.of("totem.corosync_release", "3.2")));
+        ask(FakeClient.request(CfgRequests.NODE_STATUS, 32).putInt(16, 2).putInt(24, 1));
+        assertEquals(ByteBuffer.wrap(new byte[] {0, 1, 1}), client.last().slice(35, 3));
     }
 
     @Test
