@@ -19,7 +19,7 @@ public interface SharedMemory {
      * Makes a file of mode 0600 that must not be there yet, with all its room on the disk taken, and maps it.
      *
      * @param sizeBytes a multiple of the page size when it is to be doubled
-     * @param userId who is to own it, unsigned
+     * @param userId the owner, unsigned; the file keeps its owner and group if this process may not change them
      * @param groupId the owner's group, unsigned
      * @param doubled whether the file is mapped twice, back to back, so that what begins near its end goes on at its beginning
      * @throws SystemCallException when the system refuses; no file is left
@@ -34,6 +34,16 @@ public interface SharedMemory {
      * @throws SystemCallException when the system refuses, or the file is shorter (EINVAL, 22)
      */
     Region open(Path file, int sizeBytes) throws IOException;
+
+    /**
+     * Maps zeroed private memory that has no file. It is outside the Java heap, does not count against {@code
+     * -XX:MaxDirectMemorySize}, and returns to the operating system only when the region is closed.
+     *
+     * @throws IOException when the operating system has no memory, or the implementation does not support this
+     */
+    default Region allocate(int sizeBytes) throws IOException {
+        throw new IOException("This implementation of SharedMemory cannot allocate private memory.");
+    }
 
     /**
      * A mapped file. For one thread at a time.

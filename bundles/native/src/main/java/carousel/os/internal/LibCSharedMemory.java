@@ -2,6 +2,7 @@ package carousel.os.internal;
 
 import carousel.api.os.SharedMemory;
 import carousel.api.os.SystemCallException;
+import com.sun.jna.Native;
 import com.sun.jna.Pointer;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -20,6 +21,7 @@ public final class LibCSharedMemory implements SharedMemory {
     private static final int O_NONBLOCK = 0x800;
 
     private static final int SEEK_END = 2;
+    private static final int EPERM = 1;
     private static final int EINVAL = 22;
     private static final int OWNER_ONLY = 0600;
 
@@ -59,7 +61,8 @@ public final class LibCSharedMemory implements SharedMemory {
             if (errno != 0) {
                 throw LibC.failure(errno);
             }
-            if (LibC.fchown(descriptor, userId, groupId) != 0) {
+            // A process without CAP_CHOWN keeps the file, as libqb does. Root can open it regardless.
+            if (LibC.fchown(descriptor, userId, groupId) != 0 && Native.getLastError() != EPERM) {
                 throw LibC.failure();
             }
             return new MappedRegion(map(descriptor, sizeBytes, doubled), doubled ? 2L * sizeBytes : sizeBytes);
@@ -85,6 +88,12 @@ public final class LibCSharedMemory implements SharedMemory {
         } finally {
             LibC.close(descriptor); // the mapping stays
         }
+    }
+
+    @Override
+    public Region allocate(int sizeBytes) throws SystemCallException {
+        return new MappedRegion(
+                mapped(LibC.mmap(0, sizeBytes, PROT_READ_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0)), sizeBytes);
     }
 
     private static long map(int descriptor, long sizeBytes, boolean doubled) throws SystemCallException {
