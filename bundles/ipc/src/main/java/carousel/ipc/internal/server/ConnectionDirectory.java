@@ -1,6 +1,7 @@
 package carousel.ipc.internal.server;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -29,11 +30,25 @@ final class ConnectionDirectory implements AutoCloseable {
         return path.resolve(name);
     }
 
-    /** The client may use it: its part of the clean-up is to remove files. */
+    /**
+     * Gives the directory to the client, which removes files from it when it disconnects. A node without {@code
+     * CAP_CHOWN} keeps it, as a Corosync daemon does; root and the node's own user can still use it.
+     */
     void handOver(int userId, int groupId) throws IOException {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxrwx---"));
-        Files.setAttribute(path, "unix:gid", groupId);
-        Files.setAttribute(path, "unix:uid", userId);
+        try {
+            Files.setAttribute(path, "unix:gid", groupId);
+            Files.setAttribute(path, "unix:uid", userId);
+        } catch (FileSystemException e) {
+            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
+            if (userId != 0 && !Files.getAttribute(path, "unix:uid").equals(userId)) {
+                LOG.warn(
+                        "A client of user {} will probably fail to connect, because the node cannot give it the connection"
+                                + " files ({}). Run the client as root or as the node's user, or run the node as root.",
+                        Integer.toUnsignedString(userId),
+                        e.getReason());
+            }
+        }
     }
 
     /** Removes a file that the client may have removed already. */
