@@ -9,6 +9,8 @@
  *                           all see all, goes on after a line (or the end) of standard input, prints "crowd N" when all had all
  * misusepeer lazy SECS      joins, and never reads; prints "joined", then "lost" when the connection is over
  * misusepeer deaf N         sends N messages of 100 KB and reads them only then; sends more, and reads nothing until it loses its connection
+ * misusepeer state N BYTES  joins, sends N messages of BYTES each (none if BYTES is 0) without reading, prints "sent", and after a line of
+ *                           standard input reads N messages
  * misusepeer stubborn N [SEED]   sends N messages of every kind, again and again until each gets through, and reads only between them
  */
 #define _GNU_SOURCE
@@ -369,6 +371,21 @@ static int deaf(int count)
 	return 0;
 }
 
+static int transfer_state(int count, size_t size)
+{
+	cpg_handle_t h = member("state");
+	char *bytes = calloc(1, size + 1);
+	cs_error_t r = CS_OK;
+
+	for (int i = 0; size > 0 && i < count && r == CS_OK; i++)
+		r = insist(h, bytes, size, NULL);
+	say("sent", r);
+	getchar();
+	dispatch_until(h, &got_of_all, count);
+	say("got all", got_of_all == count);
+	return 0;
+}
+
 static int lazy(int seconds)
 {
 	cpg_handle_t h;
@@ -407,8 +424,10 @@ int main(int argc, char **argv)
 		return lazy(number);
 	if (!strcmp(mode, "deaf"))
 		return deaf(number);
+	if (!strcmp(mode, "state"))
+		return transfer_state(number, seed);
 	if (!strcmp(mode, "stubborn"))
 		return stubborn(number, seed);
-	fprintf(stderr, "usage: misusepeer storm|crowd|lazy|deaf|stubborn NUMBER [SEED], see the head of misusepeer.c\n");
+	fprintf(stderr, "usage: misusepeer storm|crowd|lazy|deaf|state|stubborn NUMBER [SEED], see the head of misusepeer.c\n");
 	return 2;
 }

@@ -50,6 +50,9 @@ class ClientsIT {
     static void start() throws IOException, InterruptedException {
         Optional<String> missing = Clients.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
+        // A lower limit shortens the tests that reach it. ClientBacklogIT uses the default.
+        Path settings = Files.createDirectories(folder.resolve("node" + NODE).resolve("etc"));
+        Files.writeString(settings.resolve("framework.properties"), "carousel.ipc.client-backlog-mib=64\n");
         clients = Clients.start(folder);
         ring = clients.ring();
         cpgPeer = RealCluster.buildPeer(folder);
@@ -308,7 +311,7 @@ class ClientsIT {
                 witness.awaitCount(sent, PATIENCE);
             }
             assertEquals("joined 0\nlost 0\n", lazy.output());
-            assertTrue(ring.log(NODE).contains("a quarter of the Java heap"), "the node says why");
+            assertTrue(ring.log(NODE).contains("its unread events exceed 64 MiB"), "the node says why");
             sender.awaitMembers(2, PATIENCE);
             witness.send(100, sent, "1500");
             witness.awaitCount(sent + 100, PATIENCE);

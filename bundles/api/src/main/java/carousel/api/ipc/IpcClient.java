@@ -48,8 +48,16 @@ public interface IpcClient {
     void resume();
 
     /**
-     * Whether so many events wait for the node's clients that a request which makes more should be answered by {@link IpcSession.Progress#NO_ROOM}: it
-     * comes again when they are fewer.
+     * Puts this client into a flow group: the clients that receive what it sends. Only slow readers in that group make
+     * {@link #isCongested} true. By default all clients of one service form one group.
+     *
+     * @param key identifies the group by {@code equals}
+     */
+    default void setFlowGroup(Object key) {}
+
+    /**
+     * Returns whether so many events are queued for clients in this client's flow group that a request which causes more
+     * should be answered with {@link IpcSession.Progress#NO_ROOM}. The request is repeated when the backlog has shrunk.
      */
     boolean isCongested();
 

@@ -24,6 +24,8 @@ public final class CpgIpcService implements IpcService {
     private final SharedMemory memory;
     private final CompletableFuture<Integer> nodeId;
     private final MappingAllowance buffers = MappingAllowance.ofSystem();
+    private final LongMessageBudget longMessages =
+            new LongMessageBudget(Runtime.getRuntime().maxMemory());
 
     /** Called by DS. */
     @Activate
@@ -51,6 +53,10 @@ public final class CpgIpcService implements IpcService {
     @Override
     public IpcSession connected(IpcClient client) {
         return new CpgIpcSession(
-                cpg, new ZeroCopyBuffers(memory, SHARED_MEMORY, client.userId(), buffers), nodeId, client);
+                cpg,
+                new ZeroCopyBuffers(memory, SHARED_MEMORY, client.userId(), buffers),
+                longMessages,
+                nodeId,
+                client);
     }
 }

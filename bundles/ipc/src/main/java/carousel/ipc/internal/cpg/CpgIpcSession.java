@@ -33,9 +33,6 @@ final class CpgIpcSession implements IpcSession {
     /** The end of an iteration, as libcpg knows it ({@code CS_ERR_NO_SECTIONS}). */
     private static final int NO_SECTIONS = 27;
 
-    /** Share of the heap that one program's unfinished long message may have. */
-    private static final int LONG_MESSAGE_SHARE = 8;
-
     private enum State {
         UNJOINED,
         JOIN_STARTED,
@@ -50,20 +47,28 @@ final class CpgIpcSession implements IpcSession {
     private final Map<Long, Iteration> iterations = new HashMap<>();
     private final AutoCloseable ringFollower;
     private final ZeroCopyBuffers zeroCopy;
+    private final LongMessageBudget longMessages;
     private long lastHandle;
 
     private State state = State.UNJOINED;
     private @Nullable Membership membership;
     private @Nullable LongMessage longMessage;
-    /** The group changed while a long message was coming. */
+    /** The group changed while a long message was coming, or the message lost its reservation. */
     private boolean longMessageInterrupted;
 
-    CpgIpcSession(Cpg cpg, ZeroCopyBuffers zeroCopy, CompletableFuture<Integer> nodeId, IpcClient client) {
+    CpgIpcSession(
+            Cpg cpg,
+            ZeroCopyBuffers zeroCopy,
+            LongMessageBudget longMessages,
+            CompletableFuture<Integer> nodeId,
+            IpcClient client) {
+        this.longMessages = longMessages;
         this.zeroCopy = zeroCopy;
         this.cpg = cpg;
         this.nodeId = nodeId;
         this.client = client;
         replies = new Replies(client);
+        client.setFlowGroup(new Object());
         ringFollower = cpg.follow(client.loop(), (ring, members) -> {
             if (membership == null) { // a member is told by its group
                 client.send(CpgAnswers.ring(ring, members));
@@ -131,6 +136,7 @@ final class CpgIpcSession implements IpcSession {
             return answer(CpgAnswers.error(CpgAnswers.JOIN, e.status()));
         }
         membership = made;
+        client.setFlowGroup(group);
         state = State.JOIN_STARTED;
         return answer(CpgAnswers.ok(CpgAnswers.JOIN));
     }
@@ -203,11 +209,17 @@ final class CpgIpcSession implements IpcSession {
         ByteBuffer bytes = CpgRequests.part(request);
         int wholeLength = CpgRequests.wholeLength(request);
         if (type == CpgRequests.FIRST) {
+            dropLongMessage();
             longMessageInterrupted = false;
-            if (wholeLength < 0 || wholeLength > Runtime.getRuntime().maxMemory() / LONG_MESSAGE_SHARE) {
+            if (wholeLength < 0 || wholeLength > longMessages.maxMessageBytes()) {
                 return endLongMessage(CorosyncStatus.TOO_BIG);
             }
-            longMessage = new LongMessage(wholeLength);
+            LongMessageBudget.Reservation reservation =
+                    longMessages.reserve(wholeLength, client.loop().nanoTime(), this::longMessageRevoked);
+            if (reservation == null) {
+                return endLongMessage(CorosyncStatus.TRY_AGAIN);
+            }
+            longMessage = new LongMessage(wholeLength, reservation);
         }
         LongMessage coming = longMessage;
         if (longMessageInterrupted) {
@@ -216,6 +228,8 @@ final class CpgIpcSession implements IpcSession {
         if (coming == null || bytes == null || !coming.add(bytes)) {
             return endLongMessage(CorosyncStatus.INVALID_PARAM);
         }
+        LongMessageBudget.Reservation reservation = coming.reservation();
+        reservation.fragmentReceived(client.loop().nanoTime(), type == CpgRequests.LAST);
         if (type != CpgRequests.LAST) {
             return answer(CpgAnswers.ok(CpgAnswers.PART));
         }
@@ -223,12 +237,32 @@ final class CpgIpcSession implements IpcSession {
         if (whole == null) {
             return endLongMessage(CorosyncStatus.INVALID_PARAM);
         }
+        CompletableFuture<Void> sent = joined.session().multicast(whole);
         longMessage = null;
-        return later(CpgAnswers.PART, joined.session().multicast(whole), unused -> CpgAnswers.ok(CpgAnswers.PART));
+        return later(
+                CpgAnswers.PART,
+                sent.whenComplete((nothing, failure) -> reservation.release()),
+                unused -> CpgAnswers.ok(CpgAnswers.PART));
+    }
+
+    private void longMessageRevoked() {
+        LOG.warn(
+                "Dropped an incomplete message of process {}: it stopped sending fragments, and another client needs the memory.",
+                client.processId());
+        dropLongMessage();
+        longMessageInterrupted = true;
+    }
+
+    private void dropLongMessage() {
+        LongMessage dropped = longMessage;
+        longMessage = null;
+        if (dropped != null) {
+            dropped.reservation().release();
+        }
     }
 
     private Progress endLongMessage(CorosyncStatus status) {
-        longMessage = null;
+        dropLongMessage();
         longMessageInterrupted = false;
         return answer(CpgAnswers.error(CpgAnswers.PART, status));
     }
@@ -286,12 +320,18 @@ final class CpgIpcSession implements IpcSession {
 
     private void abandon() {
         Membership joined = membership;
-        membership = null;
-        longMessage = null;
-        state = State.UNJOINED;
+        leftGroup();
         if (joined != null) {
             joined.session().abandon();
         }
+    }
+
+    /** Events that the client has yet to read no longer delay the senders of its former group. */
+    private void leftGroup() {
+        membership = null;
+        state = State.UNJOINED;
+        dropLongMessage();
+        client.setFlowGroup(new Object());
     }
 
     /** The connection's place in its group. */
@@ -355,8 +395,7 @@ final class CpgIpcSession implements IpcSession {
             }
             client.send(CpgAnswers.change(group, change));
             if (state == State.LEAVE_STARTED && change.left().stream().anyMatch(left -> isMe(left.member()))) {
-                state = State.UNJOINED;
-                membership = null;
+                leftGroup();
             }
         }
 

@@ -9,10 +9,16 @@ import org.jspecify.annotations.Nullable;
 final class LongMessage {
     private final int wholeLength;
     private final List<byte[]> parts = new ArrayList<>();
+    private final LongMessageBudget.Reservation reservation;
     private int length;
 
-    LongMessage(int wholeLength) {
+    LongMessage(int wholeLength, LongMessageBudget.Reservation reservation) {
         this.wholeLength = wholeLength;
+        this.reservation = reservation;
+    }
+
+    LongMessageBudget.Reservation reservation() {
+        return reservation;
     }
 
     /** Adds a part; false when that is more than was announced. */

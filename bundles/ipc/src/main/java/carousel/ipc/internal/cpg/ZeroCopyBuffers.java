@@ -7,6 +7,7 @@ import carousel.api.os.SharedMemory.Region;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -64,7 +65,9 @@ final class ZeroCopyBuffers {
      * @throws CorosyncException INVALID_PARAM for a file that libcpg does not make, TRY_AGAIN for one too many, LIBRARY when the system refuses
      */
     void allocate(String path, long sizeBytes) {
-        Path file = Path.of(path).normalize();
+        // libcpg uses ASCII names. Path.of throws for other characters when the node has no UTF-8 locale.
+        Path file = Path.of(StandardCharsets.US_ASCII.newEncoder().canEncode(path) ? path : "")
+                .normalize();
         if (!isOfClient(file)) {
             throw new CorosyncException(
                     CorosyncStatus.INVALID_PARAM,

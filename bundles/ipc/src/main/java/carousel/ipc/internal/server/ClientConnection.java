@@ -72,6 +72,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     private final ByteBuffer noTail = ByteBuffer.allocate(0);
 
     private @Nullable IpcSession session;
+    private Object flowGroup;
     private Life life = Life.OPEN;
     private Request present = Request.ANSWERED;
     /** True when the client had read all before it was last given more: it is not slow. */
@@ -101,6 +102,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
             ConnectionStatistics statistics,
             Consumer<ClientConnection> gone) {
         this.service = service;
+        flowGroup = service;
         this.identity = identity;
         this.loop = loop;
         this.channels = channels;
@@ -127,6 +129,21 @@ final class ClientConnection implements IpcClient, Channels.Listener {
 
     long queuedBytes() {
         return queued.bytes();
+    }
+
+    long queuedPayloadBytes() {
+        return queued.payloadBytes();
+    }
+
+    Object flowGroup() {
+        return flowGroup;
+    }
+
+    @Override
+    public void setFlowGroup(Object key) {
+        Object previous = flowGroup;
+        flowGroup = key;
+        backlog.regrouped(this, previous);
     }
 
     @Override
@@ -162,7 +179,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     @Override
     public boolean isCongested() {
         sends = true;
-        return life != Life.HUNG_UP && !letThrough && (isBehind() || backlog.isHigh());
+        return life != Life.HUNG_UP && !letThrough && (isBehind() || backlog.delays(this));
     }
 
     /** Whether the client has much to read, and will read it if it has to wait. One that reads only after its next message is not waited for. */
@@ -398,7 +415,12 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     }
 
     private void queue(ByteBuffer head, ByteBuffer tail) {
-        queued.add(head, tail);
+        try {
+            queued.add(head, tail);
+        } catch (IOException e) {
+            expel("the node cannot allocate memory for its unread events: " + e.getMessage());
+            return;
+        }
         statistics.queued++;
         statistics.queueing = true;
         backlog.add(this);
@@ -414,7 +436,6 @@ final class ClientConnection implements IpcClient, Channels.Listener {
             progress = true;
             statistics.sent++;
             queued.removeFirst();
-            backlog.tellIfRelieved();
         }
         if (queued.isEmpty()) {
             statistics.queuesEmpty();
@@ -498,7 +519,6 @@ final class ClientConnection implements IpcClient, Channels.Listener {
             LOG.warn("A session of {} failed at its end.", service.name(), e);
         }
         queued.clear();
-        backlog.tellIfRelieved();
         backlog.left(this);
         polling.end();
         setup.close();

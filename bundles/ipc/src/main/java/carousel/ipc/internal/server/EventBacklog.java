@@ -4,212 +4,297 @@ import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Events that clients have no room for, and how much of it there may be, in shares of the Java heap: better that a program that does not read loses its
- * connection than that the whole node runs out of memory. No client says when it has read, so they are tried again now and then. On the loop
- * only.
+ * Manages the clients that have queued events: retries the events, delays senders, and enforces the {@link
+ * BacklogLimits} by disconnecting clients. A client does not report that it has read, so the queues are polled. On the
+ * loop only.
  *
- * <p>Who sends waits for those who read, but never for ever: a program may send again and again and read only when it got through. So nobody waits for
- * a program that has read nothing for a while, which is the longer the more waits for it. Thus memory fills slowly, and who reads late does not lose its
- * connection at once. One that waits to send, and read something behind its last message, will read behind the next: it is waited for a moment only, or
- * several such programs would wait for each other. When nobody reads, one who waits to send gets through at a time, and first the one for which most waits
- * of those that have waited long enough.
+ * <p>A sender waits only for readers in its own flow group, and never indefinitely, because a client may send a large
+ * state before it reads anything. A reader that makes no progress is waited for until its timeout expires. The timeout
+ * is a few milliseconds until a limit is near and then grows, so that a slow reader slows its local senders instead of
+ * being disconnected. A client that is waiting to send, and that read after its last message, always has the short
+ * timeout, or several such clients would wait for each other. When no member of a group reads, one waiting sender at a
+ * time is let through, the one with the largest backlog first.
  */
 final class EventBacklog {
-    private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(30);
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    /** The longest time between two looks at a program that would send: it may read nothing before it can. */
-    private static final long LONGEST_PAUSE_OF_A_SENDER_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long MIN_POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(30);
+    private static final long MAX_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** The longest poll interval for a client that waits to send: it may read nothing until it can. */
+    private static final long MAX_SENDER_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** How long those who send wait for one that has read nothing, when little waits for it: some turns of its threads. */
-    static final long SHORTEST_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    /** How long they wait when as much waits for it as may. */
-    static final long LONGEST_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** The timeout of a reader while no limit is near: a few time slices of its threads. */
+    static final long MIN_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** The timeout of a reader at a limit. */
+    static final long MAX_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** When a client is tried again, how long after the last time that is, and when it last took something. */
-    private static final class Pause {
-        private long untilNanos;
-        private long nanos = SHORTEST_PAUSE_NANOS;
+    /** Senders wait for an active reader when its backlog exceeds the client limit divided by this. */
+    private static final int HIGH_WATERMARK_DIVISOR = 32;
+
+    /** A client with queued events. */
+    private static final class Reader {
+        private final ClientConnection client;
+        private FlowGroup group;
+        private long pollAtNanos;
+        private long pollIntervalNanos = MIN_POLL_NANOS;
         private long progressNanos;
 
-        Pause(long nowNanos) {
+        Reader(ClientConnection client, FlowGroup group, long nowNanos) {
+            this.client = client;
+            this.group = group;
             progressNanos = nowNanos;
-            untilNanos = nowNanos + nanos;
+            pollAtNanos = nowNanos + pollIntervalNanos;
+        }
+    }
+
+    /** The readers of one flow group and the senders that wait for them. It exists while it has a reader. */
+    private static final class FlowGroup {
+        private final Object key;
+        private final List<Reader> readers = new ArrayList<>();
+        private final Set<ClientConnection> delayedSenders = new LinkedHashSet<>();
+
+        /** When a reader last made progress, or a sender was last let through. */
+        private long progressNanos;
+
+        FlowGroup(Object key, long nowNanos) {
+            this.key = key;
+            progressNanos = nowNanos;
+        }
+
+        void resumeSenders() {
+            delayedSenders.forEach(ClientConnection::resume);
+            delayedSenders.clear();
         }
     }
 
     private final EventLoop loop;
-    private final long heapBytes;
+    private final BacklogLimits limits;
     private final LoopTimer timer;
     private final EventMemory memory;
-    private final Runnable relieved;
-    private final Map<ClientConnection, Pause> waiting = new LinkedHashMap<>();
-    private final List<ClientConnection> due = new ArrayList<>();
-    private boolean congestionTold;
+    private final Map<ClientConnection, Reader> readers = new LinkedHashMap<>();
+    private final Map<Object, FlowGroup> groups = new HashMap<>();
+    private final List<Reader> due = new ArrayList<>();
 
-    /** When a client last took something, or was let through. */
-    private long progressNanos;
-
-    /**
-     * Nothing waits.
-     *
-     * @param relieved told when it was congested and is not any more
-     */
-    EventBacklog(EventLoop loop, long heapBytes, Runnable relieved) {
+    EventBacklog(EventLoop loop, BacklogLimits limits, EventMemory memory) {
         this.loop = loop;
-        this.heapBytes = heapBytes;
-        memory = new EventMemory(new SpareChunks(heapBytes / 64));
-        this.relieved = relieved;
-        timer = loop.newTimer(this::tryAgain);
+        this.limits = limits;
+        this.memory = memory;
+        timer = loop.newTimer(this::poll);
     }
 
-    /** The memory that events wait in. */
+    /** Returns the memory that holds the queued events. */
     EventMemory memory() {
         return memory;
     }
 
-    /** Whether those who would make more should wait. */
-    boolean isHigh() {
-        if (memory.bytes() <= heapBytes / 32) {
+    /** Returns whether a sender has to wait for a reader in its flow group. If so, the sender is resumed later. */
+    boolean delays(ClientConnection sender) {
+        if (groups.isEmpty()) {
             return false;
         }
-        boolean high = bytesOfThoseWhoRead() > heapBytes / 32;
-        congestionTold |= high;
-        return high;
+        FlowGroup group = groups.get(sender.flowGroup());
+        if (group == null || !hasActiveReaderAbove(group, highWatermarkBytes())) {
+            return false;
+        }
+        group.delayedSenders.add(sender);
+        return true;
     }
 
-    private long bytesOfThoseWhoRead() {
-        return bytesOfThoseWhoRead(patienceNanos(bytesOfThoseWhoRead(LONGEST_PATIENCE_NANOS)));
+    /** Near the total limit the watermark is lower, because many groups below the usual one could exceed the limit. */
+    private long highWatermarkBytes() {
+        long usualBytes = limits.clientBytes() / HIGH_WATERMARK_DIVISOR;
+        return totalPressure() > 0 ? usualBytes / HIGH_WATERMARK_DIVISOR : usualBytes;
     }
 
-    private long bytesOfThoseWhoRead(long patienceNanos) {
-        long now = loop.nanoTime();
-        long bytes = 0;
-        for (Map.Entry<ClientConnection, Pause> client : waiting.entrySet()) {
-            long patience = client.getKey().wouldSendAndRead() ? SHORTEST_PATIENCE_NANOS : patienceNanos;
-            if (now - client.getValue().progressNanos <= patience) {
-                bytes += client.getKey().queuedBytes();
+    private boolean hasActiveReaderAbove(FlowGroup group, long bytes) {
+        for (int i = 0; i < group.readers.size(); i++) {
+            Reader reader = group.readers.get(i);
+            if (reader.client.queuedBytes() > bytes && isActive(reader)) {
+                return true;
             }
         }
-        return Math.min(bytes, memory.bytes()); // clients share what they wait for
+        return false;
     }
 
-    /** Grows from the shortest to the longest with the second half of what may wait for a client. */
-    private long patienceNanos(long bytes) {
-        double share = (double) (bytes - heapBytes / 8) / ((double) heapBytes / 8);
-        return Math.max(SHORTEST_PATIENCE_NANOS, (long) (share * LONGEST_PATIENCE_NANOS));
-    }
-
-    private long patienceNanos(ClientConnection client) {
-        return client.wouldSendAndRead() ? SHORTEST_PATIENCE_NANOS : patienceNanos(client.queuedBytes());
-    }
-
-    /** Whether a client for which something waits can be expected to read it soon. */
+    /** Returns whether a client has queued events and can be expected to read them soon. */
     boolean isReading(ClientConnection client) {
-        Pause pause = waiting.get(client);
-        return pause != null && loop.nanoTime() - pause.progressNanos <= patienceNanos(client);
+        Reader reader = readers.get(client);
+        return reader != null && isActive(reader);
     }
 
-    /** The client took something. */
+    private boolean isActive(Reader reader) {
+        return loop.nanoTime() - reader.progressNanos <= timeoutNanos(reader.client);
+    }
+
+    private long timeoutNanos(ClientConnection client) {
+        if (client.wouldSendAndRead()) {
+            return MIN_TIMEOUT_NANOS;
+        }
+        double clientPressure = 4.0 * client.queuedPayloadBytes() / limits.clientBytes() - 3;
+        double pressure = Math.min(1, Math.max(clientPressure, totalPressure()));
+        return Math.max(MIN_TIMEOUT_NANOS, (long) (pressure * MAX_TIMEOUT_NANOS));
+    }
+
+    /** Rises from 0 to 1 over the last eighth of the total limit, and is negative below. */
+    private double totalPressure() {
+        return 8.0 * memory.bytes() / limits.totalBytes() - 7;
+    }
+
+    /** Records that a client has accepted queued events. */
     void progressed(ClientConnection client) {
-        progressNanos = loop.nanoTime();
-        Pause pause = waiting.get(client);
-        if (pause != null) {
-            pause.progressNanos = progressNanos;
+        Reader reader = readers.get(client);
+        if (reader != null) {
+            reader.progressNanos = loop.nanoTime();
+            reader.group.progressNanos = reader.progressNanos;
+            resumeSendersIfDrained(reader.group);
         }
     }
 
-    /** Tells those who waited when there is room again. */
-    void tellIfRelieved() {
-        if (congestionTold && (memory.bytes() <= heapBytes / 64 || bytesOfThoseWhoRead() <= heapBytes / 64)) {
-            congestionTold = false;
-            relieved.run();
+    private void resumeSendersIfDrained(FlowGroup group) {
+        if (!group.delayedSenders.isEmpty() && !hasActiveReaderAbove(group, highWatermarkBytes() / 2)) {
+            group.resumeSenders();
         }
     }
 
-    /** An event waits for a client. */
+    /** Records that an event was queued for a client. May disconnect that client or others. */
     void add(ClientConnection client) {
-        if (!waiting.containsKey(client)) {
-            waiting.put(client, new Pause(loop.nanoTime()));
+        if (!readers.containsKey(client)) {
+            Reader reader = new Reader(client, groupOf(client), loop.nanoTime());
+            reader.group.readers.add(reader);
+            readers.put(client, reader);
             startTimer();
         }
-        if (client.queuedBytes() > heapBytes / 4) {
-            client.expel("more than " + (heapBytes >> 22) + " MiB of events wait for it, a quarter of the Java heap.");
-        } else if (memory.bytes() > heapBytes / 8 * 3) {
-            ClientConnection slowest = slowest();
-            if (slowest != null) {
-                slowest.expel("of all clients, for whom three eighths of the Java heap wait, most of it waits for it.");
+        if (client.queuedPayloadBytes() > limits.clientBytes()) {
+            client.expel("its unread events exceed " + (limits.clientBytes() >> 20)
+                    + " MiB. Make the client read its events, or raise " + BacklogLimits.CLIENT_PROPERTY + ".");
+        }
+        // Disconnecting one client frees nothing while others share its events.
+        while (memory.bytes() > limits.totalBytes()) {
+            ClientConnection largest = readers.keySet().stream()
+                    .filter(ClientConnection::isOpen)
+                    .max(Comparator.comparingLong(ClientConnection::queuedBytes))
+                    .orElse(null);
+            if (largest == null) {
+                return;
             }
+            largest.expel("the unread events of all clients exceed " + (limits.totalBytes() >> 20)
+                    + " MiB, and this client has the largest backlog. Make the client read its events, or raise "
+                    + BacklogLimits.TOTAL_PROPERTY + ".");
         }
     }
 
-    private @Nullable ClientConnection slowest() {
-        return waiting.keySet().stream()
-                .max(Comparator.comparingLong(ClientConnection::queuedBytes))
-                .orElse(null);
+    private FlowGroup groupOf(ClientConnection client) {
+        return groups.computeIfAbsent(client.flowGroup(), key -> new FlowGroup(key, loop.nanoTime()));
     }
 
-    /** The client is gone, and its events are removed. */
+    /** Records that a client has moved from one flow group to the one that it now returns. */
+    void regrouped(ClientConnection client, Object previousKey) {
+        forgetSender(client, previousKey);
+        Reader reader = readers.get(client);
+        if (reader != null) {
+            leaveGroup(reader);
+            reader.group = groupOf(client);
+            reader.group.readers.add(reader);
+        }
+    }
+
+    /** Forgets a client whose connection is closed. */
     void left(ClientConnection client) {
-        waiting.remove(client);
+        forgetSender(client, client.flowGroup());
+        forgetReader(client);
     }
 
-    /** Each client in its own time: one that reads fast is not held up by many that do not read at all. */
-    private void tryAgain() {
+    private void forgetSender(ClientConnection client, Object key) {
+        FlowGroup group = groups.get(key);
+        if (group != null && group.delayedSenders.remove(client)) {
+            client.resume();
+        }
+    }
+
+    private void forgetReader(ClientConnection client) {
+        Reader reader = readers.remove(client);
+        if (reader != null) {
+            leaveGroup(reader);
+        }
+    }
+
+    private void leaveGroup(Reader reader) {
+        FlowGroup group = reader.group;
+        group.readers.remove(reader);
+        if (group.readers.isEmpty()) {
+            groups.remove(group.key);
+        }
+        resumeSendersIfDrained(group);
+    }
+
+    /** Each client has its own interval, so that many stopped clients do not slow down one that reads fast. */
+    private void poll() {
         long now = loop.nanoTime();
-        waiting.forEach((client, pause) -> {
-            if (pause.untilNanos - now <= 0) {
-                due.add(client);
+        for (Reader reader : readers.values()) {
+            if (reader.pollAtNanos - now <= 0) {
+                due.add(reader);
             }
-        });
-        for (ClientConnection client : due) {
-            boolean progress = client.sendQueued();
-            Pause pause = waiting.get(client);
-            if (pause == null) {
-                continue; // it is gone
-            }
-            if (client.hasQueued()) {
-                long longest = client.wouldSend() ? LONGEST_PAUSE_OF_A_SENDER_NANOS : LONGEST_PAUSE_NANOS;
-                pause.nanos = progress ? SHORTEST_PAUSE_NANOS : Math.min(2 * pause.nanos, longest);
-                pause.untilNanos = now + pause.nanos;
-            } else {
-                waiting.remove(client);
-            }
-            client.resumeUnlessCongested();
+        }
+        for (Reader reader : due) {
+            poll(reader, now);
         }
         due.clear();
-        tellIfRelieved();
-        letOneThrough(now);
+        for (FlowGroup group : groups.values()) {
+            resumeSendersIfDrained(group);
+            letOneThrough(group, now);
+        }
         startTimer();
     }
 
-    private void letOneThrough(long nowNanos) {
-        long stillNanos = nowNanos - progressNanos;
-        if (stillNanos < SHORTEST_PATIENCE_NANOS) {
+    private void poll(Reader reader, long nowNanos) {
+        ClientConnection client = reader.client;
+        boolean progress = client.sendQueued();
+        if (client.hasQueued()) {
+            long maxNanos = client.wouldSend() ? MAX_SENDER_POLL_NANOS : MAX_POLL_NANOS;
+            reader.pollIntervalNanos = progress ? MIN_POLL_NANOS : Math.min(2 * reader.pollIntervalNanos, maxNanos);
+            reader.pollAtNanos = nowNanos + reader.pollIntervalNanos;
+        } else {
+            forgetReader(client);
+        }
+        if (client.isOpen()) {
+            client.resumeUnlessCongested();
+        }
+    }
+
+    private void letOneThrough(FlowGroup group, long nowNanos) {
+        long idleNanos = nowNanos - group.progressNanos;
+        if (idleNanos < MIN_TIMEOUT_NANOS) {
             return;
         }
-        waiting.keySet().stream()
-                .filter(client -> client.wouldSend() && stillNanos >= patienceNanos(client))
-                .max(Comparator.comparingLong(ClientConnection::queuedBytes))
-                .ifPresent(client -> {
-                    progressNanos = nowNanos;
-                    client.letThrough();
-                });
+        ClientConnection next = null;
+        for (Reader reader : group.readers) {
+            ClientConnection client = reader.client;
+            if (client.wouldSend()
+                    && idleNanos >= timeoutNanos(client)
+                    && (next == null || client.queuedBytes() > next.queuedBytes())) {
+                next = client;
+            }
+        }
+        if (next != null) {
+            group.progressNanos = nowNanos;
+            next.letThrough();
+        }
     }
 
     private void startTimer() {
         long now = loop.nanoTime();
         long soonestNanos = Long.MAX_VALUE;
-        for (Pause pause : waiting.values()) {
-            soonestNanos = Math.min(soonestNanos, pause.untilNanos - now);
+        for (Reader reader : readers.values()) {
+            soonestNanos = Math.min(soonestNanos, reader.pollAtNanos - now);
         }
-        if (!waiting.isEmpty()) {
+        if (!readers.isEmpty()) {
             timer.start(Math.max(soonestNanos, 0));
         }
     }

@@ -1,5 +1,6 @@
 package carousel.ipc.internal.server;
 
+import carousel.api.os.SharedMemory.Region;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
@@ -11,18 +12,19 @@ final class EventChunk {
     private static final ByteBuffer NO_MEMORY = ByteBuffer.allocate(0);
 
     /** Holds nothing, and has no room. */
-    static final EventChunk NONE = new EventChunk(null, NO_MEMORY);
+    static final EventChunk NONE = new EventChunk(null, null);
 
     private final @Nullable EventQueue writer;
+    private final @Nullable Region region;
     /** Written up to its position; none when nobody needs the chunk any more. */
     private ByteBuffer memory;
 
-    private int eventBytes;
     private int holders;
 
-    EventChunk(@Nullable EventQueue writer, ByteBuffer memory) {
+    EventChunk(@Nullable EventQueue writer, @Nullable Region region) {
         this.writer = writer;
-        this.memory = memory.clear();
+        this.region = region;
+        memory = region == null ? NO_MEMORY : region.bytes().clear();
     }
 
     /** Bytes of memory that an event needs. */
@@ -33,11 +35,6 @@ final class EventChunk {
     @Nullable
     EventQueue writer() {
         return writer;
-    }
-
-    /** Bytes of all events that were written. */
-    int eventBytes() {
-        return eventBytes;
     }
 
     boolean hasRoom(int eventBytes) {
@@ -52,7 +49,6 @@ final class EventChunk {
         memory.put(at + LENGTH_BYTES, head, head.position(), head.remaining());
         memory.put(at + LENGTH_BYTES + head.remaining(), tail, tail.position(), tail.remaining());
         memory.position(at + neededBytes(length));
-        eventBytes += length;
         return at;
     }
 
@@ -80,12 +76,11 @@ final class EventChunk {
 
     /** One holder less. Answers the memory when it was the last, and null when others need it. */
     @Nullable
-    ByteBuffer release() {
+    Region release() {
         if (--holders > 0) {
             return null;
         }
-        ByteBuffer free = memory;
-        memory = NO_MEMORY; // who still knows the chunk keeps no memory
-        return free;
+        memory = NO_MEMORY; // the region may be unmapped, and an access would then crash the JVM
+        return region;
     }
 }

@@ -1,6 +1,9 @@
 package carousel.ipc.internal.server;
 
+import carousel.api.os.SharedMemory.Region;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The memory that events of all clients wait in. Clients in one group get the same events, one after the other: what was copied for the first of them is
@@ -15,33 +18,41 @@ final class EventMemory {
     private static final class Place {
         private EventChunk chunk = EventChunk.NONE;
         private int at;
+        private long copyNumber;
     }
 
-    private final SpareChunks spares;
+    private final ChunkPool pool;
     private final Place[] places = new Place[1 << PLACE_BITS];
     private long bytes;
+    private long copies;
 
-    EventMemory(SpareChunks spares) {
-        this.spares = spares;
+    EventMemory(ChunkPool pool) {
+        this.pool = pool;
         for (int i = 0; i < places.length; i++) {
             places[i] = new Place();
         }
     }
 
-    /** Bytes of all events that wait, each counted once. */
+    /** Returns the size of all chunks that are in use. */
     long bytes() {
         return bytes;
     }
 
-    /** Adds an event that has two parts to the queue, which shares another queue's copy if there is one. */
-    void add(EventQueue queue, ByteBuffer head, ByteBuffer tail) {
+    /**
+     * Adds an event that has two parts to a queue, and shares another queue's copy if there is one. A queue uses each
+     * copy at most once. Otherwise a series of equal events would grow its bookkeeping on the heap without using any of
+     * the memory that is limited.
+     *
+     * @throws IOException when the operating system has no memory
+     */
+    void add(EventQueue queue, ByteBuffer head, ByteBuffer tail) throws IOException {
         Place place = places[key(head, tail)];
-        if (place.chunk.writer() == queue || !place.chunk.holds(place.at, head, tail)) {
+        if (place.copyNumber <= queue.lastCopyNumber() || !place.chunk.holds(place.at, head, tail)) {
             place.chunk = queue.chunkFor(head.remaining() + tail.remaining());
             place.at = place.chunk.write(head, tail);
-            bytes += head.remaining() + tail.remaining();
+            place.copyNumber = ++copies;
         }
-        queue.append(place.chunk, place.at);
+        queue.append(place.chunk, place.at, place.copyNumber);
     }
 
     /** All of the head, which says whose message it is and which part of it, and the ends of the tail. */
@@ -58,16 +69,25 @@ final class EventMemory {
         return (key * SPREAD) >>> (Integer.SIZE - PLACE_BITS);
     }
 
-    EventChunk take(EventQueue writer, int leastBytes) {
-        return new EventChunk(writer, spares.take(leastBytes));
+    EventChunk take(EventQueue writer, int minBytes) throws IOException {
+        Region region = pool.take(minBytes);
+        count(writer, region.bytes().capacity());
+        return new EventChunk(writer, region);
+    }
+
+    private void count(@Nullable EventQueue writer, int chunkBytes) {
+        bytes += chunkBytes;
+        if (writer != null) {
+            writer.countChunk(chunkBytes);
+        }
     }
 
     /** One queue less needs the chunk. */
     void release(EventChunk chunk) {
-        ByteBuffer free = chunk.release();
+        Region free = chunk.release();
         if (free != null) {
-            bytes -= chunk.eventBytes();
-            spares.giveBack(free);
+            count(chunk.writer(), -free.bytes().capacity());
+            pool.release(free);
         }
     }
 }

@@ -1,14 +1,19 @@
 package carousel.ipc.internal.server;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /** Events that one client has no room for, in their order. Their memory is shared with other clients that wait for the same. On the loop only. */
 final class EventQueue {
-    private static final int SMALLEST_CHUNK_BYTES = 4 << 10;
-    /** Up to 64 KiB. */
-    private static final int DOUBLINGS = 4;
+    private static final int MIN_CHUNK_BYTES = 16 << 10;
+
+    /** Only a longer event gets a larger chunk. */
+    static final int MAX_CHUNK_BYTES = 4 << 20;
+
+    /** The header of a CPG message. It is not payload, so that the client limit does not depend on the message size. */
+    private static final int HEADER_BYTES = 184;
 
     /** Events of a chunk one behind the other, from the first that waits to behind the last. */
     private static final class Span {
@@ -29,6 +34,11 @@ final class EventQueue {
     private EventChunk written = EventChunk.NONE;
 
     private long bytes;
+    private long events;
+    private long lastCopyNumber;
+
+    /** The size of the chunks that this queue has allocated and that any queue still uses. */
+    private long chunkBytes;
 
     EventQueue(EventMemory memory) {
         this.memory = memory;
@@ -43,31 +53,45 @@ final class EventQueue {
         return bytes;
     }
 
-    /** Adds a copy of an event that has two parts, which stay as they are. */
-    void add(ByteBuffer head, ByteBuffer tail) {
-        memory.add(this, head, tail);
-        bytes += head.remaining() + tail.remaining();
+    /** Returns the bytes of all queued events without their headers. */
+    long payloadBytes() {
+        return Math.max(0, bytes - events * HEADER_BYTES);
     }
 
-    /** Memory of its own with room for an event. */
-    EventChunk chunkFor(int eventBytes) {
+    /**
+     * Adds a copy of an event that has two parts, which stay as they are.
+     *
+     * @throws IOException when the operating system has no memory
+     */
+    void add(ByteBuffer head, ByteBuffer tail) throws IOException {
+        memory.add(this, head, tail);
+        bytes += head.remaining() + tail.remaining();
+        events++;
+    }
+
+    /**
+     * Returns a chunk of this queue with capacity for an event. Chunks grow with the backlog: a thousand clients that are
+     * one event behind use little memory, and a large backlog uses few of the mappings that the kernel allows.
+     */
+    EventChunk chunkFor(int eventBytes) throws IOException {
         if (!written.hasRoom(eventBytes)) {
-            written = memory.take(this, chunkBytes(EventChunk.neededBytes(eventBytes)));
+            int usualBytes = (int) Math.min(MAX_CHUNK_BYTES, Math.max(MIN_CHUNK_BYTES, chunkBytes / 8));
+            written = memory.take(this, Math.max(usualBytes, EventChunk.neededBytes(eventBytes)));
         }
         return written;
     }
 
-    /**
-     * Small for the first: of a thousand clients that are an event behind, each has one. Those for long events have round sizes, so that an event which is
-     * a little longer than the last uses the same memory.
-     */
-    private int chunkBytes(int neededBytes) {
-        int usual = SMALLEST_CHUNK_BYTES << Math.min(spans.size(), DOUBLINGS);
-        return Math.max(usual, (neededBytes + SMALLEST_CHUNK_BYTES - 1) & -SMALLEST_CHUNK_BYTES);
+    void countChunk(int differenceBytes) {
+        chunkBytes += differenceBytes;
+    }
+
+    long lastCopyNumber() {
+        return lastCopyNumber;
     }
 
     /** An event that somebody has written is the last of this queue. */
-    void append(EventChunk chunk, int at) {
+    void append(EventChunk chunk, int at, long copyNumber) {
+        lastCopyNumber = copyNumber;
         Span last = spans.peekLast();
         if (last == null || last.chunk != chunk || last.to != at) {
             last = new Span(chunk, at);
@@ -77,7 +101,7 @@ final class EventQueue {
         last.to = chunk.next(at);
     }
 
-    /** The event whose turn it is, or null. */
+    /** Returns the next event, or null. The buffer must not be accessed after the event is removed. */
     @Nullable
     ByteBuffer first() {
         Span span = spans.peekFirst();
@@ -89,6 +113,7 @@ final class EventQueue {
         Span span = spans.getFirst();
         int next = span.chunk.next(span.from);
         bytes -= next - span.from - EventChunk.neededBytes(0);
+        events--;
         span.from = next;
         if (next == span.to) {
             memory.release(spans.removeFirst().chunk);
@@ -99,5 +124,6 @@ final class EventQueue {
         spans.forEach(span -> memory.release(span.chunk));
         spans.clear();
         bytes = 0;
+        events = 0;
     }
 }

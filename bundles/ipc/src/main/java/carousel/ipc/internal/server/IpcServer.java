@@ -17,10 +17,11 @@ import carousel.api.node.NodeStatus;
 import carousel.api.os.LocalSockets;
 import carousel.api.os.SharedMemory;
 import carousel.api.os.SystemCallException;
+import carousel.ipc.internal.message.TextBytes;
 import carousel.loop.NettyEventLoop;
-import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -29,6 +30,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -64,13 +66,17 @@ public final class IpcServer implements StatisticsSource {
     private static final String PREFIX = "stats.ipcs.";
     static final int EADDRINUSE = 98;
 
+    /** The highest id of Corosync's own services. */
+    private static final int MAX_STANDARD_ID = 7;
+
     private final EventLoop loop;
     private final Node node;
     private final SharedMemory memory;
     private final LocalSockets sockets;
     private final ServiceAddresses addresses;
     private final @Nullable String instance;
-    private final EventBacklog backlog;
+    private final BundleContext bundle;
+    private final ChunkPool chunks;
     private final Admission admission;
     private final LeftBuffers leftBuffers;
     /** Changed by any thread. */
@@ -81,6 +87,15 @@ public final class IpcServer implements StatisticsSource {
 
     /** On the loop: null before it is known. */
     private @Nullable IpcType type;
+
+    /** On the loop: null until the server has started. */
+    private @Nullable EventBacklog backlog;
+
+    /**
+     * On the loop: whether the node may run although another cluster engine has the sockets. That holds for nodes on
+     * loopback addresses, which share one host in tests and demonstrations.
+     */
+    private boolean mayShareHost;
 
     private long connectionNumber;
     private long closedConnections;
@@ -103,7 +118,8 @@ public final class IpcServer implements StatisticsSource {
                 () -> node.status().thenApply(NodeStatus::synchronised),
                 () -> node.configuration().thenApply(ClusterConfiguration::access),
                 loop);
-        backlog = new EventBacklog(loop, Runtime.getRuntime().maxMemory(), this::relieved);
+        this.bundle = bundle;
+        chunks = new ChunkPool(memory::allocate, EventQueue.MAX_CHUNK_BYTES);
         leftBuffers = new LeftBuffers(SHARED_MEMORY, loop, Clock.systemUTC());
         instance = bundle.getProperty("carousel.state");
     }
@@ -111,15 +127,30 @@ public final class IpcServer implements StatisticsSource {
     /** Called by DS when the services that are there are bound: their sockets open together. */
     @Activate
     void activate() {
-        if (!(loop instanceof NettyEventLoop) || !Epoll.isAvailable()) {
-            LOG.warn("Programs of libqb cannot connect: the event loop is not Netty's with epoll.");
+        if (!IpcRequirements.isServerEnabled(bundle)) {
+            LOG.info("The sockets for C clients are disabled");
             return;
         }
-        if (instance != null) {
-            new StaleConnectionFiles(SHARED_MEMORY, Path.of(instance)).clear();
+        BacklogLimits limits;
+        try {
+            limits = BacklogLimits.read(bundle::getProperty);
+        } catch (IllegalArgumentException e) {
+            IpcRequirements.failStart(node, String.valueOf(e.getMessage()));
+            return;
+        }
+        String problem = IpcRequirements.loopProblem(loop);
+        if (problem == null) {
+            if (instance != null) { // first, because the files of a killed node may fill the file system
+                new StaleConnectionFiles(SHARED_MEMORY, Path.of(instance)).clear();
+            }
+            problem = IpcRequirements.sharedMemoryProblem(memory, SHARED_MEMORY);
+        }
+        if (problem != null) {
+            IpcRequirements.failStart(node, problem);
+            return;
         }
         // a program that asks before the ring is there shall find a socket, and be told to try again
-        node.startsWith(node.configuration().thenAcceptAsync(this::start, loop));
+        node.startsWith(node.configuration().thenAcceptAsync(configuration -> start(configuration, limits), loop));
     }
 
     /** Called by DS: every client loses its connection. */
@@ -130,6 +161,7 @@ public final class IpcServer implements StatisticsSource {
             services.values().forEach(ServiceSocket::close);
             services.clear();
             leftBuffers.close();
+            chunks.close();
         });
     }
 
@@ -177,44 +209,59 @@ public final class IpcServer implements StatisticsSource {
         });
     }
 
-    /**
-     * Opens the sockets of all services that are there.
-     *
-     * @throws CorosyncException EXIST when another cluster engine has them
-     */
-    private void start(ClusterConfiguration configuration) {
+    /** Opens the sockets of all services that are there. */
+    private void start(ClusterConfiguration configuration, BacklogLimits limits) {
         type = configuration.system().ipcType();
-        if (!stopped && open(services.values())) {
-            throw new CorosyncException(CorosyncStatus.EXIST, "Another cluster engine has the sockets.");
+        backlog = new EventBacklog(loop, limits, new EventMemory(chunks));
+        mayShareHost = configuration.local().addresses().values().stream().allMatch(InetAddress::isLoopbackAddress);
+        if (!stopped) {
+            open(services.values());
         }
     }
 
-    /** Tells of all that do not open, in one line for each reason; answers whether another program has one of them. */
-    private static boolean open(Collection<ServiceSocket> sockets) {
+    /**
+     * Opens sockets, and logs one line for each reason of failure. A missing socket of Corosync's services fails the start
+     * of the node.
+     */
+    private void open(Collection<ServiceSocket> sockets) {
         Map<String, List<String>> refusals = new LinkedHashMap<>();
         boolean taken = false;
+        String fatal = null;
         for (ServiceSocket socket : sockets) {
             String reason;
+            boolean isTaken = false;
             try {
                 socket.open();
                 continue;
             } catch (IOException e) {
-                boolean isTaken = errno(e, 0) == EADDRINUSE;
-                taken |= isTaken;
+                isTaken = errno(e, 0) == EADDRINUSE;
                 reason = e.getMessage() + (isTaken ? ". Does another cluster engine run here?" : "");
             } catch (RuntimeException e) {
                 LOG.debug("The socket {} does not open", socket.name(), e);
                 reason = e.toString();
             }
             refusals.computeIfAbsent(reason, any -> new ArrayList<>()).add(socket.name());
+            taken |= isTaken;
+            if (fatal == null && isRequired(socket) && !(isTaken && mayShareHost)) {
+                fatal = "the socket " + socket.name() + " cannot be opened: " + reason + (isTaken ? "" : ".");
+            }
         }
         refusals.forEach(
                 (reason, names) -> LOG.error("Programs cannot connect to {}: {}", String.join(", ", names), reason));
-        return taken;
+        if (taken) { // reported first: the engine has its own exit status when a link address is taken, too
+            node.startsWith(CompletableFuture.failedFuture(
+                    new CorosyncException(CorosyncStatus.EXIST, "Another cluster engine has the sockets.")));
+        }
+        if (fatal != null) {
+            node.startsWith(CompletableFuture.failedFuture(IpcRequirements.failure(fatal)));
+        }
     }
 
-    private void relieved() {
-        services.values().forEach(socket -> socket.connections().forEach(ClientConnection::resume));
+    /** A user's service is optional, and so is a second service that waits for the name of an open one. */
+    private boolean isRequired(ServiceSocket socket) {
+        return socket.serviceId() <= MAX_STANDARD_ID
+                && services.values().stream()
+                        .noneMatch(other -> other.isOpen() && other.name().equals(socket.name()));
     }
 
     /** Runs something on the loop and waits for it, so that what a service needs is there until its sessions are closed. */
@@ -282,15 +329,16 @@ public final class IpcServer implements StatisticsSource {
                 loop,
                 channels,
                 new SetupChannel(setup, loop),
-                backlog,
+                Objects.requireNonNull(backlog, "sockets open only after the start"),
                 new ConnectionStatistics(prefix, processName(client.processId())),
                 gone);
     }
 
     private static String processName(int processId) {
         try {
-            return Files.readString(Path.of("/proc", Integer.toUnsignedString(processId), "comm"))
-                    .strip();
+            // The kernel truncates the name to 15 bytes, possibly within a character.
+            byte[] name = Files.readAllBytes(Path.of("/proc", Integer.toUnsignedString(processId), "comm"));
+            return TextBytes.read(name, name.length).strip();
         } catch (IOException e) {
             return ""; // it is gone already
         }

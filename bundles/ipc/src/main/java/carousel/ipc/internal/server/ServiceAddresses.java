@@ -31,7 +31,7 @@ final class ServiceAddresses {
     }
 
     private final LocalSockets sockets;
-    private final Path fileSwitch;
+    private final boolean usesFiles;
     private final List<Path> folders;
 
     ServiceAddresses(LocalSockets sockets) {
@@ -40,7 +40,7 @@ final class ServiceAddresses {
 
     ServiceAddresses(LocalSockets sockets, Path fileSwitch, List<Path> folders) {
         this.sockets = sockets;
-        this.fileSwitch = fileSwitch;
+        usesFiles = Files.exists(fileSwitch); // checked here, because sockets are opened on the event loop
         this.folders = folders;
     }
 
@@ -50,7 +50,7 @@ final class ServiceAddresses {
      * @throws IOException when that is nowhere possible, or another program has a place
      */
     List<Listening> listen(String name, int backlog) throws IOException {
-        if (!Files.exists(fileSwitch)) {
+        if (!usesFiles) {
             return List.of(new Listening(sockets.listen(name, backlog), null));
         }
         List<Listening> listening = new ArrayList<>();

@@ -118,6 +118,10 @@ final class ServiceSocket {
         return !listeners.isEmpty();
     }
 
+    int serviceId() {
+        return service.id();
+    }
+
     String name() {
         return service.name();
     }

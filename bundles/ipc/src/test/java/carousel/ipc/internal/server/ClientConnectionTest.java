@@ -21,19 +21,46 @@ import org.junit.jupiter.api.Test;
 
 /** What becomes of requests and events (ipc-wire 5.2, 6), with channels in memory and a loop that runs when told. */
 class ClientConnectionTest {
-    private static final long HEAP_BYTES = 64 << 10;
+    private static final long CLIENT_LIMIT_BYTES = 64 << 10;
     private static final int LONGEST = 1000;
 
     private final ManualLoop loop = new ManualLoop(100);
     private final FakeChannels channels = new FakeChannels();
     private final List<ClientConnection> gone = new ArrayList<>();
-    private int relieved;
+    private final FakeAllocator allocator = new FakeAllocator();
     private int announced;
     private boolean hungUp;
-    private final EventBacklog backlog = new EventBacklog(loop, HEAP_BYTES, () -> relieved++);
+    private final EventBacklog backlog = backlog(CLIENT_LIMIT_BYTES, 1 << 20);
     private final FakeService service = new FakeService();
     private final ConnectionStatistics statistics = new ConnectionStatistics("stats.ipcs.service9.1.0x1.", "test");
     private final ClientConnection connection = connect(backlog);
+
+    private EventBacklog backlog(long clientBytes, long totalBytes) {
+        return new EventBacklog(
+                loop, new BacklogLimits(clientBytes, totalBytes), new EventMemory(new ChunkPool(allocator, 0)));
+    }
+
+    /** Connects a client that reads nothing. */
+    private ClientConnection stoppedReader(EventBacklog backlog, String group) {
+        FakeChannels own = new FakeChannels();
+        own.eventRoom = 0;
+        ClientConnection reader = connect(backlog, own);
+        reader.setFlowGroup(group);
+        return reader;
+    }
+
+    /** Connects a client whose first message has to wait for a reader. */
+    private FakeChannels delayedSender(Object group) {
+        FakeChannels own = new FakeChannels();
+        ClientConnection sender = connect(backlog, own);
+        sender.setFlowGroup(group);
+        service.echoBytes = 1;
+        own.requests.add(request(1, 16));
+        sender.requestsWait();
+        loop.run();
+        assertEquals(1, own.requests.size(), "the sender waits");
+        return own;
+    }
 
     private ClientConnection connect(EventBacklog backlog) {
         return connect(backlog, channels);
@@ -235,13 +262,77 @@ class ClientConnectionTest {
     }
 
     @Test
-    void backlogOfAQuarterOfTheHeapCostsTheConnection() {
+    void disconnectsAClientWhosePayloadExceedsItsLimit() {
         channels.eventRoom = 0;
-        for (int i = 0; i < 17 && connection.isOpen(); i++) {
-            connection.send(event(1000));
+        for (int i = 0; i < 1024; i++) {
+            connection.send(event(184), event(64));
         }
+        assertTrue(connection.isOpen(), "headers do not count");
+        connection.send(event(184), event(1));
         assertFalse(connection.isOpen());
-        assertFalse(backlog.isHigh());
+        assertEquals(0, allocator.mappedBytes);
+    }
+
+    @Test
+    void disconnectsTheLargestBacklogsUntilTheTotalIsWithinItsLimit() {
+        EventBacklog shared = backlog(1 << 20, 1 << 20);
+        List<ClientConnection> large = List.of(stoppedReader(shared, "large"), stoppedReader(shared, "large"));
+        ClientConnection small = stoppedReader(shared, "small");
+        for (int i = 0; i < 700; i++) {
+            large.forEach(reader -> reader.send(event(1000)));
+        }
+        for (int i = 0; i < 400; i++) {
+            small.send(event(999));
+            assertTrue(allocator.mappedBytes <= 1 << 20, allocator.mappedBytes + " bytes");
+        }
+        assertEquals(large, gone);
+    }
+
+    @Test
+    void disconnectsAClientWhenTheSystemHasNoMemoryForItsEvents() {
+        channels.eventRoom = 0;
+        allocator.exhausted = true;
+        connection.send(event(30));
+        assertEquals(List.of(connection), gone);
+    }
+
+    @Test
+    void slowReaderDelaysOnlySendersOfItsGroup() {
+        ClientConnection reader = stoppedReader(backlog, "bulk");
+        reader.send(event(60_000));
+        loop.advanceMillis(1000);
+        delayedSender("bulk");
+        assertFalse(connection.isCongested(), "a client of the service without a group");
+        connection.setFlowGroup("other");
+        assertFalse(connection.isCongested());
+    }
+
+    @Test
+    void senderResumesWhenTheReaderLeavesItsGroupOrDisconnects() {
+        ClientConnection reader = stoppedReader(backlog, "bulk");
+        reader.send(event(60_000));
+        FakeChannels sender = delayedSender("bulk");
+        reader.setFlowGroup("other");
+        loop.run();
+        assertEquals(0, sender.requests.size());
+        sender = delayedSender("other");
+        reader.close();
+        loop.run();
+        assertEquals(0, sender.requests.size());
+    }
+
+    @Test
+    void sendersWaitLongerForTheirReadersNearTheTotalLimit() {
+        EventBacklog shared = backlog(64 << 20, 1 << 20);
+        ClientConnection reader = stoppedReader(shared, "bulk");
+        ClientConnection sender = stoppedReader(shared, "bulk");
+        reader.send(event(500_000));
+        loop.advanceMillis(1000);
+        assertFalse(sender.isCongested());
+        stoppedReader(shared, "other").send(event(500_001));
+        assertTrue(sender.isCongested());
+        loop.advanceNanos(EventBacklog.MAX_TIMEOUT_NANOS);
+        assertFalse(sender.isCongested());
     }
 
     @Test
@@ -252,10 +343,11 @@ class ClientConnectionTest {
         connection.send(event(1000));
         connection.send(event(1000));
         assertTrue(connection.isCongested());
+        FakeChannels sender = delayedSender(service);
         channels.eventRoom = 10;
         loop.advanceNanos(TimeUnit.SECONDS.toNanos(1));
         assertFalse(connection.isCongested());
-        assertEquals(1, relieved);
+        assertEquals(0, sender.requests.size());
     }
 
     /** A stopped program stopped all that send, for ever: nothing more came that would have cost it its connection. */
@@ -266,15 +358,15 @@ class ClientConnectionTest {
             connection.send(event(1000));
         }
         assertTrue(connection.isCongested());
-        assertEquals(0, relieved);
-        loop.advanceNanos(EventBacklog.LONGEST_PATIENCE_NANOS / 5);
+        FakeChannels sender = delayedSender(service);
+        loop.advanceNanos(EventBacklog.MAX_TIMEOUT_NANOS / 5);
         assertFalse(connection.isCongested());
-        assertEquals(1, relieved);
+        assertEquals(0, sender.requests.size());
         channels.eventRoom = 1;
         connection.sendQueued();
         connection.send(event(1000));
         assertTrue(connection.isCongested(), "it reads again");
-        for (int i = 0; i < 17 && connection.isOpen(); i++) {
+        for (int i = 0; i < 80 && connection.isOpen(); i++) {
             connection.send(event(1000));
         }
         assertFalse(connection.isOpen(), "memory has an end");
@@ -283,7 +375,7 @@ class ClientConnectionTest {
     /** Its own queue would only grow by what it sends: others, whose events are read, go on. */
     @Test
     void senderThatReadsWaitsBeforeOthersDo() {
-        EventBacklog roomy = new EventBacklog(loop, 1L << 30, () -> relieved++);
+        EventBacklog roomy = backlog(256 << 20, 512 << 20);
         ClientConnection sender = connect(roomy);
         ClientConnection other = connect(roomy);
         channels.eventRoom = 0;
@@ -308,7 +400,7 @@ class ClientConnectionTest {
      */
     @Test
     void senderThatReadsNothingMeanwhileGetsThroughUntilMemoryEnds() {
-        ClientConnection sender = connect(new EventBacklog(loop, 256 << 20, () -> relieved++));
+        ClientConnection sender = connect(backlog(64 << 20, 512 << 20));
         service.echoBytes = 1 << 20;
         channels.eventRoom = 0;
         List<Long> millis = new ArrayList<>();
@@ -322,15 +414,15 @@ class ClientConnectionTest {
             millis.add(TimeUnit.NANOSECONDS.toMillis(loop.nanoTime()));
         }
         assertEquals(65, millis.size(), millis::toString);
-        assertTrue(millis.get(31) < 20, millis::toString);
-        assertTrue(millis.get(48) < 6000, millis::toString);
+        assertTrue(millis.get(47) < 20, millis::toString);
+        assertTrue(millis.get(56) < 6000, millis::toString);
         assertTrue(millis.get(64) > 9000, millis::toString);
     }
 
     /** Several programs that read a little behind each message waited seconds for each other as soon as much waited for them. */
     @Test
     void senderThatReadsBehindEachMessageGetsThroughSoon() {
-        ClientConnection sender = connect(new EventBacklog(loop, 256 << 20, () -> relieved++));
+        ClientConnection sender = connect(backlog(64 << 20, 512 << 20));
         service.echoBytes = 1 << 20;
         channels.eventRoom = 0;
         for (int i = 0; i < 55; i++) {
@@ -350,7 +442,7 @@ class ClientConnectionTest {
     /** Members that leave interrupt long messages: two programs that then sent theirs again waited seconds for each other. */
     @Test
     void senderWhoseMessageWasInterruptedGetsThroughSoon() {
-        ClientConnection sender = connect(new EventBacklog(loop, 256 << 20, () -> relieved++));
+        ClientConnection sender = connect(backlog(64 << 20, 512 << 20));
         service.echoBytes = 1 << 20;
         channels.eventRoom = 0;
         for (int i = 0; i < 55; i++) {
@@ -367,10 +459,10 @@ class ClientConnectionTest {
     /** What waits for one program must not hold up another. */
     @Test
     void senderForWhichLessWaitsGetsThroughFirst() {
-        EventBacklog roomy = new EventBacklog(loop, 256 << 20, () -> relieved++);
+        EventBacklog roomy = backlog(64 << 20, 512 << 20);
         List<FakeChannels> both = List.of(new FakeChannels(), new FakeChannels());
         List<ClientConnection> senders = new ArrayList<>();
-        int[] waitingMegabytes = {50, 34};
+        int[] waitingMegabytes = {57, 49};
         service.echoBytes = 1;
         for (int i = 0; i < 2; i++) {
             ClientConnection sender = connect(roomy, both.get(i));
@@ -398,7 +490,7 @@ class ClientConnectionTest {
     /** It reads all that it is given between two messages, so it is the node that is slow. */
     @Test
     void senderThatHasReadAllGoesOnAtOnce() {
-        ClientConnection sender = connect(new EventBacklog(loop, 256 << 20, () -> relieved++));
+        ClientConnection sender = connect(backlog(64 << 20, 512 << 20));
         service.echoBytes = 1 << 20;
         channels.eventRoom = 0;
         for (int i = 0; i < 3; i++) {

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.os.SharedMemory.Region;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
@@ -17,7 +19,9 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class EventQueueTest {
-    private final EventMemory memory = new EventMemory(new SpareChunks(1 << 20));
+    private final FakeAllocator allocator = new FakeAllocator();
+    private final ChunkPool pool = new ChunkPool(allocator, 1 << 20);
+    private final EventMemory memory = new EventMemory(pool);
     private final EventQueue queue = new EventQueue(memory);
 
     private static ByteBuffer bytes(Random random, int length) {
@@ -34,7 +38,7 @@ class EventQueueTest {
     }
 
     @Test
-    void eventsOfAnyLengthComeOutAsTheyWentIn() {
+    void eventsOfAnyLengthComeOutAsTheyWentIn() throws IOException {
         for (long seed = 1; seed <= 20; seed++) {
             Random random = new Random(seed);
             Queue<ByteBuffer> expected = new ArrayDeque<>();
@@ -63,36 +67,44 @@ class EventQueueTest {
     }
 
     @Test
-    void eventIsInTheMachinesOrder() {
+    void eventIsInTheMachinesOrder() throws IOException {
         queue.add(ByteBuffer.allocate(4).order(ByteOrder.nativeOrder()).putInt(0, 1234), ByteBuffer.allocate(0));
         assertEquals(1234, Objects.requireNonNull(queue.first()).getInt(0));
     }
 
     @Test
-    void queueOfOneSmallEventIsSmall() {
-        SpareChunks spares = new SpareChunks(1 << 20);
-        EventQueue slow = new EventQueue(new EventMemory(spares));
-        slow.add(ByteBuffer.allocate(24), ByteBuffer.allocate(0));
-        slow.clear();
-        assertEquals(4096, spares.take(1).capacity());
+    void queueOfOneSmallEventIsSmall() throws IOException {
+        queue.add(ByteBuffer.allocate(24), ByteBuffer.allocate(0));
+        assertEquals(16 << 10, allocator.mappedBytes);
     }
 
     @Test
-    void eventThatIsALittleLongerThanTheLastUsesItsMemory() {
-        SpareChunks spares = new SpareChunks(4 << 20);
-        EventQueue slow = new EventQueue(new EventMemory(spares));
-        slow.add(ByteBuffer.allocate(1_000_100), ByteBuffer.allocate(0));
-        slow.removeFirst();
-        ByteBuffer memory = spares.take(1_000_200);
-        assertEquals(0, memory.capacity() % 4096);
-        spares.giveBack(memory);
-        slow.add(ByteBuffer.allocate(1_000_101), ByteBuffer.allocate(0));
-        assertNotSame(memory, spares.take(1_000_101), "it is in use");
+    void eventThatIsALittleLongerThanTheLastUsesItsMemory() throws IOException {
+        queue.add(ByteBuffer.allocate(1_000_100), ByteBuffer.allocate(0));
+        queue.removeFirst();
+        queue.add(ByteBuffer.allocate(1_000_101), ByteBuffer.allocate(0));
+        assertEquals(1, allocator.allocations);
+    }
+
+    @Test
+    void largeBacklogUsesFewChunksAndReturnsThemWhenItDrains() throws IOException {
+        for (int i = 0; i < 40_000; i++) {
+            queue.add(ByteBuffer.allocate(184), ByteBuffer.allocate(1000));
+        }
+        assertEquals(40_000_000, queue.payloadBytes());
+        assertTrue(allocator.allocations < 80, allocator.allocations + " chunks");
+        assertTrue(allocator.mappedBytes < queue.bytes() * 1.15, allocator.mappedBytes + " bytes");
+        while (!queue.isEmpty()) {
+            queue.removeFirst();
+        }
+        assertTrue(allocator.mappedBytes <= 1 << 20, allocator.mappedBytes + " bytes");
+        pool.close();
+        assertEquals(0, allocator.mappedBytes);
     }
 
     /** As programs in one group, each as fast as it likes, with events of their own between. */
     @Test
-    void clientsOfOneGroupShareTheirMemory() {
+    void clientsOfOneGroupShareTheirMemory() throws IOException {
         for (long seed = 1; seed <= 20; seed++) {
             Random random = new Random(seed);
             List<EventQueue> queues = List.of(new EventQueue(memory), new EventQueue(memory), new EventQueue(memory));
@@ -135,20 +147,24 @@ class EventQueueTest {
     }
 
     @Test
-    void oneCopyOfAnEventIsEnoughForAll() {
+    void oneCopyOfAnEventIsEnoughForAll() throws IOException {
         Random random = new Random(1);
         List<EventQueue> queues = List.of(new EventQueue(memory), new EventQueue(memory), new EventQueue(memory));
+        EventMemory memoryOfOne = new EventMemory(pool);
+        List<EventQueue> all = new ArrayList<>(queues);
+        all.add(new EventQueue(memoryOfOne));
         long bytes = 0;
         for (int i = 0; i < 100; i++) {
             ByteBuffer head = bytes(random, 24);
-            for (EventQueue each : queues) { // parts of a message of zeros differ in their heads alone
+            for (EventQueue each : all) { // parts of a message of zeros differ in their heads alone
                 each.add(head.putInt(16, 1), ByteBuffer.allocate(100_000));
                 each.add(head.putInt(16, 2), ByteBuffer.allocate(100_000));
                 each.add(head.putInt(16, 3), ByteBuffer.allocate(1 + i));
             }
             bytes += 3 * 24 + 200_001 + i;
         }
-        assertTrue(memory.bytes() < bytes * 1.1, memory.bytes() + " for " + bytes); // two keys may be equal
+        assertTrue(
+                memory.bytes() < memoryOfOne.bytes() * 1.1, memory.bytes() + " for " + bytes); // two keys may be equal
         assertEquals(bytes, queues.get(2).bytes());
         queues.get(0).clear();
         queues.get(1).clear();
@@ -159,24 +175,23 @@ class EventQueueTest {
 
     /** Events that are equal by chance are as many as they are, or a client that reads nothing would never fill its share. */
     @Test
-    void queueSharesNothingWithItself() {
-        for (int i = 0; i < 10; i++) {
+    void queueUsesEachCopyOnlyOnce() throws IOException {
+        new EventQueue(memory).add(ByteBuffer.allocate(24), ByteBuffer.allocate(1000));
+        for (int i = 0; i < 100; i++) {
             queue.add(ByteBuffer.allocate(24), ByteBuffer.allocate(1000));
         }
-        assertEquals(10_240, memory.bytes());
+        assertTrue(memory.bytes() >= 102_400, memory.bytes() + " bytes");
     }
 
     @Test
-    void memoryIsUsedAgainUpToTheLimit() {
-        SpareChunks spares = new SpareChunks(200 << 10);
-        ByteBuffer large = spares.take(150 << 10);
-        ByteBuffer small = spares.take(10 << 10);
-        ByteBuffer tooMany = spares.take(60 << 10);
-        spares.giveBack(large);
-        spares.giveBack(tooMany);
-        assertSame(large, spares.take(100 << 10));
-        spares.giveBack(small);
-        assertSame(small, spares.take(10), "there was room for it");
-        assertNotSame(tooMany, spares.take(10));
+    void poolKeepsTheNewestChunksUpToItsLimit() throws IOException {
+        Region oldest = pool.take(512 << 10);
+        Region large = pool.take(512 << 10);
+        Region small = pool.take(16 << 10);
+        List.of(oldest, large, small).forEach(pool::release);
+        assertEquals(528 << 10, allocator.mappedBytes);
+        assertSame(large, pool.take(300 << 10));
+        assertSame(small, pool.take(10 << 10));
+        assertNotSame(oldest, pool.take(512 << 10));
     }
 }

@@ -39,6 +39,10 @@ class ServiceAddressesTest {
         addresses = new ServiceAddresses(sockets, folder.resolve("switch"), List.of(one, other));
     }
 
+    private void createSwitch() throws IOException {
+        addresses = new ServiceAddresses(sockets, Files.createFile(folder.resolve("switch")), List.of(one, other));
+    }
+
     private List<String> files() throws IOException {
         try (Stream<Path> all = Files.list(one)) {
             return all.map(path -> path.getFileName().toString()).toList();
@@ -56,7 +60,7 @@ class ServiceAddressesTest {
 
     @Test
     void withTheSwitchThereIsAFileInEachFolderThatIsThere() throws IOException {
-        Files.createFile(folder.resolve("switch"));
+        createSwitch();
         List<Listening> places = addresses.listen(NAME, 1);
         assertEquals(
                 List.of(one.resolve(NAME)), places.stream().map(Listening::file).toList());
@@ -72,7 +76,7 @@ class ServiceAddressesTest {
 
     @Test
     void anotherProgramKeepsItsPlace() throws IOException {
-        Files.createFile(folder.resolve("switch"));
+        createSwitch();
         Files.createDirectory(other);
         int taken = sockets.listen(other.resolve(NAME), 1);
         IOException refusal = assertThrows(IOException.class, () -> addresses.listen(NAME, 1));
@@ -84,7 +88,7 @@ class ServiceAddressesTest {
 
     @Test
     void withoutAnyFolderProgramsCannotConnect() throws IOException {
-        Files.createFile(folder.resolve("switch"));
+        createSwitch();
         Files.delete(one);
         IOException refusal = assertThrows(IOException.class, () -> addresses.listen(NAME, 1));
         assertEquals(other.resolve(NAME) + ": No such file or directory (2)", refusal.getMessage());

@@ -1,0 +1,91 @@
+package carousel.ipc.internal.server;
+
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
+import carousel.api.loop.EventLoop;
+import carousel.api.node.Node;
+import carousel.api.os.LocalSockets;
+import carousel.api.os.SharedMemory;
+import carousel.loop.NettyEventLoop;
+import io.netty.channel.epoll.Epoll;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fails the start of a node that cannot serve C clients. This is a component of its own because {@link IpcServer} is
+ * never activated when the native services are missing.
+ */
+@Component(
+        configurationPolicy = ConfigurationPolicy.IGNORE,
+        service = {},
+        immediate = true)
+public final class IpcRequirements {
+    private static final Logger LOG = LoggerFactory.getLogger("QB");
+    private static final String SERVER_PROPERTY = "carousel.ipc.server";
+
+    /** The size of the three ring buffers that Corosync's libraries request for one connection. */
+    private static final int CONNECTION_BYTES = 3 << 20;
+
+    /** Called by DS. */
+    @Activate
+    public IpcRequirements(BundleContext bundle, @Reference Node node) {
+        if (isServerEnabled(bundle)
+                && (bundle.getServiceReference(SharedMemory.class) == null
+                        || bundle.getServiceReference(LocalSockets.class) == null)) {
+            failStart(node, "the bundle carousel.native is not running or cannot load JNA's native library.");
+        }
+    }
+
+    static boolean isServerEnabled(BundleContext bundle) {
+        return !"false"
+                .equals(String.valueOf(bundle.getProperty(SERVER_PROPERTY)).strip());
+    }
+
+    /** Returns why the event loop cannot serve the sockets, or null if it can. */
+    static @Nullable String loopProblem(EventLoop loop) {
+        if (!Epoll.isAvailable()) {
+            Throwable cause = Epoll.unavailabilityCause();
+            while (cause.getCause() != null) {
+                cause = cause.getCause();
+            }
+            return "Netty's native epoll library is not available (" + cause + ").";
+        }
+        return loop instanceof NettyEventLoop ? null : "the event loop is not Netty's.";
+    }
+
+    /** Allocates and removes the files of one connection. Returns why that failed, or null if it worked. */
+    static @Nullable String sharedMemoryProblem(SharedMemory memory, Path directory) {
+        try (ConnectionDirectory probe = new ConnectionDirectory(directory, 0, 0)) {
+            Path file = probe.file("qb-probe");
+            int unchangedOwner = -1;
+            memory.create(file, CONNECTION_BYTES, unchangedOwner, unchangedOwner, true)
+                    .close();
+            ConnectionDirectory.delete(file);
+            return null;
+        } catch (IOException e) {
+            return directory + " cannot hold the " + (CONNECTION_BYTES >> 20) + " MiB of one connection (" + e + ").";
+        }
+    }
+
+    /** Fails the start. The log line is needed when this bundle starts in a ready node, which ignores the failure. */
+    static void failStart(Node node, String reason) {
+        LOG.error("C clients cannot connect: {}", reason);
+        node.startsWith(CompletableFuture.failedFuture(failure(reason)));
+    }
+
+    static CorosyncException failure(String reason) {
+        return new CorosyncException(
+                CorosyncStatus.FAILED_OPERATION,
+                "C clients cannot connect: " + reason + " Fix the cause, or set the framework property "
+                        + SERVER_PROPERTY + "=false to run without C clients.");
+    }
+}
