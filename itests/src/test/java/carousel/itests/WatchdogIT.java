@@ -2,11 +2,15 @@ package carousel.itests;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,9 +69,46 @@ class WatchdogIT {
         awaitRefusals(1);
         int tickled = (int) Files.size(device);
         awaitRefusals(3);
+        for (String bundle : List.of("carousel.service.cmap", "carousel.service.mon")) {
+            node.shell(
+                    "felix:update " + bundle + " " + NamespaceRing.jar(bundle).toUri());
+        }
+        Await.until(
+                "the watchdog service is loaded again",
+                PATIENCE,
+                () -> node.log().split("engine loaded: corosync watchdog service", -1).length > 2);
         assertEquals(0, node.stop(), () -> node.log());
         byte[] written = new byte[tickled + 1];
         written[tickled] = 'V';
         assertArrayEquals(written, Files.readAllBytes(device));
+    }
+
+    @Test
+    void killedNodeLeavesTheDeviceArmedAndItsSuccessorWaitsForTheReset() throws Exception {
+        node.awaitMembers(PATIENCE, 1);
+        Await.until("the device is tickled", PATIENCE, () -> Files.size(device) >= 1);
+        try {
+            node.shell("carousel:kill 1");
+        } catch (IOException e) {
+            // The node may exit before it responds. The exit status shows whether the command had its effect.
+        }
+        assertEquals(255, node.awaitExit(), () -> node.log());
+        assertFalse(Files.readString(device).contains("V"), () -> node.log());
+        assertFalse(node.log().contains("RejectedExecutionException"), () -> node.log());
+
+        int firstLogLength = node.log().length();
+        Files.write(device, new byte[0]);
+        node.restart();
+        Await.until("the device is tickled again", PATIENCE, () -> Files.size(device) >= 1);
+        assertEquals(0, node.stop(), () -> node.log());
+        String log = node.log().substring(firstLogLength);
+        assertTrue(log.matches("(?s).*left the watchdog armed.*has not reset this machine.*being tickled.*"), log);
+        assertTrue(Files.readString(device).endsWith("V"), log);
+        try (Stream<Path> files = Files.list(node.state())) {
+            assertEquals(
+                    List.of(),
+                    files.filter(file -> file.getFileName().toString().startsWith("watchdog-armed"))
+                            .toList());
+        }
     }
 }
