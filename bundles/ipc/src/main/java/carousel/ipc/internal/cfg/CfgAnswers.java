@@ -133,12 +133,13 @@ final class CfgAnswers {
 
     /** The wire version is kronosnet's highest and current one. Released daemons report 0, as all do for the lowest. */
     static ByteBuffer nodeStatus(NodeState node, byte wireVersion) {
+        boolean isKnet = node.usesKnet();
         ByteBuffer answer = Messages.message(NODE_STATUS, NODE_STATUS_BYTES)
                 .putInt(24, 1)
                 .putInt(28, node.nodeId())
                 .put(32, bit(node.reachable()))
-                .put(36, wireVersion)
-                .put(37, wireVersion);
+                .put(36, isKnet ? wireVersion : 0)
+                .put(37, isKnet ? wireVersion : 0);
         for (NodeLink link : node.links()) {
             if (link.linkNumber() < STATUS_LINKS) {
                 int at = LINKS + link.linkNumber() * LINK_BYTES;
@@ -146,8 +147,11 @@ final class CfgAnswers {
                         .put(at + 1, bit(link.connected()))
                         .put(at + 2, bit(link.dynamicConnected()))
                         .putInt(at + 4, link.mtuBytes());
-                Messages.putText(answer, at + 8, ADDRESS_TEXT_BYTES, link.localAddress());
-                Messages.putText(answer, at + 8 + ADDRESS_TEXT_BYTES, ADDRESS_TEXT_BYTES, link.remoteAddress());
+                // Without knet, a daemon puts the node's address in the first field and leaves the second empty.
+                Messages.putText(
+                        answer, at + 8, ADDRESS_TEXT_BYTES, isKnet ? link.localAddress() : link.remoteAddress());
+                Messages.putText(
+                        answer, at + 8 + ADDRESS_TEXT_BYTES, ADDRESS_TEXT_BYTES, isKnet ? link.remoteAddress() : "");
             }
         }
         return answer;

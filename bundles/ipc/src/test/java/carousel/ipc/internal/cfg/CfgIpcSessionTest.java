@@ -16,6 +16,7 @@ import carousel.api.cfg.ShutdownListener;
 import carousel.api.cfg.ShutdownMode;
 import carousel.api.ipc.IpcSession.Progress;
 import carousel.ipc.internal.message.FakeClient;
+import carousel.ipc.internal.message.Messages;
 import carousel.ipc.internal.message.Recording;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -193,6 +194,15 @@ class CfgIpcSessionTest {
         wireVersion.complete(CfgIpcService.wireVersion(Map.of("totem.corosync_release", "3.2")));
         ask(FakeClient.request(CfgRequests.NODE_STATUS, 32).putInt(16, 2).putInt(24, 1));
         assertEquals(ByteBuffer.wrap(new byte[] {0, 1, 1}), client.last().slice(35, 3));
+    }
+
+    @Test
+    void reportsOnlyTheRemoteAddressWithoutKnet() {
+        NodeState node = new NodeState(2, false, true, 0, FakeCfg.state(2).links(), "udpu");
+        ByteBuffer status = CfgAnswers.nodeStatus(node, (byte) 1);
+        assertEquals("10.77.0.2", Messages.text(status, 48, 256));
+        assertEquals("", Messages.text(status, 304, 256));
+        assertEquals(ByteBuffer.allocate(3), status.slice(35, 3));
     }
 
     @Test
