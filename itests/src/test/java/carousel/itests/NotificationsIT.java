@@ -213,7 +213,7 @@ class NotificationsIT {
             webhook.stop(0);
         }
         awaitLog("shop has written: ");
-        assertFalse(node.log().replace(SECRET + "-database", "").contains(SECRET), node::log);
+        assertFalse(node.log().contains(SECRET), node::log);
         Path archive = folder.resolve("incident.zip");
         node.shell("incident " + archive);
         try (ZipFile files = new ZipFile(archive.toFile())) {
