@@ -49,7 +49,7 @@ final class RemoteLines {
             reply.accept(Reply.failed(MAX_RUNNING + " commands run here already"));
             return;
         }
-        LOG.info("Member {} runs: {}", sender, Report.printable(request.line()));
+        LOG.info("Member {} runs: {}", sender, withoutArguments(request.line()));
         Line line = new Line(sender, request.number());
         CompletableFuture<Ending> ending = new CompletableFuture<>();
         Capture output = new Capture(ending);
@@ -70,6 +70,13 @@ final class RemoteLines {
                     session.close(); // interrupts the threads that Gogo runs the line on
                     thread.interrupt();
                 });
+    }
+
+    /** Returns the first command name of a line for the log. Everything after it may contain a password. */
+    static String withoutArguments(String line) {
+        String stripped = line.strip();
+        String name = stripped.replaceFirst("(?s)[^\\w:.-].*", "");
+        return name.equals(stripped) ? name : name + " (the rest of the line is not logged)";
     }
 
     void cancel(GroupMember sender, long number) {

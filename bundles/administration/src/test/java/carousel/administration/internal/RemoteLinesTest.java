@@ -27,6 +27,14 @@ class RemoteLinesTest extends ThreeNodes {
     }
 
     @Test
+    void logShowsTheCommandButNoArguments() {
+        assertEquals("carousel:ring", RemoteLines.withoutArguments(" carousel:ring\n"));
+        for (String line : List.of("config set shop password=secret", "config;secret", "config\nsecret")) {
+            assertEquals("config (the rest of the line is not logged)", RemoteLines.withoutArguments(line));
+        }
+    }
+
+    @Test
     void membersWithoutTheKeyAreNeitherHeardNorWaitedFor() throws Exception {
         start(4, "another key");
         CpgSession stranger = group.join(5, (sender, message) -> {});
