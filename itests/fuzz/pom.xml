@@ -3,12 +3,19 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>carousel</groupId><artifactId>carousel</artifactId><version>0.3.0</version><relativePath>../..</relativePath></parent>
-  <!-- Commands (./carousel fuzz knet, ipc): a coverage-guided fuzzer over the receive path and the IPC server; no bundle. Its tests replay the stored corpus. -->
+  <!-- Commands (./carousel fuzz knet, ipc, network): a coverage-guided fuzzer over the receive path, the IPC server and the other network parsers; no bundle. Its tests replay the stored corpus. -->
   <artifactId>carousel.itest.fuzz</artifactId>
   <dependencies>
     <dependency><groupId>carousel</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.knet</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.ipc</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.satellite.link</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.transport.tcp</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.service.maglev</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.service.satellite</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.console</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.administration</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.itest.doubles</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.framework</artifactId></dependency>
     <!-- link managers on virtual time, and every provider -->
     <dependency><groupId>carousel</groupId><artifactId>carousel.itest.verify</artifactId><version>${project.version}</version></dependency>

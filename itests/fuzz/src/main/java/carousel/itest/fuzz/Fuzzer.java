@@ -41,7 +41,7 @@ final class Fuzzer {
      *
      * @return whether something was found
      */
-    boolean run(Class<?> entry, int seconds) throws IOException, InterruptedException {
+    boolean run(Class<?> entry, int seconds, String... jazzerOptions) throws IOException, InterruptedException {
         Path log = folder.resolve("log");
         List<String> command = new ArrayList<>(List.of(
                 ProcessHandle.current().info().command().orElse("java"),
@@ -59,6 +59,7 @@ final class Fuzzer {
                 "-rss_limit_mb=" + MOST_MEMORY_MEGABYTES,
                 "-print_final_stats=1",
                 corpus.toString()));
+        command.addAll(List.of(jazzerOptions));
         int status = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())

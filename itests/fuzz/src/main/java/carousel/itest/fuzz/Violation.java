@@ -1,14 +1,14 @@
 package carousel.itest.fuzz;
 
 /** An invariant does not hold: what the fuzzer is after. */
-final class Violation extends RuntimeException {
+public final class Violation extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    Violation(String what) {
+    public Violation(String what) {
         super(what);
     }
 
-    static void unless(boolean holds, String what) {
+    public static void unless(boolean holds, String what) {
         if (!holds) {
             throw new Violation(what);
         }

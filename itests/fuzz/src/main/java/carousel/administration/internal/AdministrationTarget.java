@@ -1,0 +1,102 @@
+package carousel.administration.internal;
+
+import carousel.api.cpg.GroupMember;
+import carousel.itest.fuzz.GroupInput;
+import carousel.itest.fuzz.LoopbackGroup;
+import carousel.itest.fuzz.Violation;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Fuzzes the administration group. Nothing may be thrown, and a message that was not encrypted with the key must never
+ * become a request. Step 0 sends a message body as an authenticated peer, step 1 encrypts the bytes without adding the
+ * envelope, and step 2 sends them unencrypted.
+ */
+public final class AdministrationTarget implements Peers.Listener {
+    private static final Seal KEY = new Seal(new byte[128]);
+    private static final int PROOF = 2;
+    private static final int REQUEST = 3;
+    private static final int REPLY = 4;
+
+    private final LoopbackGroup group = new LoopbackGroup();
+    private final Catalogue catalogue = new Catalogue();
+    private long sent;
+    private int requests;
+
+    private AdministrationTarget() {
+        Peers peers = new Peers(listener -> group.join(Peers.GROUP, listener), KEY, new Random(1));
+        peers.join(this);
+        group.togglePeer();
+        ByteBuffer challenge = Objects.requireNonNull(
+                KEY.open(LoopbackGroup.SELF, group.drain().get(0)));
+        send(new Wire()
+                .put(PROOF)
+                .putLong(challenge.getLong(challenge.limit() - Long.BYTES))
+                .buffer());
+        Violation.unless(peers.all().contains(LoopbackGroup.PEER), "the peer with the key was not accepted");
+    }
+
+    /** Called by Jazzer. */
+    public static void fuzzerTestOneInput(byte[] input) {
+        GroupInput.play(input, new AdministrationTarget()::take);
+    }
+
+    private void take(int step, ByteBuffer message) {
+        int before = requests;
+        switch (step % 3) {
+            case 0 -> send(message);
+            case 1 -> group.deliver(KEY.seal(LoopbackGroup.PEER, message));
+            default -> {
+                group.deliver(message);
+                Violation.unless(requests == before, "an unencrypted message became a request");
+            }
+        }
+        group.drain();
+    }
+
+    private void send(ByteBuffer body) {
+        ByteBuffer message = new Wire().putLong(1).putLong(++sent).put(body).buffer();
+        group.deliver(KEY.seal(LoopbackGroup.PEER, message));
+    }
+
+    @Override
+    public void requested(GroupMember sender, Request request, Consumer<Reply> reply) {
+        requests++;
+        if (request instanceof Request.Adopt adopt) {
+            var unused = catalogue.merge(adopt.entries());
+        }
+        Violation.unless(
+                Request.read(request.write(new Wire()).buffer()).equals(request), "a request changes when encoded");
+        reply.accept(Reply.DONE);
+    }
+
+    @Override
+    public void arrived(GroupMember peer) {}
+
+    @Override
+    public void left(GroupMember peer) {}
+
+    /** Returns well-formed inputs. */
+    public static List<byte[]> seeds() {
+        Revision revision = new Revision(1000, 2);
+        Entry.Deployed bundle = new Entry.Deployed(revision, "shop", "1.0.0", "ab12");
+        Entry.Setting setting = new Entry.Setting(revision, "all", "shop", "port", "80");
+        ByteBuffer receivers = new Wire().put(LoopbackGroup.SELF).buffer();
+        Stream<Wire> requests = Stream.of(
+                        new Request.Begin(bundle),
+                        new Request.Piece(ByteBuffer.allocate(8)),
+                        new Request.End(1000),
+                        new Request.Adopt(List.of(bundle, setting)),
+                        new Request.Fetch("ab12", 0),
+                        new Request.Run(1, "status", 10))
+                .map(request -> request.write(new Wire().put(REQUEST).put(receivers)));
+        Wire reply = Reply.DONE.write(new Wire().put(REPLY).putLong(1).putLong(1));
+        return Stream.concat(requests, Stream.of(reply))
+                .map(body -> GroupInput.of(body.buffer()))
+                .toList();
+    }
+}

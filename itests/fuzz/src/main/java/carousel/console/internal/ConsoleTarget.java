@@ -1,0 +1,88 @@
+package carousel.console.internal;
+
+import carousel.itest.fuzz.GroupInput;
+import carousel.itest.fuzz.LoopbackGroup;
+import carousel.itest.fuzz.Violation;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Fuzzes a console with the messages of another one. Nothing may be thrown, a message gets at most one response, and
+ * the subject of an accepted action cannot be a path.
+ */
+public final class ConsoleTarget implements Peers.Local {
+    private static final Pattern WORD = Pattern.compile("\\w*");
+
+    /** Violations are kept here because {@link Peers} turns an exception of a call into a response. */
+    private String subject = "";
+
+    private ConsoleTarget() {}
+
+    /** Called by Jazzer. */
+    public static void fuzzerTestOneInput(byte[] input) {
+        ConsoleTarget console = new ConsoleTarget();
+        LoopbackGroup group = new LoopbackGroup();
+        new Peers(console, Runnable::run, 0).join(group);
+        group.togglePeer();
+        GroupInput.play(input, (step, message) -> {
+            group.deliver(message);
+            Violation.unless(group.drain().size() <= 1, "one message got several responses");
+            Violation.unless(WORD.matcher(console.subject).matches(), "an action names a path");
+        });
+    }
+
+    @Override
+    public void heard(int nodeId, Peers.Kind kind, byte[] body) {
+        if (kind == Peers.Kind.REPORT) {
+            // A report goes on to the browsers, so it must be possible to write it again.
+            var unused = JsonBytes.of(JsonBytes.read(body, NodeReport.class));
+        }
+    }
+
+    @Override
+    public byte[] answer(int nodeId, Peers.Kind kind, byte[] body) {
+        switch (kind) {
+            case FORECAST -> subject = JsonBytes.read(body, Act.class).subject();
+            case PERFORM ->
+                subject =
+                        JsonBytes.read(body, Act.Signed.class).confirmed().act().subject();
+            case EVIDENCE -> {
+                return JsonBytes.of(JsonBytes.read(body, Integer.class));
+            }
+            default -> {}
+        }
+        return body;
+    }
+
+    /** Returns well-formed inputs. */
+    public static List<byte[]> seeds() {
+        Act act = new Act(Act.Kind.STOP_BUNDLE, 1, "17");
+        Act.Forecast forecast = new Act.Forecast("Stop", "It stops.", new Votes.Outcome(false, "Quorum stays."));
+        NodeReport report = new NodeReport(
+                2,
+                "off",
+                List.of(new NodeReport.Link(1, 0, "udp", "10.0.0.1", "up", true, 80, 0, 1397)),
+                List.of(new NodeReport.Traffic(1, 2, 3)),
+                4);
+        return List.of(
+                seed('L', ""),
+                seed('R', report),
+                seed('D', ""),
+                seed('F', act),
+                seed('P', new Act.Signed(new Act.Confirmed(act, forecast), "operator")),
+                seed('E', 4096),
+                seed('a', forecast),
+                seed('r', "no"));
+    }
+
+    private static byte[] seed(char kind, Object body) {
+        byte[] json = JsonBytes.of(body);
+        return GroupInput.of(ByteBuffer.allocate(1 + Integer.BYTES + Long.BYTES + json.length)
+                .put((byte) kind)
+                .putInt(LoopbackGroup.SELF.nodeId())
+                .putLong(1)
+                .put(json)
+                .flip());
+    }
+}

@@ -1,0 +1,104 @@
+package carousel.service.maglev.internal.control;
+
+import carousel.api.cmap.CmapValue;
+import carousel.api.cmap.Icmap;
+import carousel.itest.doubles.FakeIcmap;
+import carousel.itest.doubles.ManualLoop;
+import carousel.itest.fuzz.GroupInput;
+import carousel.itest.fuzz.LoopbackGroup;
+import carousel.itest.fuzz.Violation;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
+
+/**
+ * Fuzzes a load balancer with the messages of another one. Nothing may be thrown, the hook must stay the node's own,
+ * and the balancer may write only keys that the real map accepts. Step 1 lets the peer join or leave, and step 2 lets
+ * time pass.
+ */
+public final class BalancerTarget {
+    private static final String HOOK_KEY = MapKeys.PREFIX + MapKeys.HOOK;
+    private static final CmapValue OWN_HOOK = CmapValue.of("/own/hook");
+    private static final Pattern MAP_KEY = Pattern.compile("maglev\\.[\\w./:-]+");
+
+    /** Lookup tables are not built and programs are not run. */
+    private static final Executor DISCARD = task -> {};
+
+    private static final SortedMap<String, String> KEYS = new TreeMap<>(Map.of(
+            "tunnel.1", "10.99.0.1",
+            "vip.web.addr", "192.0.2.10",
+            "pool.web.backends", "10.77.0.11 10.77.0.12",
+            "pool.web.slow_start_ms", "1000",
+            "check.web.port", "80"));
+
+    private final ManualLoop loop = new ManualLoop();
+    private final FakeIcmap map = new FakeIcmap();
+    private final LoopbackGroup group = new LoopbackGroup();
+
+    private BalancerTarget() {
+        KEYS.forEach((key, value) -> map.set(MapKeys.PREFIX + key, CmapValue.of(value)));
+        map.set(HOOK_KEY, OWN_HOOK);
+        var unused = new Balancer(
+                LoopbackGroup.SELF.nodeId(),
+                loop,
+                map,
+                group,
+                () -> true,
+                () -> "1".repeat(32),
+                new Installer(DISCARD, new Announcer(DISCARD, loop::nanoTime, Duration.ZERO)),
+                (probe, answer) -> loop.execute(() -> answer.accept(true)));
+        group.togglePeer();
+    }
+
+    /** Called by Jazzer. */
+    public static void fuzzerTestOneInput(byte[] input) {
+        BalancerTarget target = new BalancerTarget();
+        GroupInput.play(input, target::take);
+        target.take(2, ByteBuffer.allocate(0));
+    }
+
+    private void take(int step, ByteBuffer message) {
+        switch (step % 3) {
+            case 0 -> group.deliver(message);
+            case 1 -> group.togglePeer();
+            default -> loop.advanceMillis(1500);
+        }
+        group.drain();
+        Violation.unless(OWN_HOOK.equals(map.get(HOOK_KEY)), "another node has changed the hook");
+        map.keys.forEach((key, value) -> Violation.unless(
+                MAP_KEY.matcher(key).matches()
+                        && key.length() <= Icmap.MAX_KEY_LENGTH
+                        && value.toString().length() <= Icmap.MAX_VALUE_BYTES,
+                "the map would reject a key or its value"));
+    }
+
+    /** Returns well-formed inputs. */
+    public static List<byte[]> seeds() {
+        Messages.State own = (Messages.State)
+                Messages.decode(new BalancerTarget().group.drain().get(0)).orElseThrow();
+        int view = own.view();
+        SortedMap<String, Integer> steps = new TreeMap<>(Map.of("web/10.77.0.11", 2));
+        SortedMap<String, String> withHook = new TreeMap<>(KEYS);
+        withHook.put(MapKeys.HOOK, "/foreign/hook");
+        ByteBuffer state = Messages.encode(new Messages.State(view, 1, 5, 9, KEYS, steps, Findings.NOTHING));
+        return List.of(
+                GroupInput.of(Messages.encode(new Messages.State(view, 1, 5, 9, withHook, steps, Findings.NOTHING))),
+                GroupInput.of(state, change(view, "pool.web.backend.10.77.0.13.weight", "2")),
+                GroupInput.of(state, change(view, "tunnel6.1", "fd00::1"), change(view, "vip.web.proto", "udp")),
+                GroupInput.of(state, Messages.encode(new Messages.Steps(new TreeMap<>(Map.of("web/10.77.0.11", 3))))),
+                GroupInput.of(
+                        state, Messages.encode(new Messages.Health(new Findings(Set.of("web 10.77.0.11"), true)))),
+                GroupInput.of(change(view, "mtu", "1400"), Messages.encode(new Messages.Settle(view)), state));
+    }
+
+    private static ByteBuffer change(int view, String key, String value) {
+        return Messages.encode(new Messages.Change(view, new TreeMap<>(Map.of(key, Optional.of(value)))));
+    }
+}
