@@ -7,8 +7,9 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 
-/** Decodes a settings file: by its byte-order mark, otherwise as UTF-8, and as ISO 8859-1 if it is not valid UTF-8. */
+/** Decodes a settings file: by its byte-order mark, otherwise as UTF-8, and as ISO 8859-1 where a line is not valid UTF-8. */
 final class SettingsEncoding {
     private static final String BYTE_ORDER_MARK = "\ufeff";
 
@@ -43,10 +44,18 @@ final class SettingsEncoding {
                 }
             }
         }
+        // Each line is decoded separately, because an old file may have had lines in UTF-8 appended to it.
+        return new String(content, StandardCharsets.ISO_8859_1)
+                .lines()
+                .map(SettingsEncoding::asUtf8IfValid)
+                .collect(Collectors.joining("\n"));
+    }
+
+    private static String asUtf8IfValid(String latin1) {
         try {
-            return strictly(content, 0, StandardCharsets.UTF_8);
+            return strictly(latin1.getBytes(StandardCharsets.ISO_8859_1), 0, StandardCharsets.UTF_8);
         } catch (CharacterCodingException e) {
-            return new String(content, StandardCharsets.ISO_8859_1);
+            return latin1;
         }
     }
 

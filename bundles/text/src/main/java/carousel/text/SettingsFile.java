@@ -117,6 +117,7 @@ public record SettingsFile(Map<String, Object> values, List<String> errors, List
      */
     public static String unknownKey(String key, Collection<String> knownKeys) {
         boolean isSafeToQuote = key.matches(PLAIN_WORDS)
+                || knownKeys.stream().anyMatch(key::equalsIgnoreCase)
                 || (key.matches("[\\w.-]+")
                         && knownKeys.stream().anyMatch(known -> known.regionMatches(true, 0, key, 0, KEY_STEM_CHARS)));
         return (isSafeToQuote ? "the key \"" + key + "\"" : "a key that looks like a secret")

@@ -58,6 +58,12 @@ class SettingsFileTest {
     }
 
     @Test
+    void readsUtf8LinesInAFileThatAlsoHasLatin1Lines() throws IOException {
+        byte[] content = "a=\u00fc\nb=\u00c3\u00bc".getBytes(StandardCharsets.ISO_8859_1);
+        assertEquals(clean(Map.of("a", "\u00fc", "b", "\u00fc")), read(content));
+    }
+
+    @Test
     void rejectsFilesThatAreNotText() {
         assertUnreadable("zero bytes", "a=1".getBytes(StandardCharsets.UTF_16LE));
         assertUnreadable("byte-order mark", "\u00ef\u00bb\u00bfa=\u00fc".getBytes(StandardCharsets.ISO_8859_1));
@@ -208,6 +214,7 @@ class SettingsFileTest {
                 "the key \"webhook2\" is unknown; the keys are log, webhook",
                 SettingsFile.unknownKey("webhook2", known));
         assertTrue(SettingsFile.unknownKey("http.prot", known).contains("http.prot"));
+        assertTrue(SettingsFile.unknownKey("LOG", known).contains("LOG"));
         assertFalse(SettingsFile.unknownKey("xK9vR2mQ", known).contains("xK9"));
     }
 }
