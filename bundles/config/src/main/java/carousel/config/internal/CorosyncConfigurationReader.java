@@ -25,6 +25,7 @@ import carousel.config.internal.reload.ConfigurationComparison;
 import carousel.config.internal.reload.Draft;
 import carousel.config.internal.reload.ReadOnlyKeys;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -32,6 +33,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -71,6 +73,9 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
     /** Whether the node has the link manager that uses the models. A satellite shares the ring's section totem, but needs none of them. */
     private volatile boolean needsModels;
 
+    /** Null in {@code carousel check}, which runs without a framework. */
+    private volatile @Nullable BundleContext context;
+
     /** Reads for this machine. */
     @Activate
     public CorosyncConfigurationReader() {
@@ -80,6 +85,11 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
     CorosyncConfigurationReader(HostSystem host, Path authkey) {
         this.host = host;
         this.authkey = authkey;
+    }
+
+    @Activate
+    void activate(BundleContext bundleContext) {
+        context = bundleContext;
     }
 
     private HostNames hostNames() {
@@ -149,12 +159,25 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
         needsModels = true;
     }
 
-    /** @param running the configuration that is being changed, or null at a start */
-    private void checkModels(ClusterConfiguration next, @Nullable ClusterConfiguration running)
+    private void checkModelsAtStart(ClusterConfiguration configuration) throws ConfigurationException {
+        List<String> crypto = new ArrayList<>(cryptoModels);
+        List<String> compression = new ArrayList<>(compressionModels);
+        BundleContext bundles = context;
+        if (bundles != null) {
+            crypto.addAll(InstalledModels.in(bundles, CryptoProvider.NAMESPACE));
+            compression.addAll(InstalledModels.in(bundles, CompressionProvider.NAMESPACE));
+        }
+        checkModels(configuration, new OfferedModels(crypto, compression));
+    }
+
+    private void checkModelsOfChange(ClusterConfiguration next, ClusterConfiguration running)
             throws ConfigurationException {
+        checkModels(next, new OfferedModels(cryptoModels, compressionModels).withThoseOf(running));
+    }
+
+    private void checkModels(ClusterConfiguration configuration, OfferedModels offered) throws ConfigurationException {
         if (needsModels) {
-            OfferedModels offered = new OfferedModels(cryptoModels, compressionModels);
-            requireProviders(next.file(), (running == null ? offered : offered.withThoseOf(running)).missing(next));
+            requireProviders(configuration.file(), offered.missing(configuration));
         }
     }
 
@@ -195,7 +218,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
             Problems startProblems = start ? problems : new Problems(file.toString());
             return check(parsed, parsed.keys(), localName, names, transports(), problems, startProblems);
         });
-        checkModels(configuration, null);
+        checkModelsAtStart(configuration);
         return configuration;
     }
 
@@ -220,7 +243,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
         ClusterConfiguration read = check(parsed, keys, localName, names, transports(running), problems, startProblems);
         ConfigurationComparison comparison = new ConfigurationComparison(running, read);
         comparison.validate(problems);
-        checkModels(read, running);
+        checkModelsOfChange(read, running);
         return comparison.change(notices);
     }
 
@@ -270,7 +293,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
                 .withKey(running.key());
         ConfigurationComparison comparison = new ConfigurationComparison(running, next);
         comparison.validate(problems);
-        checkModels(next, running);
+        checkModelsOfChange(next, running);
         return comparison.change(List.of());
     }
 

@@ -17,10 +17,18 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.startlevel.BundleStartLevel;
+import org.osgi.framework.wiring.BundleCapability;
+import org.osgi.framework.wiring.BundleRevision;
 
 /** A node rejects a crypto or compression model that none of its bundles offers. */
 class ModelsTest {
@@ -40,10 +48,24 @@ class ModelsTest {
         Files.write(reading.authkey(), Reading.key(256));
     }
 
-    /** The reader calls no other method than {@code model}. */
-    private static <T> T provider(Class<T> type, String model) {
+    /** Returns the same answer from every method; the reader calls only one. */
+    private static <T> T provider(Class<T> type, Object answer) {
+        return fake(type, arguments -> answer);
+    }
+
+    private static <T> T fake(Class<T> type, Function<Object[], Object> answers) {
         return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> model));
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> answers.apply(arguments)));
+    }
+
+    private void installZstd(boolean isMarkedAsStarted) {
+        BundleCapability zstd = provider(BundleCapability.class, Map.of("model", "zstd"));
+        BundleRevision revision = fake(
+                BundleRevision.class,
+                arguments -> arguments[0].equals(CompressionProvider.NAMESPACE) ? List.of(zstd) : List.of());
+        BundleStartLevel level = provider(BundleStartLevel.class, isMarkedAsStarted);
+        Bundle bundle = fake(Bundle.class, arguments -> arguments[0].equals(BundleRevision.class) ? revision : level);
+        reader.activate(provider(BundleContext.class, new Bundle[] {bundle}));
     }
 
     private Path write(String... totemLines) throws IOException {
@@ -78,6 +100,15 @@ class ModelsTest {
         Path file = write(ZSTD, "token: 4000");
         assertFalse(reader.reread(running, null).isEmpty());
         assertAwaitsProvider("zstd", () -> reader.read(file, null));
+    }
+
+    @Test
+    void startAcceptsAModelWhoseBundleIsAboutToStart() throws Exception {
+        Path file = write(ZSTD);
+        installZstd(false);
+        assertAwaitsProvider("zstd", () -> reader.read(file, null));
+        installZstd(true);
+        assertEquals("zstd", reader.read(file, null).keys().get("totem.knet_compression_model"));
     }
 
     @Test
