@@ -165,6 +165,14 @@ class PackageIT {
         hosts.done(ALPHA, "apt-get", "--yes", "remove", "carousel");
         assertTheDaemonRuns();
         assertTrue(Files.exists(hosts.file(ALPHA, "etc/carousel/jvm.options")), "settings stay until they are purged");
+        // Files with secrets that the distribution "full" and its administrator leave.
+        hosts.done(
+                ALPHA,
+                "sh",
+                "-ec",
+                "touch /etc/carousel/administration.key; cd /var/lib/corosync; mkdir -p administration sam/shop;"
+                        + " touch administration/catalogue sam/shop/output.log incident-of-console.zip"
+                        + " maglev_hash_key shell.history");
         hosts.done(ALPHA, "apt-get", "--yes", "purge", "carousel");
         assertTheDaemonRuns();
         awaitResourceOnAlpha();
@@ -172,6 +180,14 @@ class PackageIT {
                 List.of("etc/carousel", "var/lib/carousel", "usr/share/carousel", "var/lib/corosync/cache")) {
             assertFalse(Files.exists(hosts.file(ALPHA, path)), path);
         }
+        List<String> state = hosts.done(ALPHA, "ls", "-A", "/var/lib/corosync").lines().toList();
+        assertTrue(state.contains("ringid_1"), state::toString);
+        assertEquals(
+                List.of(),
+                state.stream()
+                        .filter(name -> !name.matches("ringid_\\d+|ev_tracking|fdata.*"))
+                        .toList(),
+                "only the daemon's files are left");
     }
 
     /** A library that came with an update would else be called our own. */
