@@ -95,7 +95,7 @@ final class MappedFiles {
 
     private static void populate(FileChannel memory, Mapping mapping, ByteBuffer scratch) throws IOException {
         if (mapping.file.endsWith("/lib/modules")) {
-            BitSet blocks = ModuleImage.blocks(Path.of(mapping.file), MODULES);
+            BitSet blocks = ModuleImage.read(Path.of(mapping.file)).blocks(MODULES);
             for (int first = blocks.nextSetBit(0); first >= 0; ) {
                 int after = blocks.nextClearBit(first);
                 long start = (long) first * ModuleImage.BLOCK_BYTES;

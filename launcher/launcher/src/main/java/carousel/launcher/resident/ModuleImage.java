@@ -7,12 +7,17 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 
 /**
- * Finds modules in the JDK's file {@code lib/modules}. The file has about 130 MB, and a node needs a quarter of it.
+ * The index of the JDK's file {@code lib/modules}. The file has about 130 MB, and a node needs a quarter of it.
  *
  * <p>The file consists of a header, a hash table, a table of offsets, the locations of all resources, a string table,
  * and the resources. A location is a list of attributes. Each begins with a byte that holds its kind and length.
@@ -30,24 +35,36 @@ final class ModuleImage {
 
     private static final int END = 0;
     private static final int MODULE = 1;
+    private static final int PARENT = 2;
+    private static final int BASE = 3;
+    private static final int EXTENSION = 4;
     private static final int OFFSET = 5;
     private static final int COMPRESSED_SIZE = 6;
     private static final int SIZE = 7;
     private static final int KINDS = 32;
 
-    private ModuleImage() {}
+    private final int[] offsets;
+    private final byte[] locations;
+    private final byte[] strings;
 
-    /**
-     * Returns the blocks of {@link #BLOCK_BYTES} that hold the index or a part of the given modules. Returns all
-     * blocks if the format of the file is unknown.
-     */
-    static BitSet blocks(Path file, Set<String> modules) throws IOException {
-        BitSet blocks = new BitSet();
+    /** The size of the index. If the format is unknown, the whole file counts as an index without resources. */
+    private final long indexBytes;
+
+    private final Map<Long, String> knownStrings = new HashMap<>();
+
+    private ModuleImage(int[] offsets, byte[] locations, byte[] strings, long indexBytes) {
+        this.offsets = offsets;
+        this.locations = locations;
+        this.strings = strings;
+        this.indexBytes = indexBytes;
+    }
+
+    /** Reads the index, which takes about 1.4 MB. The result is not thread-safe. */
+    static ModuleImage read(Path file) throws IOException {
         try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
             ByteBuffer header = ByteBuffer.wrap(read(in, HEADER_BYTES)).order(ByteOrder.nativeOrder());
             if (header.getInt(0) != MAGIC || header.getInt(HEADER_VERSION) >>> Short.SIZE != MAJOR_VERSION) {
-                mark(blocks, 0, Files.size(file));
-                return blocks;
+                return new ModuleImage(new int[0], new byte[0], new byte[0], Files.size(file));
             }
             int[] offsets = new int[header.getInt(HEADER_TABLE_LENGTH)];
             int tableBytes = offsets.length * Integer.BYTES;
@@ -58,18 +75,51 @@ final class ModuleImage {
                     .get(offsets);
             byte[] locations = read(in, header.getInt(HEADER_LOCATIONS_SIZE));
             byte[] strings = read(in, header.getInt(HEADER_STRINGS_SIZE));
-            long indexBytes = HEADER_BYTES + 2L * tableBytes + locations.length + strings.length;
-            mark(blocks, 0, indexBytes);
-            long[] attributes = new long[KINDS];
-            for (int offset : offsets) {
-                decode(locations, offset, attributes);
-                if (modules.contains(string(strings, (int) attributes[MODULE]))) {
-                    long sizeBytes = attributes[COMPRESSED_SIZE] > 0 ? attributes[COMPRESSED_SIZE] : attributes[SIZE];
-                    mark(blocks, indexBytes + attributes[OFFSET], sizeBytes);
-                }
+            return new ModuleImage(
+                    offsets, locations, strings, HEADER_BYTES + 2L * tableBytes + locations.length + strings.length);
+        }
+    }
+
+    /** Returns the blocks of {@link #BLOCK_BYTES} that hold the index or a part of the given modules. */
+    BitSet blocks(Set<String> modules) {
+        BitSet blocks = new BitSet();
+        mark(blocks, 0, indexBytes);
+        long[] attributes = new long[KINDS];
+        for (int offset : offsets) {
+            decode(locations, offset, attributes);
+            if (modules.contains(knownString(attributes[MODULE]))) {
+                long sizeBytes = attributes[COMPRESSED_SIZE] > 0 ? attributes[COMPRESSED_SIZE] : attributes[SIZE];
+                mark(blocks, indexBytes + attributes[OFFSET], sizeBytes);
             }
         }
         return blocks;
+    }
+
+    /**
+     * Returns the names of selected classes of a module.
+     *
+     * @param filter receives the package, for example {@code java/util}, and the name within it
+     */
+    List<String> classes(String module, BiPredicate<String, String> filter) {
+        List<String> names = new ArrayList<>();
+        long[] attributes = new long[KINDS];
+        for (int offset : offsets) {
+            decode(locations, offset, attributes);
+            if (knownString(attributes[MODULE]).equals(module)
+                    && knownString(attributes[EXTENSION]).equals("class")) {
+                String parent = knownString(attributes[PARENT]);
+                String base = string(strings, (int) attributes[BASE]);
+                if (filter.test(parent, base)) {
+                    names.add(parent.replace('/', '.') + "." + base);
+                }
+            }
+        }
+        return names;
+    }
+
+    /** For the few strings that many resources share. */
+    private String knownString(long offset) {
+        return knownStrings.computeIfAbsent(offset, absent -> string(strings, absent.intValue()));
     }
 
     private static byte[] read(DataInputStream in, int lengthBytes) throws IOException {

@@ -12,7 +12,7 @@ import org.osgi.framework.SynchronousBundleListener;
  * uses it, and that may be the event loop at a time when the disk does not respond.
  *
  * <p>There are three sources of code: bundles ({@link BundleContents}), the class path ({@link ClassPath}), and the
- * files that the JVM maps ({@link MappedFiles}).
+ * JDK ({@link JdkClasses}, {@link MappedFiles}).
  */
 public final class ResidentCode {
     private final MappedFiles mappedFiles = new MappedFiles();
@@ -43,7 +43,7 @@ public final class ResidentCode {
     private void load(Class<?>[] classPath) {
         try {
             ClassPath.load(classPath);
-            JdkSettings.load();
+            JdkClasses.load();
             mappedFiles.populate();
         } finally {
             loaded.complete(null);

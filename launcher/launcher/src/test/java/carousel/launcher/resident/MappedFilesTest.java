@@ -44,15 +44,22 @@ class MappedFilesTest {
 
     @Test
     void findsTheClassesOfAModuleInTheImage() throws IOException {
-        BitSet base = ModuleImage.blocks(MODULES, Set.of("java.base"));
+        BitSet base = ModuleImage.read(MODULES).blocks(Set.of("java.base"));
         assertTrue(base.get(blockOf("/java/util/concurrent/Phaser.class")));
         assertTrue((long) base.cardinality() * ModuleImage.BLOCK_BYTES < Files.size(MODULES) / 2);
     }
 
     @Test
+    void listsTheClassesOfAPackage() throws IOException {
+        List<String> names = ModuleImage.read(MODULES)
+                .classes("java.base", (parent, name) -> parent.equals("java/util/zip") && name.startsWith("Adler"));
+        assertEquals(List.of("java.util.zip.Adler32"), names);
+    }
+
+    @Test
     void takesTheWholeImageIfItsFormatIsUnknown(@TempDir Path directory) throws IOException {
         Path file = Files.write(directory.resolve("modules"), new byte[2 * ModuleImage.BLOCK_BYTES + 1]);
-        assertEquals(3, ModuleImage.blocks(file, Set.of("java.base")).cardinality());
+        assertEquals(3, ModuleImage.read(file).blocks(Set.of("java.base")).cardinality());
     }
 
     private static int blockOf(String resource) throws IOException {

@@ -1,0 +1,115 @@
+package carousel.launcher.resident;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import javax.crypto.Cipher;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Loads the parts of the JDK that the event loop uses. The JVM reads a class of {@code java.base} with {@code pread}.
+ *
+ * <p>Loading the whole module would take too much time and metaspace. Any other class is read from the page cache, in
+ * which {@link MappedFiles} keeps it.
+ */
+final class JdkClasses {
+    private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
+
+    private static final Set<String> WHOLE_PACKAGES = Set.of(
+            "java/nio",
+            "java/nio/charset",
+            "java/nio/file",
+            "java/nio/file/attribute",
+            "java/util",
+            "java/util/concurrent",
+            "java/util/concurrent/atomic",
+            "java/util/concurrent/locks",
+            "java/util/function",
+            "java/util/regex",
+            "java/util/stream",
+            "javax/crypto/spec",
+            "jdk/internal/access",
+            "jdk/internal/math",
+            "jdk/internal/ref",
+            "sun/security/jca");
+
+    /** The beginnings of class names in other packages. */
+    private static final Map<String, List<String>> PARTS_OF_PACKAGES = Map.ofEntries(
+            Map.entry(
+                    "com/sun/crypto/provider",
+                    List.of("AESC", "CipherBlock", "CipherCore", "Electronic", "Feedback", "Padding", "PKCS5")),
+            Map.entry("java/io", List.of("Buffered", "ByteArray", "Data", "Filter", "Print", "String")),
+            Map.entry(
+                    "java/lang",
+                    List.of("CharSequence", "CharacterData0", "Process", "Stack", "String", "Thread", "Throwable")),
+            Map.entry("java/lang/invoke", List.of("VarHandle")),
+            Map.entry("java/net", List.of("Inet", "Interface", "NetworkInterface", "Standard", "UnixDomain")),
+            Map.entry("java/security", List.of("AllPermission", "Key", "MessageDigest", "Permissions", "SecureRandom")),
+            Map.entry("java/time", List.of("Clock", "Duration", "Instant")),
+            Map.entry("java/util/zip", List.of("Adler", "CRC32", "Checked", "Deflater", "Inflater")),
+            Map.entry("javax/crypto", List.of("Cipher", "JceSecurity", "Mac", "NullCipher", "SecretKey")),
+            Map.entry("jdk/internal/misc", List.of("InnocuousThread", "ScopedMemory")),
+            Map.entry("jdk/internal/reflect", List.of("")),
+            Map.entry("sun/nio/ch", List.of("ChannelInput", "FileChannel", "Interruptible", "Util")),
+            Map.entry("sun/nio/cs", List.of("ISO_8859_1$", "Stream", "ThreadLocal", "US_ASCII", "UTF_8")),
+            Map.entry("sun/nio/fs", List.of("AbstractBasic", "Linux", "Native", "Unix", "Util")),
+            Map.entry("sun/security/provider", List.of("ByteArrayAccess", "DigestBase", "MD5", "NativePRNG", "SHA")),
+            Map.entry("sun/security/util", List.of("ArrayUtil")));
+
+    /** The initialisers of these classes look for a native library. */
+    private static final List<String> NATIVE_CLASSES = List.of(
+            "java.net.InetAddress",
+            "java.net.NetworkInterface",
+            "java.util.zip.Adler32",
+            "java.util.zip.CRC32",
+            "java.util.zip.Deflater",
+            "java.util.zip.Inflater",
+            "sun.nio.ch.Net");
+
+    private JdkClasses() {}
+
+    /** Loads the classes, and makes the JDK read the settings that it would otherwise read at a reload. */
+    static void load() {
+        try {
+            Path file = Path.of(System.getProperty("java.home"), "lib", "modules");
+            for (String name : ModuleImage.read(file).classes("java.base", JdkClasses::isUsed)) {
+                load(name, false);
+            }
+            NATIVE_CLASSES.forEach(name -> load(name, true));
+            var unusedRules = ZoneId.systemDefault().getRules(); // tzdb.dat and /etc/localtime
+            var unusedCipher = Cipher.getInstance("AES/CBC/NoPadding"); // java.security, the policy and the providers
+        } catch (IOException | GeneralSecurityException | RuntimeException | LinkageError e) {
+            LOGGER.warn("The JDK is not loaded in advance, so a stalled disk may stop the node: {}", e.toString());
+        }
+    }
+
+    private static boolean isUsed(String parent, String name) {
+        if (WHOLE_PACKAGES.contains(parent) || (parent.startsWith("java") && isThrowable(name))) {
+            return true;
+        }
+        for (String prefix : PARTS_OF_PACKAGES.getOrDefault(parent, List.of())) {
+            if (name.startsWith(prefix)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The verifier loads every exception that a method catches. */
+    private static boolean isThrowable(String name) {
+        return name.endsWith("Exception") || name.endsWith("Error");
+    }
+
+    private static void load(String name, boolean initialise) {
+        try {
+            var unused = Class.forName(name, initialise, null);
+        } catch (ClassNotFoundException | LinkageError e) {
+            LOGGER.debug("{} is not loaded in advance", name, e);
+        }
+    }
+}
