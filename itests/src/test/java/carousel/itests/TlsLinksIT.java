@@ -154,10 +154,10 @@ class TlsLinksIT {
         assertNoException();
     }
 
-    /** Node 3 follows the first change of the key, and misses the second. */
+    /** Node 3 follows three changes of the key, and misses the fourth. */
     @Test
     void aKeyChangeKeepsTheRingAndExcludesNodesWithTheOldKey() throws Exception {
-        start((unused, id) -> {}, "--set", OVER_TLS, "--set", "totem.token_coefficient=0", "--set", "totem.ip_dscp=46");
+        start((unused, id) -> {}, "--set", OVER_TLS, "--set", "totem.ip_dscp=46");
         String sockets = ring.cluster()
                 .run(
                         "exec",
@@ -175,10 +175,10 @@ class TlsLinksIT {
         assertTrue(
                 sockets.lines().allMatch(line -> line.contains("tos:0xb8") && line.contains("class_id:0x6")), sockets);
         load.underLoad(1, 1, () -> {
-            load.newKey(1);
-            ring.cluster().run("exec", "1", "corosync-cfgtool", "-R");
-            for (int id = 1; id <= NODES; id++) {
-                awaitLog(id, "Links over tls use a new key");
+            for (int change = 1; change <= 3; change++) {
+                load.newKey(change);
+                ring.cluster().run("exec", "1", "corosync-cfgtool", "-R");
+                awaitKeyChanges(change);
             }
         });
         for (int id = 1; id <= NODES; id++) {
@@ -186,8 +186,8 @@ class TlsLinksIT {
         }
 
         Path keyOfThree = ring.configuration(3).resolveSibling("authkey");
-        load.newKey(2);
-        Files.write(keyOfThree, ReloadRing.key(1));
+        load.newKey(4);
+        Files.write(keyOfThree, ReloadRing.key(3));
         ring.cluster().run("exec", "1", "corosync-cfgtool", "-R");
         ring.awaitRing(1, 2);
         awaitLog(1, "refuses 10.77.0.3:");
@@ -195,6 +195,20 @@ class TlsLinksIT {
         String status = ring.node(3).shell("carousel:ring");
         assertTrue(status.contains("Not authenticated"), status);
         assertNoException();
+    }
+
+    private void awaitKeyChanges(int count) throws InterruptedException {
+        for (int id = 1; id <= NODES; id++) {
+            int node = id;
+            Await.until(
+                    "node " + id + " has changed its key " + count + " times",
+                    NamespaceRing.PATIENCE,
+                    () -> ring.log(node)
+                                    .lines()
+                                    .filter(line -> line.contains("Links over tls use a new key"))
+                                    .count()
+                            == count);
+        }
     }
 
     private void awaitLog(int id, String text) throws InterruptedException {

@@ -4,7 +4,6 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ImmediateExecutor;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -27,7 +26,6 @@ public final class ClusterTls {
      */
     private static final int NO_TICKETS_SECONDS = 8 * 24 * 60 * 60;
 
-    private final byte[] clusterKey;
     private final String own;
     private final String peer;
     private final Trust trust;
@@ -46,12 +44,11 @@ public final class ClusterTls {
 
     private ClusterTls(byte[] ownKey, List<byte[]> acceptedKeys, String own, String peer)
             throws GeneralSecurityException {
-        clusterKey = ownKey.clone();
         this.own = own;
         this.peer = peer;
         trust = new Trust(acceptedKeys.stream().map(byte[]::clone).toList(), peer);
         context = SSLContext.getInstance(VERSION);
-        context.init(new KeyManager[] {new OwnKey(clusterKey, own)}, new TrustManager[] {trust}, null);
+        context.init(new KeyManager[] {new OwnKey(ownKey.clone(), own)}, new TrustManager[] {trust}, null);
         context.getServerSessionContext().setSessionTimeout(NO_TICKETS_SECONDS);
     }
 
@@ -78,11 +75,6 @@ public final class ClusterTls {
         } catch (SSLPeerUnverifiedException | GeneralSecurityException e) {
             return false;
         }
-    }
-
-    /** Whether it was made with this key. */
-    public boolean isOf(byte[] key) {
-        return MessageDigest.isEqual(clusterKey, key);
     }
 
     /**

@@ -86,13 +86,6 @@ class ClusterTlsTest {
     }
 
     @Test
-    void knowsItsKey() throws GeneralSecurityException {
-        ClusterTls tls = new ClusterTls(key(1), "node", "node");
-        assertTrue(tls.isOf(key(1)));
-        assertFalse(tls.isOf(key(2)));
-    }
-
-    @Test
     void acceptsASecondKeyDuringAChange() throws GeneralSecurityException, InterruptedException {
         ClusterTls old = new ClusterTls(key(1), "node", "node");
         ClusterTls prepared = old.withKeys(key(1), List.of(key(1), key(2)));

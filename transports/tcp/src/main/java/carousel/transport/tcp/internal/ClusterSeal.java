@@ -32,7 +32,7 @@ final class ClusterSeal implements Seal {
     @Override
     public void useKeys(LinkKeys newKeys) {
         if (keys.own().isPresent() && !keys.own().equals(newKeys.own())) {
-            LOG.info("transport: Links over tls use a new key; connections with the old key are closed");
+            LOG.info("transport: Links over tls use a new key; connections with the old key are replaced");
         }
         keys = newKeys;
         tls = null;

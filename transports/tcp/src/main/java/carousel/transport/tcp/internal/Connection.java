@@ -17,4 +17,7 @@ interface Connection {
 
     /** Ends it without a word: what is on its way is given up, and no news follows. */
     void abort();
+
+    /** Ends the connection and reports that, if a key change has outdated it. */
+    default void endIfOutdated() {}
 }

@@ -16,4 +16,10 @@ interface ConnectionListener {
      * @param isRefused whether the peer's host answered that nobody listens
      */
     void ended(String reason, boolean isRefused);
+
+    /** Reports that a key change has outdated the open connection. It still carries packets, but ends soon. */
+    default void outdated() {}
+
+    /** Reports that the handshake failed because the peer has another key. {@link #ended} follows. */
+    default void keyRejected() {}
 }

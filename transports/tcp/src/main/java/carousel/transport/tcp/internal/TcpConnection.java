@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     private @Nullable ConnectionListener listener;
 
     private boolean isOpen;
+    private boolean isOutdated;
     private boolean isOver;
     private boolean isFlushDue;
 
@@ -59,7 +61,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         this.tls = tls;
         ownKey = owner.seal().ownKey();
         this.listener = listener;
-        deadline = owner.loop().newTimer(() -> refuse(Cause.SILENCE));
+        deadline = owner.loop().newTimer(this::deadlinePassed);
     }
 
     /** Whether the peer has greeted. */
@@ -144,10 +146,37 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
 
     // ---- key changes
 
-    /** Ends the connection if either end uses a key that is no longer valid. */
+    /**
+     * Retires the connection if either end uses a key that is no longer valid. A handshake ends immediately. An open
+     * connection may last as long as the handshake of its replacement, so that a key change does not interrupt the ring.
+     */
     void checkKeys() {
-        if (!ownKey.equals(owner.seal().ownKey()) || (isOpen && !isPeerTrusted())) {
+        boolean isValid = ownKey.equals(owner.seal().ownKey()) && (!isOpen || isPeerTrusted());
+        if (isValid || isOver || isOutdated) {
+            return;
+        }
+        ConnectionListener told = listener;
+        if (isOpen && told != null) {
+            isOutdated = true;
+            deadline.start(GREETING_NANOS);
+            told.outdated();
+        } else {
             retire();
+        }
+    }
+
+    @Override
+    public void endIfOutdated() {
+        if (isOutdated) {
+            retire();
+        }
+    }
+
+    private void deadlinePassed() {
+        if (isOutdated) {
+            retire();
+        } else {
+            refuse(Cause.SILENCE);
         }
     }
 
@@ -246,13 +275,17 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         while (cause.getCause() != null && !(cause instanceof SSLException)) {
             cause = cause.getCause();
         }
-        if (isOpen || !(cause instanceof SSLException)) {
+        // Netty also reports a connection that was reset during the handshake as an SSLException, but as a plain one.
+        if (isOpen || !(cause instanceof SSLHandshakeException || cause instanceof NotSslRecordException)) {
             end(String.valueOf(cause.getMessage()), false);
         } else if (cause instanceof NotSslRecordException) {
             refuse(Cause.ONLY_THIS_END_HAS_TLS);
         } else {
             LOG.debug("transport: No TLS with {}", peer, cause);
             owner.gate().authenticationFailed(peer);
+            if (listener != null) {
+                listener.keyRejected();
+            }
             refuse(Cause.OTHER_KEY);
         }
     }

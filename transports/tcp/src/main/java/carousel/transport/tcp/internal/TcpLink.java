@@ -45,6 +45,12 @@ final class TcpLink implements TransportLink {
     /** Made by this end, or about to be. */
     private @Nullable Connection own;
 
+    /** Replaces an outdated own connection as soon as it is open. */
+    private @Nullable Connection replacement;
+
+    /** Runs between two attempts to make the replacement. */
+    private final LoopTimer replacementDelay;
+
     private boolean isOwnOpen;
     private long attemptNanos;
     private long pauseNanos = FIRST_PAUSE_NANOS;
@@ -80,6 +86,7 @@ final class TcpLink implements TransportLink {
         this.remoteAddress = remoteAddress;
         this.whenClosed = whenClosed;
         timer = loop.newTimer(this::timeIsUp);
+        replacementDelay = loop.newTimer(this::connectReplacement);
     }
 
     void connect() {
@@ -97,6 +104,35 @@ final class TcpLink implements TransportLink {
         }
     }
 
+    private void connectReplacement() {
+        Attempt attempt = new Attempt();
+        try {
+            replacement = attempt.connection = sockets.connect(remoteAddress, attempt);
+        } catch (IOException e) {
+            replacementDelay.start(FIRST_PAUSE_NANOS); // until the outdated connection ends
+        }
+    }
+
+    /** Makes the replacement the own connection, whether or not it is open yet. */
+    private void useReplacement() {
+        own = replacement;
+        replacement = null;
+        isOwnOpen = false;
+        isBeingMended = true;
+        isHeard = false;
+        attemptNanos = loop.nanoTime();
+        timer.cancel();
+    }
+
+    private void abortReplacement() {
+        replacementDelay.cancel();
+        Connection old = replacement;
+        replacement = null;
+        if (old != null) {
+            old.abort();
+        }
+    }
+
     /** News of one own connection; that of an earlier one is not the link's any more. */
     private final class Attempt implements ConnectionListener {
         private @Nullable Connection connection;
@@ -105,8 +141,17 @@ final class TcpLink implements TransportLink {
             return connection != null && connection == own;
         }
 
+        private boolean isReplacement() {
+            return connection != null && connection == replacement;
+        }
+
         @Override
         public void opened() {
+            Connection outdated = own;
+            if (isReplacement() && outdated != null) {
+                useReplacement();
+                outdated.close();
+            }
             if (isCurrent()) {
                 isOwnOpen = true;
                 isBeingMended = false;
@@ -124,8 +169,32 @@ final class TcpLink implements TransportLink {
 
         @Override
         public void ended(String reason, boolean wasRefused) {
-            if (isCurrent()) {
+            if (isReplacement()) {
+                replacement = null;
+                replacementDelay.start(FIRST_PAUSE_NANOS);
+            } else if (isCurrent() && replacement != null) {
+                useReplacement();
+            } else if (isCurrent()) {
+                replacementDelay.cancel();
                 ownEnded(reason, wasRefused);
+            }
+        }
+
+        @Override
+        public void outdated() {
+            if (isCurrent()) {
+                connectReplacement();
+            }
+        }
+
+        /** No replacement can succeed, so there is no reason to keep connections with the old key. */
+        @Override
+        public void keyRejected() {
+            if (theirs != null) {
+                theirs.endIfOutdated();
+            }
+            if (own != null) {
+                own.endIfOutdated();
             }
         }
     }
@@ -156,6 +225,7 @@ final class TcpLink implements TransportLink {
     }
 
     private void abortOwn() {
+        abortReplacement();
         Connection old = own;
         own = null;
         isOwnOpen = false;
@@ -292,6 +362,7 @@ final class TcpLink implements TransportLink {
         isBeingMended = false;
         isOwnOpen = false;
         timer.cancel();
+        abortReplacement();
         Connection made = own;
         Connection taken = theirs;
         own = null;

@@ -77,6 +77,44 @@ class TcpEndpointTest {
     }
 
     @Test
+    void sendsOnAnOutdatedConnectionUntilItsReplacementIsOpen() {
+        TransportLink link = connected();
+        FakeConnection outdated = system.last();
+        outdated.listener.outdated();
+        system.last().listener.ended("Connection reset by peer", false);
+        loop.advanceMillis(100);
+        assertEquals(3, system.made.size());
+        send(link, 10, 10);
+        system.last().listener.opened();
+        send(link, 20, 20);
+        assertEquals(10, outdated.sentBytes);
+        assertTrue(outdated.isClosed);
+        assertEquals(20, system.last().sentBytes);
+        assertEquals(List.of(), List.copyOf(listener.news));
+    }
+
+    @Test
+    void keepsTheReplacementWhenTheOutdatedConnectionEndsFirst() {
+        TransportLink link = connected();
+        FakeConnection outdated = system.last();
+        outdated.listener.outdated();
+        outdated.listener.ended("the peer closed the connection", false);
+        assertTrue(link.isConnected());
+        system.last().listener.opened();
+        send(link, 20, 20);
+        assertEquals(2, system.made.size());
+        assertEquals(20, system.last().sentBytes);
+    }
+
+    @Test
+    void abortsTheReplacementWhenTheLinkIsClosed() {
+        TransportLink link = connected();
+        system.last().listener.outdated();
+        link.close();
+        assertTrue(system.last().isAborted);
+    }
+
+    @Test
     void aLinkIsUpWhenItsConnectionIs() {
         TransportLink link = endpoint.connect(PEER);
         assertFalse(link.isConnected());

@@ -8,15 +8,18 @@ import carousel.api.crypto.ClusterSecret;
 import carousel.api.transport.LinkKeys;
 import carousel.api.transport.TransportEndpoint;
 import carousel.api.transport.TransportLink;
+import carousel.api.transport.TransportListener;
 import carousel.api.transport.TransportProvider;
 import carousel.api.transport.TransportSettings;
 import carousel.itest.support.PacketRecorder;
 import carousel.loop.internal.NodeEventLoop;
 import carousel.transport.tcp.internal.Refusals.Cause;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -95,6 +98,47 @@ class TlsTransportTest extends ConnectionContract {
                 "unreachable: " + Cause.ONLY_THIS_END_HAS_TLS.sentence(), reasonAgainst(new TcpTransportProvider()));
     }
 
+    /** A firewall may let only one of the two ends connect, so the listening end must notice the wrong key, too. */
+    @Test
+    void countsAWrongKeyAtTheListeningEnd() throws Exception {
+        CompletableFuture<InetSocketAddress> failedPeer = new CompletableFuture<>();
+        TransportEndpoint caller = open("127.0.0.1", here);
+        useKeys(caller, 2, 2);
+        try (NodeEventLoop peerLoop = new NodeEventLoop()) {
+            CompletableFuture<InetSocketAddress> address = new CompletableFuture<>();
+            peerLoop.execute(() -> {
+                try {
+                    InetSocketAddress local = new InetSocketAddress("127.0.0.2", 0);
+                    TransportEndpoint opened =
+                            TLS.open(peerLoop, local, TransportSettings.DEFAULT, new FailureListener(failedPeer));
+                    opened.connect(new InetSocketAddress(caller.localAddress().getAddress(), 1)); // nothing listens
+                    address.complete(opened.localAddress());
+                } catch (IOException e) {
+                    address.completeExceptionally(e);
+                }
+            });
+            InetSocketAddress listening = address.get();
+            run(() -> caller.connect(listening));
+            assertEquals(caller.localAddress().getAddress(), failedPeer.get().getAddress());
+        }
+    }
+
+    private record FailureListener(CompletableFuture<InetSocketAddress> failedPeer) implements TransportListener {
+        @Override
+        public void received(ByteBuffer packet, InetSocketAddress source) {}
+
+        @Override
+        public void packetTooLong(TransportLink link, int packetSizeBytes, int pathMtuBytes) {}
+
+        @Override
+        public void unreachable(TransportLink link, String reason) {}
+
+        @Override
+        public void authenticationFailed(InetSocketAddress peer) {
+            failedPeer.complete(peer);
+        }
+    }
+
     @Test
     void keepsTheLinkUpThroughAllPhasesOfAKeyChange() throws Exception {
         TransportEndpoint one = open("127.0.0.1", here);
@@ -118,13 +162,44 @@ class TlsTransportTest extends ConnectionContract {
         useKeys(other, 2, 1);
         TransportLink link = connect(one, other);
         awaitDelivery(link);
-        run(() -> {
-            other.useKeys(LinkKeys.of(key(2)));
-            there.packets.clear();
-            link.send(ByteBuffer.allocateDirect(1), 1);
-            return null;
-        });
-        assertLinkStaysDown(link);
+        useKeys(other, 2, 2);
+        await("the key is named", () -> there.news.contains("unreachable: " + Cause.OTHER_KEY.sentence()));
+        await("the link is down", () -> !link.isConnected());
+    }
+
+    /** The peer's loop stands still, so no handshake shows whether it has the new key. */
+    @Test
+    void closesAnOutdatedConnectionThatIsNeverReplaced() throws Exception {
+        TransportEndpoint one = open("127.0.0.1", here);
+        CompletableFuture<TransportEndpoint> peer = new CompletableFuture<>();
+        CompletableFuture<Boolean> stalled = new CompletableFuture<>();
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        try (NodeEventLoop peerLoop = new NodeEventLoop()) {
+            peerLoop.execute(() -> {
+                try {
+                    InetSocketAddress local = new InetSocketAddress("127.0.0.2", 0);
+                    TransportEndpoint opened = TLS.open(peerLoop, local, TransportSettings.DEFAULT, there);
+                    opened.connect(one.localAddress());
+                    peer.complete(opened);
+                } catch (IOException e) {
+                    peer.completeExceptionally(e);
+                }
+            });
+            InetSocketAddress peerAddress = peer.get().localAddress();
+            TransportLink link = run(() -> one.connect(peerAddress));
+            awaitDelivery(link);
+            try {
+                peerLoop.execute(() -> {
+                    stalled.complete(true);
+                    released.join();
+                });
+                stalled.get();
+                useKeys(one, 2, 2);
+                await("the link is down", () -> !link.isConnected());
+            } finally {
+                released.complete(true);
+            }
+        }
     }
 
     /** The handshakes start while the peer's key is still accepted, and complete afterwards. */
@@ -144,11 +219,5 @@ class TlsTransportTest extends ConnectionContract {
             assertFalse(link.isConnected());
             return there.news.contains("unreachable: the cluster key has changed");
         });
-    }
-
-    private void assertLinkStaysDown(TransportLink link) throws Exception {
-        await("the link is down", () -> !link.isConnected());
-        await("the key is named", () -> there.news.contains("unreachable: " + Cause.OTHER_KEY.sentence()));
-        assertEquals(List.of(), List.copyOf(there.packets));
     }
 }
