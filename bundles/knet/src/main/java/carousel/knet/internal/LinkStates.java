@@ -142,7 +142,12 @@ final class LinkStates {
         boolean reachable = host.isReachable();
         if (!reachable) {
             host.forget();
-            LOG.warn("host: host: {} has no active links", host.id);
+            // A host that was just added has no active links either, which is not a fault.
+            if (reachableBefore) {
+                LOG.warn("host: host: {} has no active links", host.id);
+            } else {
+                LOG.info("host: host: {} has no active links", host.id);
+            }
         } else if (policy == LinkPolicy.PASSIVE) {
             Link best = host.active(0);
             if (best != null && (linksChanged || best != bestBefore)) {
