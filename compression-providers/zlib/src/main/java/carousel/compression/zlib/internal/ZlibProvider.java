@@ -38,7 +38,7 @@ public final class ZlibProvider implements CompressionProvider {
                     + Deflater.DEFAULT_COMPRESSION + " to " + Deflater.BEST_COMPRESSION + ".");
         }
         if (level == Deflater.NO_COMPRESSION) {
-            LOGGER.warn("Compression level 0 of model zlib never shrinks anything, -1 is used instead.");
+            LOGGER.info("Compression level 0 of model zlib never shrinks anything, -1 is used instead.");
             return new ZlibCompressor(Deflater.DEFAULT_COMPRESSION);
         }
         return new ZlibCompressor(level);
