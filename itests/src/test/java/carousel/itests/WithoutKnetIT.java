@@ -69,6 +69,9 @@ class WithoutKnetIT {
         assertTrue(status.contains("status\t= 31n"), status);
         String nodes = ring.node(3).shell("carousel:cfgtool -n");
         assertEquals(
+                nodes.strip(),
+                ring.cluster().run("exec", "3", "corosync-cfgtool", "-n").strip());
+        assertEquals(
                 "Local node ID 3, transport udp\nnodeid: 1 reachable\n   LINK: 0  (10.77.0.1) enabled connected mtu: 1410",
                 nodes.strip());
     }
