@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster that is updated as docs/distributions.md says, node by node, from each released version to today's, and one node back: the ring
+ * A cluster that is updated as docs/upgrading.md says, node by node, from each released version to today's, and one node back: the ring
  * has both versions meanwhile, the others stay quorate, and no message of theirs is lost.
  */
 @Timeout(400)
