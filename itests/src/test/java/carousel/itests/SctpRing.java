@@ -1,5 +1,6 @@
 package carousel.itests;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -58,15 +59,30 @@ class SctpRing {
         peers.get(0).messages().assertSameAs(peers.get(1).messages());
     }
 
+    /** Counts the packets that pass the bridge with the configured code point. */
+    private void talkWithCodePoint(String group, String family) throws IOException, InterruptedException {
+        nft("add table bridge marks");
+        nft("add chain bridge marks passing { type filter hook forward priority 0 ; }");
+        nft("add rule bridge marks passing " + family + " dscp 46 counter");
+        talk(group);
+        String rules = nft("list table bridge marks");
+        assertTrue(rules.contains("counter packets ") && !rules.contains("counter packets 0 "), rules);
+        assertFalse(ring.log(2).contains("without ip_dscp"), ring.log(2));
+    }
+
+    private String nft(String command) throws IOException, InterruptedException {
+        return ring.cluster().run("exec", "sw", "nft", command);
+    }
+
     private String links() throws IOException, InterruptedException {
         return ring.cluster().run("exec", "1", "corosync-cfgtool", "-n");
     }
 
     @Test
     void sealedTrafficAndACut() throws Exception {
-        start("--set", "interface.0.knet_transport=sctp", "--crypto", "aes256/sha256");
+        start("--set", "interface.0.knet_transport=sctp", "--crypto", "aes256/sha256", "--set", "totem.ip_dscp=46");
         assertTrue(links().contains("sctp (10.77.0.1->10.77.0.2) enabled connected"), links());
-        talk("sealed");
+        talkWithCodePoint("sealed", "ip");
         ring.cluster().run("partition", "1", "2");
         ring.awaitRing(1);
         ring.awaitRing(2);
@@ -77,8 +93,8 @@ class SctpRing {
 
     @Test
     void clearTrafficOverIpv6() throws Exception {
-        start("--set", "interface.0.knet_transport=sctp", "--ip", "6");
-        talk("clear");
+        start("--set", "interface.0.knet_transport=sctp", "--ip", "6", "--set", "totem.ip_dscp=46");
+        talkWithCodePoint("clear", "ip6");
     }
 
     /** The ring stays, for the link over UDP carries on. */
