@@ -180,7 +180,8 @@ class PackageIT {
                 List.of("etc/carousel", "var/lib/carousel", "usr/share/carousel", "var/lib/corosync/cache")) {
             assertFalse(Files.exists(hosts.file(ALPHA, path)), path);
         }
-        List<String> state = hosts.done(ALPHA, "ls", "-A", "/var/lib/corosync").lines().toList();
+        List<String> state =
+                hosts.done(ALPHA, "ls", "-A", "/var/lib/corosync").lines().toList();
         assertTrue(state.contains("ringid_1"), state::toString);
         assertEquals(
                 List.of(),

@@ -76,7 +76,7 @@ final class ConfigurationChanges {
     PendingReload readAgain() {
         ClusterConfiguration running = live.get();
         CompletableFuture<ConfigurationDraft> read =
-                files.run("Reading " + running.file(), () -> source.draft(running));
+                files.run("Reading " + running.file(), FileWork.Wait.LONG, () -> source.draft(running));
         return new PendingReload() {
             @Override
             public CompletableFuture<ReloadPlan> apply() {
@@ -108,7 +108,7 @@ final class ConfigurationChanges {
             ConfigurationDraft draft, BiConsumer<ClusterService, ReloadPlan> tell) {
         ClusterConfiguration running = live.get();
         // The check looks at the log files that the configuration names.
-        return files.run("Checking the configuration", () -> draft.plan(running))
+        return files.run("Checking the configuration", FileWork.Wait.SHORT, () -> draft.plan(running))
                 .thenCompose(plan -> planned(draft, running, plan, tell));
     }
 

@@ -24,8 +24,18 @@ final class FileWork {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final long IDLE_SECONDS = 5;
 
-    /** A reload waits up to three times: to read the file, to check it, and to open log files. */
-    private static final int WAITS_PER_TOKEN = 4;
+    /** How long the loop waits. A reload reads, checks and opens log files, in less than one token timeout in total. */
+    enum Wait {
+        /** For reading a key. Giving up too early on a busy machine would cost the ring. */
+        LONG(2),
+        SHORT(5);
+
+        private final int perTokenTimeout;
+
+        Wait(int perTokenTimeout) {
+            this.perTokenTimeout = perTokenTimeout;
+        }
+    }
 
     private final EventLoop loop;
     private final Executor thread;
@@ -61,10 +71,10 @@ final class FileWork {
      * @param description what the operation does, for the log
      * @return a future that is complete already if the disk responded in time, and otherwise completes on the loop
      */
-    <T> CompletableFuture<T> run(String description, Callable<T> operation) {
+    <T> CompletableFuture<T> run(String description, Wait wait, Callable<T> operation) {
         CompletableFuture<T> result = new CompletableFuture<>();
         thread.execute(() -> complete(result, operation));
-        if (result.isDone() || (overdue.isDone() && await(description, result))) {
+        if (result.isDone() || (overdue.isDone() && await(description, wait, result))) {
             return result;
         }
         overdue = result;
@@ -80,8 +90,8 @@ final class FileWork {
         }
     }
 
-    private boolean await(String description, CompletableFuture<?> result) {
-        long waitMillis = tokenMillis.getAsLong() / WAITS_PER_TOKEN;
+    private boolean await(String description, Wait wait, CompletableFuture<?> result) {
+        long waitMillis = tokenMillis.getAsLong() / wait.perTokenTimeout;
         try {
             result.get(waitMillis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {

@@ -22,10 +22,11 @@ final class LogChanges implements RunningConfiguration.Log {
     /** A failure rejects the configuration change only if the disk reports it in time. A later one is logged. */
     @Override
     public void apply(LoggingConfiguration settings) throws IOException {
-        CompletableFuture<LoggingConfiguration> applied = files.run("Opening the log files", () -> {
-            targets.apply(settings);
-            return settings;
-        });
+        CompletableFuture<LoggingConfiguration> applied =
+                files.run("Opening the log files", FileWork.Wait.SHORT, () -> {
+                    targets.apply(settings);
+                    return settings;
+                });
         if (!applied.isDone()) {
             var unused = applied.whenComplete((result, failure) -> {
                 if (failure != null) {
