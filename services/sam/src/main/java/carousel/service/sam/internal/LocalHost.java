@@ -12,10 +12,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +54,18 @@ final class LocalHost implements Host {
     private final Path java;
 
     /** Where in its file the output of the last instance begins. */
-    private final Map<String, Long> outputBegins = new HashMap<>();
+    private final Map<String, Long> outputBegins = new ConcurrentHashMap<>();
+
+    /** Applications whose output file is being trimmed. */
+    private final Set<String> trimming = ConcurrentHashMap.newKeySet();
+
+    /** A stalled disk must not block the thread that reads heartbeats. This thread exits when it is idle. */
+    private final Executor trimmer =
+            new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+                Thread thread = new Thread(task, "carousel-sam-output");
+                thread.setDaemon(true);
+                return thread;
+            });
 
     /** @param folder made, and closed to others */
     LocalHost(Path folder) throws IOException {
@@ -241,8 +256,16 @@ final class LocalHost implements Host {
 
     @Override
     public void trimOutput(String name) {
-        if (output(name).trim()) {
-            outputBegins.put(name, 0L);
+        if (trimming.add(name)) {
+            trimmer.execute(() -> {
+                try {
+                    if (output(name).trim()) {
+                        outputBegins.put(name, 0L);
+                    }
+                } finally {
+                    trimming.remove(name);
+                }
+            });
         }
     }
 }

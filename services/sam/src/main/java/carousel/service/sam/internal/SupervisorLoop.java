@@ -159,6 +159,10 @@ final class SupervisorLoop implements EventLoop {
                 for (Timer next = timers.peek(); next != null && isDue(next); next = timers.peek()) {
                     next.cancel();
                     run(next.task);
+                    if (selector.isOpen()) {
+                        // If the task was slow, heartbeats that arrived meanwhile count before the next deadline.
+                        selector.selectNow(this::ready);
+                    }
                 }
             }
         } catch (IOException e) {
