@@ -29,9 +29,12 @@ record OutputFile(Path path) {
     /** The last lines behind a place, few enough for a log. */
     List<String> lastLines(long beginBytes) {
         try {
+            // A truncated first line could begin within a secret, which would then not be recognised and masked.
+            boolean isTruncated = sizeBytes() - beginBytes > LAST_BYTES;
             List<String> lines = new String(end(beginBytes, LAST_BYTES), StandardCharsets.UTF_8)
                     .stripTrailing()
                     .lines()
+                    .skip(isTruncated ? 1 : 0)
                     .toList();
             return lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size());
         } catch (IOException e) {

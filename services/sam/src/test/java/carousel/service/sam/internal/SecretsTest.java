@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import carousel.api.sam.Application;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +32,20 @@ class SecretsTest {
         assertEquals(
                 "*** rejected *** 3 times", Secrets.mask("db://me:hunter2@host rejected hunter2 3 times", application));
         assertEquals("Application[name=app, environment=[PASS, RETRIES, URL]]", application.toString());
+    }
+
+    @Test
+    void masksPasswordsInUrlsAndOptions() {
+        Application application = parse(Map.of(
+                "environment.URL", "db://me:first1@host",
+                "command", "program --password=second2 --api-key third3 --port 8080"));
+        assertEquals("*** *** *** at 8080", Secrets.mask("first1 second2 third3 at 8080", application));
+    }
+
+    @Test
+    void truncatedLineOfOutputIsNotReported(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("output.log"), "PASS=" + "secret".repeat(1000) + "\nfailed\n");
+        assertEquals(List.of("failed"), new OutputFile(file).lastLines(0));
     }
 
     @ParameterizedTest
