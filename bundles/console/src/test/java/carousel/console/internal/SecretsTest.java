@@ -20,6 +20,7 @@ class SecretsTest {
             strings = {
                 "totem.key",
                 "maglev.hash_key",
+                "quorum.device.heuristics.exec_bmc",
                 "app.Password",
                 "app.db_pass",
                 "app.token",

@@ -8,9 +8,13 @@ import carousel.api.config.ReloadPlan.LinkChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
-/** What came of a reload, in sentences. Keys and their values of the map are told; secrets are not in it. */
+/** Describes the result of a reload. Scripts log this text, so it omits values that may be secret. */
 final class ReloadReport {
+    private static final Pattern SECRET_KEY = Pattern.compile(
+            "sam\\..*\\.(environment\\..*|command|arguments|java_options|health)|maglev\\.hash_key|.*\\.heuristics\\.exec_.*");
+
     private ReloadReport() {}
 
     static ReloadResult refused(List<ConfigurationProblem> problems) {
@@ -28,11 +32,16 @@ final class ReloadReport {
         if (change.cryptoChanged()) {
             sentences.add("crypto: a new configuration, taken into use in turn with the other nodes");
         }
-        change.keys()
-                .forEach((key, values) ->
-                        sentences.add(key + ": " + (values.before() == null ? "(not set)" : values.before()) + " -> "
-                                + (values.after() == null ? "(not set)" : values.after())));
+        change.keys().forEach((key, values) -> sentences.add(describe(key, values)));
         return new ReloadResult(List.of(), change.notices(), List.copyOf(sentences));
+    }
+
+    static String describe(String key, ReloadPlan.KeyChange values) {
+        if (SECRET_KEY.matcher(key).matches()) {
+            return key + ": " + (values.before() == null ? "set" : values.after() == null ? "removed" : "changed");
+        }
+        return key + ": " + (values.before() == null ? "(not set)" : values.before()) + " -> "
+                + (values.after() == null ? "(not set)" : values.after());
     }
 
     private static String name(NodeConfiguration node) {
