@@ -1,31 +1,53 @@
 package carousel.service.nozzle.internal;
 
 import carousel.api.process.ChildProcesses;
-import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs programs with a timeout. Their output goes through a pipe, so no temporary directory is needed. */
+/**
+ * Runs programs with a timeout. Their output goes to a temporary file: with a pipe, a background process of a script
+ * would die of SIGPIPE after the script has exited.
+ */
 final class MachineCommands implements Commands {
     private static final long TIMEOUT_SECONDS = 30;
-    private static final long POLL_MILLIS = 10;
     private static final int MAX_REPORTED_BYTES = 500;
+    private static final File NULL_DEVICE = new File("/dev/null");
 
     @Override
     public void run(List<String> command) throws IOException {
+        Path output;
+        try {
+            output = Files.createTempFile(Path.of(System.getProperty("java.io.tmpdir")), "carousel-nozzle", null);
+        } catch (IOException e) {
+            // The interface matters more than the text of an error.
+            run(command, NULL_DEVICE);
+            return;
+        }
+        try {
+            run(command, output.toFile());
+        } finally {
+            Files.deleteIfExists(output);
+        }
+    }
+
+    private static void run(List<String> command, File output) throws IOException {
         Process process = ChildProcesses.builder(command)
-                .redirectInput(new File("/dev/null"))
+                .redirectInput(NULL_DEVICE)
+                .redirectOutput(output)
                 .redirectErrorStream(true)
                 .start();
-        try (InputStream pipe = process.getInputStream()) {
-            String output = awaitExit(process, pipe);
+        try {
+            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                throw new IOException("it did not end within " + TIMEOUT_SECONDS + " s");
+            }
             if (process.exitValue() != 0) {
-                throw new IOException(
-                        "status " + process.exitValue() + " " + output.strip().replace('\n', ' '));
+                throw new IOException("status " + process.exitValue() + " " + firstOutput(output.toPath()));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -38,18 +60,11 @@ final class MachineCommands implements Commands {
         }
     }
 
-    /** Returns the start of the output. It polls, because a script's background process may keep the pipe open. */
-    private static String awaitExit(Process process, InputStream pipe) throws IOException, InterruptedException {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-        ByteArrayOutputStream output = new ByteArrayOutputStream();
-        while (System.nanoTime() - deadlineNanos < 0) {
-            boolean hasExited = process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
-            byte[] bytes = pipe.readNBytes(pipe.available());
-            output.write(bytes, 0, Math.min(bytes.length, MAX_REPORTED_BYTES - output.size()));
-            if (hasExited) {
-                return output.toString(StandardCharsets.UTF_8);
-            }
+    private static String firstOutput(Path output) throws IOException {
+        try (InputStream in = Files.newInputStream(output)) {
+            return new String(in.readNBytes(MAX_REPORTED_BYTES), StandardCharsets.UTF_8)
+                    .strip()
+                    .replace('\n', ' ');
         }
-        throw new IOException("it did not end within " + TIMEOUT_SECONDS + " s");
     }
 }
