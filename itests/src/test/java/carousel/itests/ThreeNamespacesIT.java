@@ -113,7 +113,7 @@ class ThreeNamespacesIT {
 
     /**
      * When the links have proved themselves: sooner, the token is lost before the link is given up, as it is with daemons
-     * (docs/operations.md).
+     * (docs/failure-detection.md).
      */
     @Alone
     @Test

@@ -54,7 +54,7 @@ record NodeArguments(
               16   the state folder cannot be used, or a bundle that no node runs without is missing
               17   the file of -l cannot be written
               18   another node or daemon has the state folder, the file of -l, or both the sockets for programs and the address
-              20   the section quorum cannot be used
+              20   the section quorum cannot be used, or the node cannot serve its clients
               21   the ring id cannot be read or stored
               255  another node ended this one
             """;
