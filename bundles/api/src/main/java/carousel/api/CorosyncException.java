@@ -1,23 +1,23 @@
 package carousel.api;
 
-/** A request was refused. The message says in a sentence what was wrong and what was expected. */
+/** Thrown when a request is rejected or fails. {@link #status} gives the reason, and the message gives the details. */
 public class CorosyncException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final CorosyncStatus status;
 
     /**
-     * A refusal.
+     * Creates an exception.
      *
-     * @param status why, as Corosync's number
-     * @param message a sentence with the thing, the value and what was expected
+     * @param status the reason for the failure
+     * @param message a sentence that names the invalid item, its value and the expected value
      */
     public CorosyncException(CorosyncStatus status, String message) {
         super(message);
         this.status = status;
     }
 
-    /** The reason as a Corosync status. */
+    /** Returns the reason for the failure as a Corosync status. */
     public CorosyncStatus status() {
         return status;
     }

@@ -1,39 +1,39 @@
 package carousel.api;
 
 /**
- * Why a request was refused, with Corosync's names and numbers ({@code cs_error_t}; services reference 1.3).
- * Only the ones that a Carousel API can answer are listed.
+ * The reason why a request failed. Names and numbers are those of Corosync's {@code cs_error_t} (services reference
+ * 1.3). Only the statuses that a Carousel API can return are listed.
  */
 public enum CorosyncStatus {
-    /** The node or the bundle behind the call is gone. */
+    /** The node, or the bundle that implements the call, is not running. */
     LIBRARY(2),
-    /** Not now: a synchronisation runs or a queue is full. The same call may succeed later. */
+    /** A synchronisation is in progress or a queue is full. The same call may succeed later. */
     TRY_AGAIN(6),
-    /** An argument is out of its range. */
+    /** An argument is invalid or out of range. */
     INVALID_PARAM(7),
     /** The handle or session was closed. */
     BAD_HANDLE(9),
-    /** Somebody else is at it, or said no. */
+    /** Another party is performing the operation or has vetoed it. */
     BUSY(10),
-    /** Not for the caller to do, for instance writing a key that only the node writes. */
+    /** The caller is not allowed to do this, for example to write a read-only key. */
     ACCESS(11),
-    /** What the call names does not exist, for instance leaving a group that was not joined. */
+    /** The object does not exist, for example the membership of a group that the caller never joined. */
     NOT_EXIST(12),
-    /** A name has more bytes than allowed. */
+    /** A name is longer than allowed. */
     NAME_TOO_LONG(13),
-    /** It exists already, for instance the process in the group that it wants to join. */
+    /** The object already exists, for example because the process has already joined the group. */
     EXIST(14),
-    /** The operation was cut short by a change of membership. */
+    /** A membership change interrupted the operation. */
     INTERRUPT(16),
-    /** There is nothing of that name or number. */
+    /** No object has the given name or number. */
     NAME_NOT_FOUND(17),
-    /** This part of the interface cannot do that. */
+    /** The operation is not supported for this object. */
     NOT_SUPPORTED(19),
-    /** It was tried and did not work. */
+    /** The operation was attempted and failed. */
     FAILED_OPERATION(21),
-    /** It was meant for another state of things, for instance for a ring that is not the present one. */
+    /** The request does not match the current state, for example because it refers to an earlier ring. */
     MESSAGE_ERROR(22),
-    /** It is longer than can be sent. */
+    /** The message is too large to send. */
     TOO_BIG(26);
 
     private final int number;
@@ -42,7 +42,7 @@ public enum CorosyncStatus {
         this.number = number;
     }
 
-    /** The number that Corosync's libraries and tools show for this status. */
+    /** Returns the number that Corosync's libraries and tools use for this status. */
     public int number() {
         return number;
     }

@@ -1,4 +1,4 @@
-/** What every other package of the API needs: the status numbers of Corosync and the exception that carries one. */
+/** Corosync's status codes and the exception that carries them, shared by all packages of the API. */
 @Export
 @NullMarked
 @Version("1.0.0")

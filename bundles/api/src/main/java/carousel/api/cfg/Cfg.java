@@ -6,69 +6,82 @@ import java.util.concurrent.CompletableFuture;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Control of the cluster's nodes (services reference 7, corosync-cfgtool(8)). A service of the cfg bundle; may be used from any
- * thread and never blocks. What depends on a result is run on a thread of the JVM's common pool. Every result fails with a {@link
- * carousel.api.CorosyncException}: LIBRARY when no node runs or it stops meanwhile, TRY_AGAIN when the ring takes no message now.
+ * Administers the nodes of the cluster (services reference 7, corosync-cfgtool(8)). The cfg bundle registers this
+ * service.
+ *
+ * <p>All methods are thread-safe and do not block. Futures that are not complete on return are completed on a thread of
+ * the JVM's common pool. They fail with a {@link carousel.api.CorosyncException}:
+ *
+ * <ul>
+ *   <li>LIBRARY: the node is not running, or stops before the request completes
+ *   <li>TRY_AGAIN: too many requests are already waiting to be sent to the ring
+ * </ul>
  */
 @ProviderType
 public interface Cfg {
-    /** Longest reason of {@link #killNode} in bytes of UTF-8. */
+    /** The maximum length of the reason for {@link #killNode}, in UTF-8 bytes. */
     int MAX_REASON_BYTES = 255;
 
     /**
-     * Every node reads its own corosync.conf again and follows it, each all or nothing ({@code corosync-cfgtool -R}).
+     * Makes every member of the ring reload its own corosync.conf ({@code corosync-cfgtool -R}). Each node applies
+     * either all changes or none.
      *
-     * @return what came of it on this node; how the others fare is in their logs
+     * @return the result on this node; other nodes write their results to their logs. An invalid file does not fail the
+     *     future: check {@link ReloadResult#isApplied}
      */
     CompletableFuture<ReloadResult> reload();
 
     /**
-     * All nodes of the nodelist as this node sees them, in ascending order of their ids, this one included ({@code corosync-cfgtool -n}
-     * and {@code -s}).
+     * Returns this node's view of all nodes in the nodelist, including itself, sorted by node id ({@code
+     * corosync-cfgtool -n} and {@code -s}).
      */
     CompletableFuture<List<NodeState>> nodes();
 
-    /**
-     * A node as this node sees it.
-     *
-     * @param nodeId a node of the nodelist; fails with FAILED_OPERATION otherwise
-     */
+    /** Returns this node's view of one node. Fails with FAILED_OPERATION if the node is not in the nodelist. */
     CompletableFuture<NodeState> node(int nodeId);
 
     /**
-     * The addresses of a node on its links, in the order of the links ({@code corosync-cfgtool -a}).
-     *
-     * @param nodeId a node of the nodelist; fails with NOT_EXIST otherwise
+     * Returns the addresses of a node, sorted by link number ({@code corosync-cfgtool -a}). Fails with NOT_EXIST if the
+     * node is neither in the nodelist nor a known satellite.
      */
     CompletableFuture<List<InetAddress>> addresses(int nodeId);
 
     /**
-     * This node's log files are closed and opened under their names again ({@code corosync-cfgtool -L}). Fails with NOT_EXIST when
-     * nothing writes log files, with FAILED_OPERATION when one cannot be opened.
+     * Closes and reopens this node's log files ({@code corosync-cfgtool -L}). Fails with NOT_EXIST if the service that
+     * writes log files is not running, and with FAILED_OPERATION if a file cannot be opened.
+     *
+     * <p>Unlike the other futures, this one is completed on the thread that writes the log. Dependent actions must not
+     * block.
      */
     CompletableFuture<Void> reopenLogFiles();
 
     /**
-     * A node ends at once with status 255, without leaving the ring ({@code corosync-cfgtool -k}). Done when the request is sent.
+     * Makes a node exit immediately with status 255, without leaving the ring cleanly ({@code corosync-cfgtool -k}).
+     * The future completes when the request is queued for sending, not when the node has exited.
      *
-     * @param nodeId a member of the ring; fails with NOT_EXIST otherwise
-     * @param reason for its log; fails with NAME_TOO_LONG beyond {@link #MAX_REASON_BYTES}
+     * @param nodeId the node to kill; the future fails with NOT_EXIST if it is not a member of the ring
+     * @param reason the text that the node logs; the future fails with NAME_TOO_LONG if it exceeds {@link
+     *     #MAX_REASON_BYTES}
      */
     CompletableFuture<Void> killNode(int nodeId, String reason);
 
     /**
-     * This node leaves the ring and its process ends ({@code corosync-cfgtool -H}). Each registered {@link ShutdownListener} is asked
-     * first, unless the mode says otherwise.
+     * Makes this node leave the ring and exit ({@code corosync-cfgtool -H}). Unless the mode is {@link
+     * ShutdownMode#IMMEDIATE}, every {@link ShutdownListener} votes on the request first. Cancelling the future during
+     * the vote withdraws the request.
      *
-     * @return done when the node is about to leave. Fails with BUSY when a listener said no or did not answer within {@code cfg.shutdown_timeout}
-     *     milliseconds of the configuration map, by default 5000 (then the cause is a {@link java.util.concurrent.TimeoutException});
-     *     with EXIST when another request is under way. Who cancels it while listeners are asked withdraws the request
+     * <p>The vote times out after the number of milliseconds in the cmap key {@code cfg.shutdown_timeout}. The default
+     * is 5000.
+     *
+     * @return a future that completes when the node is about to leave. It fails with EXIST if another vote is in
+     *     progress. In mode {@link ShutdownMode#REQUEST}, it fails with BUSY if a listener vetoes or the vote times
+     *     out; after a timeout, the cause is a {@link java.util.concurrent.TimeoutException}
      */
     CompletableFuture<Void> tryShutdown(ShutdownMode mode);
 
     /**
-     * Asks a listener before this node shuts down, as if it were registered, until the track is closed; at once if others are being
-     * asked.
+     * Adds a shutdown listener until the returned handle is closed. This has the same effect as registering the
+     * listener as a service. If a vote is in progress, the listener takes part in it.
      */
     CfgTrack track(ShutdownListener listener);
 }

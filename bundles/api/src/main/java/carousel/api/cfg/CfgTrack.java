@@ -2,13 +2,16 @@ package carousel.api.cfg;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-/** A listener that is asked before the node shuts down, until it is closed. */
+/** The registration of a {@link ShutdownListener}. Its methods are thread-safe and do not block. */
 @ProviderType
 public interface CfgTrack extends AutoCloseable {
-    /** It is asked no more, and has nothing against the vote that is under way, whatever it said before. */
+    /** Removes the listener. If a vote is in progress, the listener counts as having agreed, even if it vetoed. */
     @Override
     void close();
 
-    /** It is asked no more, but a no that it said holds in the vote that is under way: so ends a program (ipc-wire 8). */
+    /**
+     * Removes the listener, but keeps its veto in a vote that is in progress. This is what happens when a C client
+     * disconnects (ipc-wire 8).
+     */
     void leave();
 }

@@ -1,16 +1,16 @@
 package carousel.api.cfg;
 
 /**
- * A link to a node as this node sees it; of this node itself, one of its own ends.
+ * This node's view of a link to another node. For the local node, it describes the local endpoint of the link.
  *
  * @param linkNumber 0 to 7
- * @param transport {@code udp} or {@code sctp}
- * @param enabled whether it is switched on and a transport carries it
- * @param connected whether the heartbeat says it is up
- * @param dynamicConnected whether it is dynamic and its peer's address is known
- * @param mtuBytes data bytes per packet on it; 65535 of this node itself
- * @param localAddress this node's address on it, in digits
- * @param remoteAddress the other's
+ * @param transport the name of the transport, for example {@code udp} or {@code sctp}
+ * @param enabled whether the link is enabled and its transport is available
+ * @param connected whether the link is up according to its heartbeat
+ * @param dynamicConnected whether the link is dynamic and the peer's address is known
+ * @param mtuBytes the maximum payload of a packet; 65535 for the local node
+ * @param localAddress this node's numeric address on the link
+ * @param remoteAddress the peer's numeric address on the link
  */
 public record NodeLink(
         int linkNumber,

@@ -4,17 +4,20 @@ import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Asked before the node shuts down. Register it as a service; one that is registered while others are asked is asked, too, and one
- * that is unregistered while it is asked has agreed, whatever it said before.
+ * Votes on requests to shut down the node. Register it as a service or pass it to {@link Cfg#track}.
+ *
+ * <p>A listener that is registered during a vote takes part in it. A listener that is unregistered during a vote counts
+ * as having agreed, even if it vetoed.
  */
 @ConsumerType
 public interface ShutdownListener {
     /**
-     * Somebody wants this node to leave.
+     * Decides whether this node may shut down. Called on a thread of the JVM's common pool. If the method throws or its
+     * result fails, the listener counts as having agreed.
      *
-     * @param mode {@link ShutdownMode#REQUEST}, or {@link ShutdownMode#REGARDLESS}: then the answer changes nothing
-     * @return whether it may; called on a thread of the JVM's common pool. Cancelled as a {@link
-     *     java.util.concurrent.CompletableFuture} when the vote is over before it answered
+     * @param mode {@link ShutdownMode#REQUEST}, or {@link ShutdownMode#REGARDLESS} if a veto will be ignored
+     * @return true to agree, false to veto. If the vote ends before the stage completes, its {@link
+     *     java.util.concurrent.CompletableFuture} is cancelled
      */
     CompletionStage<Boolean> shutdownRequested(ShutdownMode mode);
 }

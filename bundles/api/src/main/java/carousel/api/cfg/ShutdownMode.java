@@ -1,12 +1,12 @@
 package carousel.api.cfg;
 
-/** How a node is shut down; numbers as in Corosync. */
+/** Specifies whether listeners can veto a shutdown. */
 public enum ShutdownMode {
-    /** Listeners are asked, and may refuse. */
+    /** Listeners are called and can veto the shutdown. */
     REQUEST(0),
-    /** Listeners are told, and their answers waited for, but not heeded. */
+    /** Listeners are called and the node waits for their responses, but ignores vetoes. */
     REGARDLESS(1),
-    /** Nobody is asked. */
+    /** The node shuts down without calling any listener. */
     IMMEDIATE(2);
 
     private final int number;
@@ -15,7 +15,7 @@ public enum ShutdownMode {
         this.number = number;
     }
 
-    /** Corosync's number. */
+    /** Returns Corosync's number for this mode. */
     public int number() {
         return number;
     }

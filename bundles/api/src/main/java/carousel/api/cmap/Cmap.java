@@ -6,74 +6,86 @@ import java.util.concurrent.CompletableFuture;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A node's maps as programs see them (cmap_overview(3), services reference 5): libcmap's calls. A service of the cmap bundle; may be used
- * from any thread and never blocks. What depends on a result is run on a thread of the JVM's
- * common pool, or on the caller's when the result is there already. Results fail with a {@link
- * carousel.api.CorosyncException}:
+ * Gives applications access to a node's configuration and statistics maps, like libcmap (cmap_overview(3), services
+ * reference 5). The cmap bundle registers this service.
+ *
+ * <p>Setting or deleting a configuration key takes effect immediately on this node. This applies to {@code
+ * totem.token}, {@code totem.interface.0.knet_link_priority}, {@code logging.debug} and every other key that a reload
+ * can change. If the node cannot apply the change, the key keeps its value.
+ *
+ * <p>All methods are thread-safe and do not block. Futures that are not complete on return are completed on a thread of
+ * the JVM's common pool. They fail with a {@link carousel.api.CorosyncException}:
  *
  * <ul>
- *   <li>NAME_TOO_LONG: a key that breaks the rules of {@link Icmap}
- *   <li>NOT_EXIST: no such key
- *   <li>ACCESS: a key that only the node writes
- *   <li>INVALID_PARAM: a value that is too long, of the wrong type, or that the node refuses to run with
- *   <li>NOT_SUPPORTED: what the statistics map cannot do
- *   <li>LIBRARY: no node runs, or it stops meanwhile
+ *   <li>NAME_TOO_LONG: the key violates the naming rules of {@link Icmap}
+ *   <li>NOT_EXIST: the key does not exist
+ *   <li>ACCESS: the key is read-only
+ *   <li>INVALID_PARAM: the value is too long, has the wrong type, or is not a valid setting
+ *   <li>NOT_SUPPORTED: the statistics map does not support the operation
+ *   <li>LIBRARY: the node is not running, or stops before the request completes
  * </ul>
- *
- * A key of the configuration acts at once: {@code totem.token}, {@code totem.interface.0.knet_link_priority}, {@code
- * logging.debug} and whatever else a reload could change. If the node cannot follow, the key stays as it was.
  */
 @ProviderType
 public interface Cmap {
-    /** The value of a key. */
+    /** Returns the value of a key. Fails with NOT_EXIST if the key does not exist. */
     CompletableFuture<CmapValue> get(CmapMap map, String key);
 
-    /** The value of a key; fails with INVALID_PARAM when it has another type. */
+    /** Returns the value of a key. Fails with INVALID_PARAM if the value is not of the given type. */
     CompletableFuture<CmapValue> get(CmapMap map, String key, CmapType type);
 
     /**
-     * Gives a key a value, of whatever type the one before was. In the statistics map, any value of {@code stats.clear.knet},
-     * {@code .totem}, {@code .ipc}, {@code .schedmiss} or {@code .all} sets those counters back to 0.
+     * Sets the value of a key. The new value may have a different type than the old one.
+     *
+     * <p>In the statistics map, only {@code stats.clear.knet}, {@code .totem}, {@code .ipc}, {@code .schedmiss} and
+     * {@code .all} can be set. Any value resets the corresponding counters to 0.
      */
     CompletableFuture<Void> set(CmapMap map, String key, CmapValue value);
 
-    /** Takes a key away. */
+    /** Deletes a key. Fails with NOT_EXIST if the key does not exist. */
     CompletableFuture<Void> delete(CmapMap map, String key);
 
     /**
-     * Adds to a whole number; behind the type's largest comes its smallest. INVALID_PARAM for the other types.
+     * Adds to an integer value, wrapping around at the limits of its type. Fails with INVALID_PARAM if the value is not
+     * an integer.
      *
-     * @param step what to add, may be negative
+     * @param step the amount to add, which may be negative
      */
     CompletableFuture<Void> adjust(CmapMap map, String key, int step);
 
-    /** Adds 1 to a whole number as {@link #adjust} does. */
+    /** Adds 1 to an integer value, as {@link #adjust} does. */
     default CompletableFuture<Void> increment(CmapMap map, String key) {
         return adjust(map, key, 1);
     }
 
-    /** Takes 1 off a whole number as {@link #adjust} does. */
+    /** Subtracts 1 from an integer value, as {@link #adjust} does. */
     default CompletableFuture<Void> decrement(CmapMap map, String key) {
         return adjust(map, key, -1);
     }
 
-    /** The keys that begin with a prefix and their values as they are now, in byte order; all for the empty prefix. */
+    /**
+     * Returns a snapshot of the entries whose keys start with a prefix, sorted by the bytes of the key. The empty
+     * prefix selects all entries.
+     */
     CompletableFuture<NavigableMap<String, CmapValue>> entries(CmapMap map, String prefix);
 
     /**
-     * Follows a key. Counters are looked at every 1.5 seconds.
+     * Watches a key until the returned handle is closed. Counters are polled every 1.5 seconds.
      *
-     * @param kinds which changes are told
+     * @param kinds the kinds of change to report
      * @param listener called on a thread of the JVM's common pool
+     * @throws carousel.api.CorosyncException LIBRARY if the node is not running
      */
     CmapTrack track(CmapMap map, String key, Set<CmapEvent.Kind> kinds, CmapListener listener);
 
     /**
-     * Follows every key that begins with a prefix.
+     * Watches all keys that start with a prefix until the returned handle is closed. For the statistics map, only added
+     * and deleted keys are reported, not changed values.
      *
-     * @param prefix empty for all keys
-     * @param kinds which changes are told; of the statistics map both ADD and DELETE, else NOT_SUPPORTED, and changed values are not told
+     * @param prefix the prefix, or the empty string for all keys
+     * @param kinds the kinds of change to report
      * @param listener called on a thread of the JVM's common pool
+     * @throws carousel.api.CorosyncException LIBRARY if the node is not running; NOT_SUPPORTED for the statistics map
+     *     unless {@code kinds} contains both ADD and DELETE
      */
     CmapTrack trackAll(CmapMap map, String prefix, Set<CmapEvent.Kind> kinds, CmapListener listener);
 }

@@ -3,12 +3,13 @@ package carousel.api.cmap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of one key.
+ * A change to one key.
  *
- * @param kind what happened
- * @param key the key
- * @param newValue null when it was deleted
- * @param oldValue null when it was added; of the statistics map the same as {@code newValue}, as Corosync has it
+ * @param kind the kind of change
+ * @param key the key that changed
+ * @param newValue the new value, or null if the key was deleted
+ * @param oldValue the previous value, or null if the key was added. When a counter changes, this equals {@code
+ *     newValue}, as in Corosync
  */
 public record CmapEvent(
         Kind kind,
@@ -16,13 +17,13 @@ public record CmapEvent(
         @Nullable CmapValue newValue,
         @Nullable CmapValue oldValue) {
 
-    /** What happens to a key; numbers as in {@code cmap.h}. */
+    /** The kind of change to a key. */
     public enum Kind {
-        /** It is gone. */
+        /** The key was deleted. */
         DELETE(1),
-        /** It has another value. */
+        /** The value changed. */
         MODIFY(2),
-        /** It is new. */
+        /** The key was added. */
         ADD(4);
 
         private final int number;
@@ -31,7 +32,7 @@ public record CmapEvent(
             this.number = number;
         }
 
-        /** Corosync's number ({@code CMAP_TRACK_DELETE} and so on). */
+        /** Returns the number in Corosync's {@code cmap.h}, for example {@code CMAP_TRACK_DELETE}. */
         public int number() {
             return number;
         }

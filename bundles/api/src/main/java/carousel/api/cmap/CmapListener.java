@@ -2,10 +2,10 @@ package carousel.api.cmap;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Told of changes of keys, one after another, in their order. */
+/** Receives changes to keys. Calls for one registration are made in order and never run concurrently. */
 @ConsumerType
 @FunctionalInterface
 public interface CmapListener {
-    /** A key was added, changed or deleted. */
+    /** Handles a key that was added, modified or deleted. */
     void changed(CmapEvent event);
 }

@@ -1,10 +1,10 @@
 package carousel.api.cmap;
 
-/** The maps of a node (cmap_initialize_map(3)). */
+/** Selects one of a node's two maps (cmap_initialize_map(3)). */
 public enum CmapMap {
-    /** Configuration and state, which programs may write to as well. */
+    /** Configuration and runtime state. Applications can also write to this map. */
     ICMAP(0),
-    /** Counters, read where they are kept. */
+    /** Statistics. The counters are read from their sources on each request. */
     STATS(1);
 
     private final int number;
@@ -13,7 +13,7 @@ public enum CmapMap {
         this.number = number;
     }
 
-    /** Number of the map in {@code cmap.h}. */
+    /** Returns the number of this map in Corosync's {@code cmap.h}. */
     public int number() {
         return number;
     }

@@ -2,13 +2,14 @@ package carousel.api.cmap;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-/** A listener's place at a map ({@code cmap_track_handle_t}). */
+/** The registration of a {@link CmapListener} ({@code cmap_track_handle_t}). */
 @ProviderType
 public interface CmapTrack extends AutoCloseable {
     /**
-     * No change is handed over from now on; one that was handed over before may still come.
+     * Stops reporting changes. A change that was already dispatched may still reach the listener. This method is
+     * thread-safe and does not block.
      *
-     * @throws carousel.api.CorosyncException BAD_HANDLE when it was closed before
+     * @throws carousel.api.CorosyncException BAD_HANDLE if the handle is already closed
      */
     @Override
     void close();

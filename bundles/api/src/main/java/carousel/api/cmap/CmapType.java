@@ -2,29 +2,29 @@ package carousel.api.cmap;
 
 /** The types of values in the configuration map (cmap_get(3), services reference 5.1). */
 public enum CmapType {
-    /** Signed, one byte. */
+    /** A signed 8-bit integer. */
     INT8(1, "i8", 1, true),
-    /** Unsigned, one byte. */
+    /** An unsigned 8-bit integer. */
     UINT8(2, "u8", 1, false),
-    /** Signed, two bytes. */
+    /** A signed 16-bit integer. */
     INT16(3, "i16", 2, true),
-    /** Unsigned, two bytes. */
+    /** An unsigned 16-bit integer. */
     UINT16(4, "u16", 2, false),
-    /** Signed, four bytes. */
+    /** A signed 32-bit integer. */
     INT32(5, "i32", 4, true),
-    /** Unsigned, four bytes. */
+    /** An unsigned 32-bit integer. */
     UINT32(6, "u32", 4, false),
-    /** Signed, eight bytes. */
+    /** A signed 64-bit integer. */
     INT64(7, "i64", 8, true),
-    /** Unsigned, eight bytes. */
+    /** An unsigned 64-bit integer. */
     UINT64(8, "u64", 8, false),
-    /** IEEE 754, four bytes. */
+    /** A 32-bit IEEE 754 floating-point number. */
     FLOAT(9, "flt", 4, true),
-    /** IEEE 754, eight bytes. */
+    /** A 64-bit IEEE 754 floating-point number. */
     DOUBLE(10, "dbl", 8, true),
-    /** Text; a zero byte ends it in C. */
+    /** A string, which is NUL-terminated in C. */
     STRING(11, "str", 0, false),
-    /** Any bytes. */
+    /** Arbitrary bytes. */
     BINARY(12, "bin", 0, false);
 
     private final int code;
@@ -39,27 +39,27 @@ public enum CmapType {
         this.signed = signed;
     }
 
-    /** Number of the type in {@code cmap.h}. */
+    /** Returns the number of this type in Corosync's {@code cmap.h}. */
     public int code() {
         return code;
     }
 
-    /** Name that {@code corosync-cmapctl} takes and prints. */
+    /** Returns the name that {@code corosync-cmapctl} accepts and prints. */
     public String shortName() {
         return shortName;
     }
 
-    /** Bytes of a value, 0 for the types without a fixed length. */
+    /** Returns the size of a value in bytes, or 0 if the type has no fixed size. */
     public int sizeBytes() {
         return sizeBytes;
     }
 
-    /** Whether values may be negative. */
+    /** Returns whether values can be negative. */
     public boolean isSigned() {
         return signed;
     }
 
-    /** Whether the values are whole numbers. */
+    /** Returns whether this is an integer type. */
     public boolean isInteger() {
         return code <= UINT64.code;
     }

@@ -4,53 +4,70 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/** A value of the configuration map with its type. Two are equal when type and bytes are. */
+/** An immutable, typed value in the configuration map. Two values are equal if their types and bytes are equal. */
 public sealed interface CmapValue {
-    /** The value's type. */
+    /** Returns the type of this value. */
     CmapType type();
 
-    /** A text. */
+    /** Returns a string value. */
     static CmapValue of(String text) {
         return new StringValue(text);
     }
 
-    /** A whole number of four bytes without sign. */
+    /**
+     * Returns an unsigned 32-bit integer value.
+     *
+     * @throws IllegalArgumentException if the number is out of range
+     */
     static CmapValue unsigned32(long number) {
         return new IntegerValue(CmapType.UINT32, number);
     }
 
-    /** A whole number of one byte without sign. */
+    /**
+     * Returns an unsigned 8-bit integer value.
+     *
+     * @throws IllegalArgumentException if the number is out of range
+     */
     static CmapValue unsigned8(int number) {
         return new IntegerValue(CmapType.UINT8, number);
     }
 
-    /** A whole number of two bytes without sign. */
+    /**
+     * Returns an unsigned 16-bit integer value.
+     *
+     * @throws IllegalArgumentException if the number is out of range
+     */
     static CmapValue unsigned16(int number) {
         return new IntegerValue(CmapType.UINT16, number);
     }
 
-    /** A whole number of four bytes. */
+    /** Returns a signed 32-bit integer value. */
     static CmapValue signed32(int number) {
         return new IntegerValue(CmapType.INT32, number);
     }
 
     /**
-     * A whole number of eight bytes without sign.
+     * Returns an unsigned 64-bit integer value.
      *
-     * @param number the 64 bits: the upper half is negative here
+     * @param number the 64 bits; a negative number represents a value of 2<sup>63</sup> or more
      */
     static CmapValue unsigned64(long number) {
         return new IntegerValue(CmapType.UINT64, number);
     }
 
     /**
-     * A whole number.
+     * An integer value.
      *
      * @param type one of the integer types
-     * @param number within the type's range; of {@link CmapType#UINT64} the 64 bits, so that the upper half is negative here
+     * @param number a number in the type's range. For {@link CmapType#UINT64}, a negative number represents a value of
+     *     2<sup>63</sup> or more
      */
     record IntegerValue(CmapType type, long number) implements CmapValue {
-        /** Checks type and range. */
+        /**
+         * Validates the type and the range.
+         *
+         * @throws IllegalArgumentException if the type is not an integer type or the number does not fit it
+         */
         public IntegerValue {
             if (!type.isInteger()) {
                 throw new IllegalArgumentException(type + " is no type of whole numbers");
@@ -62,7 +79,7 @@ public sealed interface CmapValue {
             }
         }
 
-        /** The number in decimal digits. */
+        /** Returns the number in decimal notation. */
         @Override
         public String toString() {
             return type.isSigned() ? Long.toString(number) : Long.toUnsignedString(number);
@@ -70,13 +87,17 @@ public sealed interface CmapValue {
     }
 
     /**
-     * A number with a fraction.
+     * A floating-point value.
      *
      * @param type {@link CmapType#FLOAT} or {@link CmapType#DOUBLE}
-     * @param number the value; of a float widened
+     * @param number the value; a float is widened to a double
      */
     record DecimalValue(CmapType type, double number) implements CmapValue {
-        /** Checks the type. */
+        /**
+         * Validates the type.
+         *
+         * @throws IllegalArgumentException if the type is not a floating-point type
+         */
         public DecimalValue {
             if (type != CmapType.FLOAT && type != CmapType.DOUBLE) {
                 throw new IllegalArgumentException(type + " is no type of numbers with a fraction");
@@ -90,9 +111,9 @@ public sealed interface CmapValue {
     }
 
     /**
-     * A text.
+     * A string value.
      *
-     * @param text without the zero byte that ends it in C
+     * @param text the string, without the terminating NUL of C
      */
     record StringValue(String text) implements CmapValue {
         @Override
@@ -100,7 +121,10 @@ public sealed interface CmapValue {
             return CmapType.STRING;
         }
 
-        /** Written out, like the next: the first call of what Java makes for a record costs a starting node several milliseconds. */
+        /**
+         * Compares the strings. This method and {@link #hashCode} are written explicitly because the first call of a
+         * generated record method adds several milliseconds to the node's startup.
+         */
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof StringValue value && value.text.equals(text);
@@ -117,16 +141,16 @@ public sealed interface CmapValue {
         }
     }
 
-    /** Bytes. */
+    /** A binary value. */
     final class BinaryValue implements CmapValue {
         private final byte[] bytes;
 
-        /** Keeps a copy. */
+        /** Creates a value from a copy of the array. */
         public BinaryValue(byte[] bytes) {
             this.bytes = bytes.clone();
         }
 
-        /** A copy of the bytes. */
+        /** Returns a copy of the bytes. */
         public byte[] bytes() {
             return bytes.clone();
         }
@@ -146,7 +170,7 @@ public sealed interface CmapValue {
             return Arrays.hashCode(bytes);
         }
 
-        /** The bytes as hexadecimal digits. */
+        /** Returns the bytes in hexadecimal notation. */
         @Override
         public String toString() {
             return HexFormat.of().formatHex(bytes);

@@ -8,66 +8,81 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The node's own side of {@link CmapMap#ICMAP}: its bundles publish here what they do, and follow what others write (services
- * reference 5). A service of the cmap bundle; may be called from any thread, and never blocks. Nothing is read-only here, and writing a
- * key of the configuration changes the key alone; programs go through {@link Cmap}.
+ * Gives the node's own bundles direct access to {@link CmapMap#ICMAP}, to publish their state and to watch keys
+ * (services reference 5). Applications use {@link Cmap} instead. Through this interface no key is read-only, and
+ * setting a configuration key changes only the key, not the node's behaviour.
  *
- * <p>The map may be gone and come back, empty but for the configuration: whoever publishes keys holds it by an optional dynamic
- * reference and writes all of them again when it is bound.
+ * <p>The cmap bundle registers this service. All methods are thread-safe and do not block. The service can disappear
+ * and return with only the configuration keys. A bundle that publishes keys should therefore use an optional dynamic
+ * reference and write all its keys again whenever the service is bound.
  *
- * <p>A key has {@value #MIN_KEY_LENGTH} to {@value #MAX_KEY_LENGTH} characters out of {@code a-z A-Z 0-9 . _ - / :}, a value at
- * most {@value #MAX_VALUE_BYTES} bytes (a text in UTF-8). Methods throw {@link carousel.api.CorosyncException}: NAME_TOO_LONG for
- * another key, INVALID_PARAM for a longer value.
+ * <p>A key has {@value #MIN_KEY_LENGTH} to {@value #MAX_KEY_LENGTH} characters from the set {@code a-z A-Z 0-9 . _ - /
+ * :}. A value has at most {@value #MAX_VALUE_BYTES} bytes; strings are measured in UTF-8. Methods throw a {@link
+ * carousel.api.CorosyncException} with NAME_TOO_LONG for an invalid key, and with INVALID_PARAM for a value that is too
+ * long.
  */
 @ProviderType
 public interface Icmap {
-    /** Shortest key. */
+    /** The minimum length of a key in characters. */
     int MIN_KEY_LENGTH = 3;
 
-    /** Longest key. */
+    /** The maximum length of a key in characters. */
     int MAX_KEY_LENGTH = 255;
 
-    /** Longest text or binary value. */
+    /** The maximum size of a string or binary value. */
     int MAX_VALUE_BYTES = 16_384;
 
-    /** The value of a key, null when there is none. Keys of a {@link StatisticsSource} are not seen here. */
+    /** Returns the value of a key, or null if it does not exist. Keys of a {@link StatisticsSource} are not visible. */
     @Nullable
     CmapValue get(String key);
 
-    /** Gives a key a value, of whatever type the one before was. The same value again is no change. */
+    /**
+     * Sets the value of a key. The new value may have a different type than the old one. Setting an equal value does
+     * not notify listeners.
+     */
     void set(String key, CmapValue value);
 
-    /** Gives several keys their values, all or, when one is refused, none; in byte order for who follows. */
+    /**
+     * Sets several keys atomically. If one key or value is invalid, none is set. Listeners receive the changes sorted
+     * by key.
+     */
     void setAll(Map<String, CmapValue> values);
 
     /**
-     * Takes a key away.
+     * Deletes a key.
      *
-     * @return whether it was there
+     * @return whether the key existed
      */
     boolean delete(String key);
 
-    /** Takes away every key that begins with a prefix, which must not be empty. */
+    /**
+     * Deletes all keys that start with a prefix.
+     *
+     * @throws carousel.api.CorosyncException INVALID_PARAM if the prefix is empty
+     */
     void deleteAll(String prefix);
 
-    /** The keys that begin with a prefix and their values as they are now, in byte order; all for the empty prefix. */
+    /**
+     * Returns a snapshot of the entries whose keys start with a prefix, sorted by the bytes of the key. The empty
+     * prefix selects all entries.
+     */
     NavigableMap<String, CmapValue> entries(String prefix);
 
     /**
-     * Follows a key.
+     * Watches a key until the returned handle is closed.
      *
-     * @param kinds which changes are told
-     * @param executor runs the listener; must run tasks one after another in their order and not in {@code execute} itself, as the
-     *     node's loop does
+     * @param kinds the kinds of change to report
+     * @param executor runs the listener. Like the event loop, it must run tasks one at a time, in order, and never
+     *     inside {@code execute}
      */
     CmapTrack track(String key, Set<CmapEvent.Kind> kinds, Executor executor, CmapListener listener);
 
     /**
-     * Follows every key that begins with a prefix.
+     * Watches all keys that start with a prefix until the returned handle is closed.
      *
-     * @param prefix empty for all keys
-     * @param kinds which changes are told
-     * @param executor as for {@link #track}
+     * @param prefix the prefix, or the empty string for all keys
+     * @param kinds the kinds of change to report
+     * @param executor runs the listener, with the same requirements as for {@link #track}
      */
     CmapTrack trackAll(String prefix, Set<CmapEvent.Kind> kinds, Executor executor, CmapListener listener);
 }

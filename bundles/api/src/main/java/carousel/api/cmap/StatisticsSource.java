@@ -5,50 +5,63 @@ import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Counters of a bundle that show in a map and are stored nowhere else: each look at the map reads them. Register it as a service; its keys
- * come and go with it.
+ * Publishes a bundle's counters as keys of a map. The map does not store them; it reads the source on each request.
+ * Register the source as a service. Its keys exist for as long as it is registered. Implementations must be
+ * thread-safe.
  */
 @ConsumerType
 public interface StatisticsSource {
-    /** The map that shows the counters; {@link CmapMap#ICMAP} for those that Corosync keeps there, such as {@code runtime.services.}. */
+    /**
+     * Returns the map that shows the counters. The default is {@link CmapMap#STATS}. Use {@link CmapMap#ICMAP} for
+     * counters that Corosync keeps there, such as {@code runtime.services.}.
+     */
     default CmapMap map() {
         return CmapMap.STATS;
     }
 
-    /** What all its keys begin with, for instance {@code stats.knet.}; no other source's prefix may begin like it. */
+    /**
+     * Returns the common prefix of all keys, for example {@code stats.knet.}. It must not overlap with the prefix of
+     * another source.
+     */
     String prefix();
 
-    /** Last word of the key that clears it: {@code knet} for {@code stats.clear.knet}. Empty when it cannot be cleared. */
+    /**
+     * Returns the last segment of the key that resets the counters, for example {@code knet} for {@code
+     * stats.clear.knet}. The default is the empty string, which means that they cannot be reset.
+     */
     default String clearWord() {
         return "";
     }
 
     /**
-     * All its keys and their values as they are now. Called on any thread but the node's loop.
+     * Returns a snapshot of all keys and their values. Called on any thread except the event loop.
      *
-     * @return with an exception, the map does without
+     * @return the entries; if the stage fails, the map omits this source from its response
      */
     CompletionStage<Map<String, CmapValue>> read();
 
-    /** Whether it tells itself when keys come and go ({@link #follow}); if not, the map looks now and then. */
+    /**
+     * Returns whether this source reports added and deleted keys through {@link #follow}. The default is false, in
+     * which case the map polls the source.
+     */
     default boolean announcesKeys() {
         return false;
     }
 
     /**
-     * Follows its keys: each that comes is told as added, each that goes as deleted, at once and in order; other values are not told. Called by the
-     * map, when {@link #announcesKeys}.
+     * Reports each added or deleted key to the listener, immediately and in order. Changed values are not reported. The
+     * map calls this method only if {@link #announcesKeys} returns true.
      *
-     * @param listener called by any thread, and returns at once
+     * @param listener can be called from any thread and does not block
      */
     default CmapTrack follow(CmapListener listener) {
         throw new UnsupportedOperationException("The keys " + prefix() + " come and go without a word.");
     }
 
     /**
-     * Sets its counters back. Called on any thread but the node's loop.
+     * Resets the counters. Called on any thread except the event loop.
      *
-     * @return done when {@link #read} shows it
+     * @return a stage that completes when {@link #read} reflects the reset
      */
     CompletionStage<Void> clear();
 }

@@ -1,4 +1,4 @@
-/** The configuration map: typed values by key. */
+/** The configuration map (cmap): a node's configuration, state and statistics as typed key-value pairs. */
 @Export
 @NullMarked
 @Version("1.0.0")

@@ -3,29 +3,31 @@ package carousel.api.compression;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * A compression model of knet, found as a service by its model name. When it leaves, messages are sent uncompressed and
- * received packets of the model are dropped and counted. A bundle with a model provides the capability
- * {@code carousel.compression;model=NAME}.
+ * Implements a compression model for knet. Register it as a service; the node looks it up by model name. The bundle
+ * provides the capability {@code carousel.compression;model=NAME}.
+ *
+ * <p>While no provider of a model is registered, messages are sent uncompressed, and received packets that use the
+ * model are dropped and counted.
  */
 @ConsumerType
 public interface CompressionProvider {
-    /** Namespace of the bundle capability. */
+    /** The namespace of the bundle capability. */
     String NAMESPACE = "carousel.compression";
 
-    /** The value of {@code knet_compression_model} in corosync.conf, for instance {@code zlib}. */
+    /** Returns the value of {@code knet_compression_model} that selects this model, for example {@code zlib}. */
     String model();
 
-    /** The number in the knet data header, 1 to 7 (knet-wire 2.3). */
+    /** Returns the model's number in the knet data header, from 1 to 7 (knet-wire 2.3). */
     int modelNumber();
 
     /**
-     * An encoder of this format.
+     * Creates a compressor for this model.
      *
-     * @param level {@code knet_compression_level}; its meaning is the model's
-     * @throws IllegalArgumentException when the model has no such level; the message names the range
+     * @param level the value of {@code knet_compression_level}, whose meaning depends on the model
+     * @throws IllegalArgumentException if the model does not support the level; the message states the valid range
      */
     Compressor newCompressor(int level);
 
-    /** A decoder for streams of any level and any encoder of this format. */
+    /** Creates a decompressor. It must accept the output of any encoder of this format, at any level. */
     Decompressor newDecompressor();
 }

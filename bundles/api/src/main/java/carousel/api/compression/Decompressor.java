@@ -3,18 +3,22 @@ package carousel.api.compression;
 import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Decompresses one message at a time; used by one thread. Never throws, whatever the bytes are. */
+/**
+ * Decompresses one message at a time. An instance is used by a single thread. The input comes from the network, so an
+ * implementation must not throw for any input.
+ */
 @ConsumerType
 public interface Decompressor extends AutoCloseable {
     /**
-     * Decompresses everything between the source's position and limit into the target at its position, and moves the
-     * target's position behind it. The source is left as it was.
+     * Decompresses the remaining bytes of the source. Writes the result at the target's position and advances that
+     * position. The source is not modified.
      *
-     * @return whether the stream was whole and its result fitted; if not, the target's position is unchanged
+     * @return whether the input is valid and complete, and the result fits into the target. If not, the target's
+     *     position is unchanged
      */
     boolean decompress(ByteBuffer source, ByteBuffer target);
 
-    /** Frees working memory. */
+    /** Releases the working memory. */
     @Override
     void close();
 }

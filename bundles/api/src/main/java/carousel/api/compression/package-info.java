@@ -1,4 +1,4 @@
-/** SPI for compression models. */
+/** The service provider interface for compression models. */
 @Export
 @NullMarked
 @Version("1.0.0")

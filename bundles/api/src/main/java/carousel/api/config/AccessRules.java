@@ -4,19 +4,19 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Who besides root may use the node through its sockets: the {@code uidgid} sections of the file and of {@code uidgid.d}
- * (config reference 4.8).
+ * The users and groups, in addition to root, that may connect to the node's IPC sockets. They come from the {@code
+ * uidgid} sections in corosync.conf and in {@code uidgid.d} (config reference 4.8).
  *
- * @param userIds users by number, unsigned 32-bit
- * @param groupIds groups by number, unsigned 32-bit
+ * @param userIds the numeric user ids, unsigned 32-bit
+ * @param groupIds the numeric group ids, unsigned 32-bit
  */
 public record AccessRules(SortedSet<Long> userIds, SortedSet<Long> groupIds) {
-    /** Nobody but root. */
+    /** Returns rules that allow only the root user and the root group. */
     public static AccessRules rootOnly() {
         return new AccessRules(new TreeSet<>(), new TreeSet<>());
     }
 
-    /** Whether a program of this user and group is let in. */
+    /** Returns whether a client with this user id and group id may connect. One match is sufficient. */
     public boolean allows(long userId, long groupId) {
         return userId == 0 || groupId == 0 || userIds.contains(userId) || groupIds.contains(groupId);
     }

@@ -4,27 +4,30 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/** An address as Corosync prints it, by inet_ntop(3); Java does not shorten IPv6 (RFC 5952). */
+/**
+ * Formats addresses as Corosync does with inet_ntop(3). Java's own format does not shorten IPv6 addresses as RFC 5952
+ * specifies.
+ */
 public final class AddressText {
     private AddressText() {}
 
     /**
-     * The interface of a link-local address as the configuration names it: {@code eth0} of {@code fe80::1%eth0}. An address keeps it as
-     * its host name, because the interface may not be there yet.
+     * Returns the interface that the configuration specifies for a link-local address, for example {@code eth0} for
+     * {@code fe80::1%eth0}. The interface is stored in the address's host name, because it may not exist yet.
      *
-     * @return a name or a number; empty when the configuration names none, and for other addresses
+     * @return the interface name or index; empty if none is configured or the address is not IPv6 link-local
      */
     public static String interfaceOf(InetAddress address) {
         if (!address.isLinkLocalAddress() || !(address instanceof Inet6Address)) {
             return "";
         }
-        // asks no name server for the host name, as the address itself would
+        // unlike InetAddress.getHostName, this does no reverse DNS lookup
         String text = new InetSocketAddress(address, 0).getHostString();
         int percent = text.indexOf('%');
         return percent < 0 || text.equals(address.getHostAddress()) ? "" : text.substring(percent + 1);
     }
 
-    /** The address in digits, without scope. */
+    /** Returns the numeric form of an address, without the scope. */
     public static String of(InetAddress address) {
         if (!(address instanceof Inet6Address)) {
             return address.getHostAddress();

@@ -7,27 +7,32 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A configuration that a running node is to change to, as it was when it was read: whatever becomes of the file, this stays. It may have
- * host names, which are looked up beside the node's loop. For one thread at a time.
+ * A new configuration for a running node, whose host names may not be resolved yet. It is a snapshot, so later changes
+ * to the file do not affect it. The names are resolved outside the event loop. Not thread-safe.
  */
 @ProviderType
 public interface ConfigurationDraft {
-    /** What packets are to be sealed with, which no host name has a say in; null for clear traffic, and when it cannot be used. */
+    /**
+     * Returns the encryption settings, which do not depend on host names. Returns null if traffic is to be unencrypted
+     * or the settings cannot be used.
+     */
     @Nullable
     CryptoSettings crypto();
 
     /**
-     * Works out what to change. Asks no name server.
+     * Computes the changes to apply, without resolving host names.
      *
-     * @param running what the node runs with now
-     * @return empty while host names are missing, for {@link #lookUpNames}
-     * @throws ConfigurationException with every problem found, also what a running node may not change
+     * @param running the running configuration
+     * @return the changes, or empty if names are unresolved; in that case, call {@link #lookUpNames} and try again
+     * @throws ConfigurationException with all problems found, including changes that are not allowed at run time
      */
     Optional<ReloadPlan> plan(ClusterConfiguration running) throws ConfigurationException;
 
     /**
-     * Looks up the host names that the last plan lacked, as the system knows them now, all at once and on other threads. Returns at once;
-     * the draft is not to be used until the result is there. A name whose server does not answer within 20 s counts as unknown.
+     * Resolves the host names that the last call of {@link #plan} lacked. The lookups run concurrently on other threads
+     * and return the system's current results. A name that is not resolved within 20 seconds counts as unknown.
+     *
+     * <p>This method does not block. Do not use the draft until the future has completed.
      */
     CompletableFuture<Void> lookUpNames();
 }

@@ -3,7 +3,7 @@ package carousel.api.config;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The configuration cannot be used. Nothing of it was applied. */
+/** Thrown when a configuration cannot be used. No part of it has been applied. */
 public class ConfigurationException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -11,25 +11,25 @@ public class ConfigurationException extends Exception {
 
     private final boolean awaitingProvider;
 
-    @SuppressWarnings("serial") // an immutable list of a serializable record
+    @SuppressWarnings("serial") // the list is immutable and its elements are serializable
     private final List<ConfigurationProblem> problems;
 
     /**
-     * A refusal with every problem found.
+     * Creates an exception that lists all problems found.
      *
-     * @param exitStatus what a daemon would end with: 7 for logging, 8 for all else (config reference 3)
-     * @param problems at least one
+     * @param exitStatus Corosync's exit status: 7 for a logging problem, otherwise 8 (config reference 3)
+     * @param problems at least one problem
      */
     public ConfigurationException(int exitStatus, List<ConfigurationProblem> problems) {
         this(exitStatus, problems, false);
     }
 
     /**
-     * A refusal with every problem found.
+     * Creates an exception that lists all problems found.
      *
-     * @param exitStatus as above
-     * @param problems at least one
-     * @param awaitingProvider as {@link #isAwaitingProvider}
+     * @param exitStatus Corosync's exit status: 7 for a logging problem, otherwise 8 (config reference 3)
+     * @param problems at least one problem
+     * @param awaitingProvider see {@link #isAwaitingProvider}
      */
     public ConfigurationException(int exitStatus, List<ConfigurationProblem> problems, boolean awaitingProvider) {
         super(problems.stream().map(ConfigurationProblem::toString).collect(Collectors.joining("\n")));
@@ -39,19 +39,19 @@ public class ConfigurationException extends Exception {
     }
 
     /**
-     * Whether nothing is wrong but that no bundle offers what is asked for, for instance a transport: the same file will do when one
-     * has come.
+     * Returns whether the only problem is a missing provider, for example of a transport. The same file is valid once a
+     * bundle with that provider has started.
      */
     public boolean isAwaitingProvider() {
         return awaitingProvider;
     }
 
-    /** What a daemon ends with. */
+    /** Returns the status with which Corosync would exit. */
     public int exitStatus() {
         return exitStatus;
     }
 
-    /** Everything that is wrong, in the order of the file. */
+    /** Returns all problems, in the order of the file. */
     public List<ConfigurationProblem> problems() {
         return problems;
     }

@@ -3,34 +3,34 @@ package carousel.api.config;
 import java.io.Serializable;
 
 /**
- * One thing wrong with the configuration, in Corosync's words.
+ * One error in the configuration, in Corosync's wording.
  *
- * @param file the file's path as it was given
- * @param line the line's number from 1, or 0 when the problem is not one line's
- * @param text Corosync's text, without prefix
- * @param prefix Corosync's prefix, for instance {@code parse error in config: }; empty when the line gives it
- * @param speaker whose line it is in the log
+ * @param file the path of the file, as it was specified
+ * @param line the line number, starting at 1, or 0 if the problem does not belong to one line
+ * @param text Corosync's message, without the prefix
+ * @param prefix Corosync's prefix, for example {@code parse error in config: }; empty if there is a line number
+ * @param speaker the subsystem that logs the problem
  */
 public record ConfigurationProblem(String file, int line, String text, String prefix, Speaker speaker)
         implements Serializable {
     private static final long serialVersionUID = 1L;
 
-    /** Subsystems that refuse a configuration. */
+    /** The log subsystem that reports a problem. */
     public enum Speaker {
-        /** Who reads the file; with priority error. */
+        /** The configuration reader. It logs with priority error. */
         MAIN,
-        /** The choice of a quorum provider; with priority crit. */
+        /** The selection of the quorum provider. It logs with priority crit. */
         QUORUM,
-        /** Who loads the services; with priority error. */
+        /** The service loader. It logs with priority error. */
         SERV
     }
 
-    /** A problem of who reads the file. */
+    /** Creates a problem that {@link Speaker#MAIN} reports. */
     public ConfigurationProblem(String file, int line, String text, String prefix) {
         this(file, line, text, prefix, Speaker.MAIN);
     }
 
-    /** As Corosync prints it: {@code parser error: FILE:LINE: TEXT}, or prefix and text. */
+    /** Returns Corosync's format: {@code parser error: FILE:LINE: TEXT}, or the prefix followed by the text. */
     @Override
     public String toString() {
         return line > 0 ? "parser error: " + file + ":" + line + ": " + text : prefix + text;

@@ -6,71 +6,76 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Reads corosync.conf. A service of the config bundle; may be called from any thread. What does not return a {@link ConfigurationDraft}
- * blocks while host names are looked up.
+ * Reads and validates corosync.conf. The config bundle registers this service.
+ *
+ * <p>All methods are thread-safe. They read files on the calling thread. Except for the methods that return a {@link
+ * ConfigurationDraft}, they also block while host names are resolved.
  */
 @ProviderType
 public interface ConfigurationReader {
     /**
-     * Reads and checks a file; nothing is opened but the file, its {@code uidgid.d}, and the key file when crypto is on.
+     * Reads and validates a file. This opens only the file, its {@code uidgid.d} directory and, if encryption is
+     * enabled, the key file.
      *
-     * @param hostName the name to find the local node by, as {@code uname -n} would say; null to ask the system
-     * @throws ConfigurationException with every problem found
+     * @param hostName the name that identifies the local node, as {@code uname -n} prints it, or null to query the
+     *     system
+     * @throws ConfigurationException with all problems found
      */
     ClusterConfiguration read(Path file, @Nullable String hostName) throws ConfigurationException;
 
     /**
-     * Reads and checks a file as {@code corosync -t} does: as {@link #read}, but without what only a start finds ({@code
-     * system.priority}, the section {@code quorum}).
+     * Reads and validates a file as {@code corosync -t} does. Unlike {@link #read}, this skips the checks that Corosync
+     * makes only at startup: {@code system.priority} and the section {@code quorum}.
      *
      * @param hostName as for {@link #read}
-     * @throws ConfigurationException with every problem found
+     * @throws ConfigurationException with all problems found
      */
     ClusterConfiguration check(Path file, @Nullable String hostName) throws ConfigurationException;
 
     /**
-     * Reads the file of a running node again and works out what to change ({@code corosync-cfgtool -R}, config reference 9).
-     * Changes nothing itself.
+     * Rereads the file of a running node and computes the changes for a reload, without applying them ({@code
+     * corosync-cfgtool -R}, config reference 9).
      *
-     * @param running what the node runs with
+     * @param running the running configuration
      * @param hostName as for {@link #read}
-     * @throws ConfigurationException with every problem found, also what a running node may not change (the address or the
-     *     transport of a link in use); everything then stays as it is
+     * @throws ConfigurationException with all problems found, including changes that are not allowed at run time, such
+     *     as a new address or transport for a link in use
      */
     ReloadPlan reread(ClusterConfiguration running, @Nullable String hostName) throws ConfigurationException;
 
     /**
-     * Reads the file of a running node again, as {@link #reread} does, without waiting for a name server. What is wrong with the file
-     * is told by the draft.
+     * Rereads the file of a running node like {@link #reread}, but does not resolve host names. Errors in the file are
+     * reported later, by {@link ConfigurationDraft#plan}.
      *
-     * @param running what the node runs with
+     * @param running the running configuration
      * @param hostName as for {@link #read}
-     * @throws ConfigurationException when nobody reads files now
+     * @throws ConfigurationException if the config bundle is not running
      */
     ConfigurationDraft draft(ClusterConfiguration running, @Nullable String hostName) throws ConfigurationException;
 
     /**
-     * Works out what a running node changes to follow one key of its configuration map, whatever its file says now. The running
-     * configuration's other keys, their host names' addresses, and how it seals packets, stay. Changes nothing itself.
+     * Computes the changes that result from setting one cmap key on a running node, without applying them. The file's
+     * current content is ignored. All other keys, the addresses of their host names and the encryption settings stay
+     * the same.
      *
-     * @param running what the node runs with
+     * @param running the running configuration
      * @param hostName as for {@link #read}
-     * @param key a key of the map that the file could have, for instance {@code totem.token}
-     * @param value its new value; null when it is taken away. A number may come in any type, as long as it is in the range of
-     *     the key's own
-     * @throws ConfigurationException with every problem found
+     * @param key a key that is valid in corosync.conf, for example {@code totem.token}
+     * @param value the new value, or null to remove the key. A number may have any type if it is within the range of
+     *     the key's own type
+     * @throws ConfigurationException with all problems found
      */
     ReloadPlan change(ClusterConfiguration running, @Nullable String hostName, String key, @Nullable CmapValue value)
             throws ConfigurationException;
 
     /**
-     * As {@link #change}, without waiting for a name server.
+     * Prepares the change of one key like {@link #change}, but does not resolve host names.
      *
-     * @param running what the node runs with
+     * @param running the running configuration
      * @param hostName as for {@link #read}
      * @param key as for {@link #change}
      * @param value as for {@link #change}
-     * @throws ConfigurationException when nobody checks keys now
+     * @throws ConfigurationException if the config bundle is not running
      */
     ConfigurationDraft draft(
             ClusterConfiguration running, @Nullable String hostName, String key, @Nullable CmapValue value)

@@ -1,10 +1,13 @@
 package carousel.api.config;
 
-/** Priorities of log lines, by their words in {@code syslog_priority} and {@code logfile_priority}; the ordinal is syslog's number. */
+/**
+ * The log priorities, named as in {@code syslog_priority} and {@code logfile_priority}. The ordinal is the syslog
+ * level.
+ */
 public enum LogPriority {
     /** The system is unusable. */
     EMERG,
-    /** Somebody must act at once. */
+    /** Immediate action is required. */
     ALERT,
     /** A critical condition. */
     CRIT,
@@ -12,10 +15,10 @@ public enum LogPriority {
     ERR,
     /** A warning. */
     WARNING,
-    /** Normal, but worth to know. */
+    /** A normal but significant event. */
     NOTICE,
-    /** For information. */
+    /** An informational message. */
     INFO,
-    /** For those who look for a fault. */
+    /** A message for debugging. */
     DEBUG
 }

@@ -4,17 +4,18 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the lines of one subsystem go, or those of all without settings of their own (corosync.conf(5), section {@code logging};
- * config reference 4.6).
+ * The log destinations and levels of one subsystem, or the common settings for all subsystems (section {@code logging}
+ * in corosync.conf(5); config reference 4.6).
  *
  * @param toStandardError {@code to_stderr}, default yes
  * @param toSyslog {@code to_syslog}, default yes
  * @param toLogFile {@code to_logfile}, default no
- * @param logFile the file ({@code logging.logfile}), null when not set
- * @param logFilePriority the least urgent line that goes to file and standard error, {@code logfile_priority}, default info
- * @param syslogFacility {@code syslog_facility} by its number in syslog(3), 0 to 23, default 3 (daemon)
- * @param syslogPriority the least urgent line that goes to syslog, {@code syslog_priority}, default info
- * @param debug whether debug and trace lines pass in spite of the priorities, {@code debug}
+ * @param logFile {@code logging.logfile}, or null if not set
+ * @param logFilePriority {@code logfile_priority}, the lowest priority that is written to the file and to standard
+ *     error; default info
+ * @param syslogFacility {@code syslog_facility} as its number in syslog(3), 0 to 23; default 3 (daemon)
+ * @param syslogPriority {@code syslog_priority}, the lowest priority that is sent to syslog; default info
+ * @param debug {@code debug}, which enables debug or trace messages regardless of the priorities
  */
 public record LogSettings(
         boolean toStandardError,
@@ -26,17 +27,17 @@ public record LogSettings(
         LogPriority syslogPriority,
         Debug debug) {
 
-    /** What passes beyond the priorities. */
+    /** The messages that are logged regardless of the configured priorities. */
     public enum Debug {
-        /** Nothing. */
+        /** No additional messages. */
         OFF,
-        /** Debug lines. */
+        /** Debug messages. */
         ON,
-        /** Debug and trace lines. */
+        /** Debug and trace messages. */
         TRACE
     }
 
-    /** Corosync's defaults. */
+    /** Returns Corosync's defaults. */
     public static LogSettings defaults() {
         return new LogSettings(true, true, false, null, LogPriority.INFO, 3, LogPriority.INFO, Debug.OFF);
     }

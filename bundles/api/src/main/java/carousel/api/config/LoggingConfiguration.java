@@ -4,15 +4,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The section {@code logging} (config reference 4.6, logging reference).
+ * The section {@code logging} of corosync.conf (config reference 4.6, logging reference).
  *
  * @param timestamp {@code timestamp}, default hires
- * @param fileLine whether file and line of the source stand in a log line (the key in lower case), default off
+ * @param fileLine the key "fileline": whether log lines include the source file and line; default off
  * @param functionName {@code function_name}, default off
- * @param blackbox {@code blackbox}: whether the flight recorder records, default on
- * @param common settings of every subsystem without its own
- * @param subsystems settings by name of the subsystem ({@code TOTEM}, {@code KNET}, ...), what a {@code logger_subsys} leaves
- *     open filled in from {@code common}
+ * @param blackbox {@code blackbox}: whether the flight recorder is enabled; default on
+ * @param common the settings of all subsystems that have no {@code logger_subsys} section
+ * @param subsystems the settings by subsystem name, such as {@code TOTEM} or {@code KNET}. Keys that a {@code
+ *     logger_subsys} section omits are inherited from {@code common}
  */
 public record LoggingConfiguration(
         Timestamp timestamp,
@@ -22,22 +22,22 @@ public record LoggingConfiguration(
         LogSettings common,
         SortedMap<String, LogSettings> subsystems) {
 
-    /** The time before a line. */
+    /** The precision of the timestamp at the start of a log line. */
     public enum Timestamp {
-        /** None. */
+        /** No timestamp. */
         OFF,
-        /** To the second. */
+        /** Seconds. */
         ON,
-        /** To the millisecond. */
+        /** Milliseconds. */
         HIRES
     }
 
-    /** Corosync's defaults. */
+    /** Returns Corosync's defaults. */
     public static LoggingConfiguration defaults() {
         return new LoggingConfiguration(Timestamp.HIRES, false, false, true, LogSettings.defaults(), new TreeMap<>());
     }
 
-    /** The settings that hold for a subsystem. */
+    /** Returns the effective settings of a subsystem. */
     public LogSettings of(String subsystem) {
         return subsystems.getOrDefault(subsystem, common);
     }

@@ -6,22 +6,22 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The section {@code quorum} (votequorum(5), config reference 4.4), as the file has it: what follows from it, votequorum works
- * out. Votes are unsigned 32-bit numbers.
+ * The section {@code quorum} of corosync.conf (votequorum(5), config reference 4.4). These are the configured values;
+ * votequorum derives the effective ones. Votes are unsigned 32-bit numbers.
  *
  * @param provider {@code provider}
- * @param expectedVotes {@code expected_votes}, null when the nodelist's votes count
- * @param votes {@code votes} of this node, used without a nodelist, default 1
- * @param nodeVotes {@code quorum_votes} by node id, 1 where not set
+ * @param expectedVotes {@code expected_votes}, or null to use the votes in the nodelist
+ * @param votes {@code votes}, this node's votes if there is no nodelist; default 1
+ * @param nodeVotes {@code quorum_votes} by node id; default 1
  * @param twoNode {@code two_node}
- * @param waitForAll {@code wait_for_all}, null when it follows {@code two_node}
+ * @param waitForAll {@code wait_for_all}, or null to use the value of {@code two_node}
  * @param autoTieBreaker {@code auto_tie_breaker}
  * @param tieBreakerNode {@code auto_tie_breaker_node}
  * @param lastManStanding {@code last_man_standing}
  * @param lastManStandingWindowMillis {@code last_man_standing_window}, default 10000
  * @param allowDownscale {@code allow_downscale}
  * @param expectedVotesTracking {@code expected_votes_tracking}
- * @param device {@code quorum.device}, null when its {@code model} is not set
+ * @param device {@code quorum.device}, or null if its {@code model} is not set
  */
 public record QuorumConfiguration(
         Provider provider,
@@ -38,42 +38,43 @@ public record QuorumConfiguration(
         boolean expectedVotesTracking,
         @Nullable Device device) {
 
-    /** Who decides on quorum. */
+    /** The algorithm that decides quorum. */
     public enum Provider {
-        /** Nobody; every node may go on. */
+        /** No provider. Every node is quorate. */
         NONE,
-        /** Votes: {@code corosync_votequorum}. */
+        /** Vote counting: {@code corosync_votequorum}. */
         VOTEQUORUM,
-        /** The older algorithm: {@code corosync_ykd}. */
+        /** The older YKD algorithm: {@code corosync_ykd}. */
         YKD
     }
 
     /**
-     * The node whose side of an even split goes on.
+     * Selects the node whose partition stays quorate after an even split.
      *
-     * @param choice how it is found
-     * @param nodeIds of a list, in its order; the first one present decides
+     * @param choice how the node is selected
+     * @param nodeIds the candidates for {@link Choice#LIST}, in order; the first one that is present decides
      */
     public record TieBreakerNode(Choice choice, List<Integer> nodeIds) {
-        /** How the node is found. */
+        /** How the tie-breaker node is selected. */
         public enum Choice {
-            /** The lowest id (default). */
+            /** The node with the lowest id. This is the default. */
             LOWEST,
-            /** The highest id. */
+            /** The node with the highest id. */
             HIGHEST,
-            /** From a list. */
+            /** A node from a configured list. */
             LIST
         }
     }
 
     /**
-     * The quorum device (corosync-qdevice(8), config reference 4.5); {@code net.*} and {@code heuristics.*} are the device's own.
+     * The settings of the quorum device (corosync-qdevice(8), config reference 4.5). The keys {@code net.*} and {@code
+     * heuristics.*} are read only by the device itself.
      *
      * @param model {@code model}
-     * @param votes {@code votes}, null when it follows from the nodes' votes
-     * @param timeoutMillis within which it must ask again, {@code timeout}, default 10000
-     * @param syncTimeoutMillis how long synchronisation waits for it, {@code sync_timeout}, default 30000
-     * @param masterWins {@code master_wins}, null when the device decides
+     * @param votes {@code votes}, or null to derive them from the nodes' votes
+     * @param timeoutMillis {@code timeout}, the maximum time between two polls by the device; default 10000
+     * @param syncTimeoutMillis {@code sync_timeout}, how long a synchronisation waits for the device; default 30000
+     * @param masterWins {@code master_wins}, or null to let the device decide
      */
     public record Device(
             String model,
@@ -82,7 +83,7 @@ public record QuorumConfiguration(
             long syncTimeoutMillis,
             @Nullable Boolean masterWins) {}
 
-    /** No quorum section. */
+    /** Returns the settings that apply if the file has no {@code quorum} section. */
     public static QuorumConfiguration none() {
         return new QuorumConfiguration(
                 Provider.NONE,

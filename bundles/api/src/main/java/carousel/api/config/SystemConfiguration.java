@@ -1,13 +1,13 @@
 package carousel.api.config;
 
 /**
- * The section {@code system}; none of it changes while the node runs (config reference 4.7). The state directory is {@link
- * ClusterConfiguration#stateDirectory}.
+ * The section {@code system} of corosync.conf (config reference 4.7). These settings cannot change at run time. For the
+ * state directory, see {@link ClusterConfiguration#stateDirectory}.
  *
  * @param ipcType {@code qb_ipc_type}, default native
  * @param roundRobinScheduling {@code sched_rr}, default yes
- * @param priority {@code priority}, used only without round robin scheduling: a nice value as of nice(1), lower is more urgent, or
- *     {@link #MAX_PRIORITY} (default), or {@link #MIN_PRIORITY}
+ * @param priority {@code priority}, used only without round-robin scheduling. It is {@link #MAX_PRIORITY} (the
+ *     default), {@link #MIN_PRIORITY} or a nice(1) value, where lower values mean higher priority
  * @param moveToRootCgroup {@code move_to_root_cgroup}, default auto
  * @param allowKnetHandleFallback {@code allow_knet_handle_fallback}, default no
  */
@@ -18,15 +18,15 @@ public record SystemConfiguration(
         MoveToRootCgroup moveToRootCgroup,
         boolean allowKnetHandleFallback) {
 
-    /** The word {@code max}: the lowest nice value there is. */
+    /** Represents the setting {@code max}, which selects the lowest nice value. */
     public static final int MAX_PRIORITY = Integer.MIN_VALUE;
 
-    /** The word {@code min}: the highest nice value. */
+    /** Represents the setting {@code min}, which selects the highest nice value. */
     public static final int MIN_PRIORITY = Integer.MAX_VALUE;
 
-    /** How client programs are connected. */
+    /** The IPC mechanism for local clients. */
     public enum IpcType {
-        /** What the system does best: shared memory on Linux. */
+        /** The platform's default, which is shared memory on Linux. */
         NATIVE,
         /** Shared memory. */
         SHM,
@@ -34,17 +34,17 @@ public record SystemConfiguration(
         SOCKET
     }
 
-    /** Whether the process leaves its control group for the root one. */
+    /** Specifies when the process moves to the root control group. */
     public enum MoveToRootCgroup {
         /** Always. */
         YES,
         /** Never. */
         NO,
-        /** When real-time scheduling is not to be had otherwise. */
+        /** Only if real-time scheduling is not available otherwise. */
         AUTO
     }
 
-    /** Corosync's defaults. */
+    /** Returns Corosync's defaults. */
     public static SystemConfiguration defaults() {
         return new SystemConfiguration(IpcType.NATIVE, true, MAX_PRIORITY, MoveToRootCgroup.AUTO, false);
     }

@@ -3,25 +3,25 @@ package carousel.api.cpg;
 import java.util.List;
 
 /**
- * The members of a group after a change, and what changed (services reference 2.4).
+ * A change in the membership of a process group (services reference 2.4).
  *
- * @param group the group's name
- * @param members all members now, ascending
- * @param left who left, with the reason
- * @param joined who joined, with the reason
+ * @param group the name of the group
+ * @param members all members after the change, in ascending order
+ * @param left the members that left, each with the reason
+ * @param joined the members that joined, each with the reason
  */
 public record GroupChange(String group, List<GroupMember> members, List<Changed> left, List<Changed> joined) {
-    /** Why a member came or went; numbers as in Corosync. */
+    /** The reason why a member joined or left. */
     public enum Reason {
-        /** It joined. */
+        /** The member joined the group. */
         JOIN(1),
-        /** It left. */
+        /** The member left the group. */
         LEAVE(2),
-        /** Its node left the ring. */
+        /** The member's node left the ring. */
         NODEDOWN(3),
-        /** Its node came into the ring with it. */
+        /** The member's node joined the ring, and the process was already in the group. */
         NODEUP(4),
-        /** Its process ended without leaving. */
+        /** The member's process exited without leaving the group. */
         PROCDOWN(5);
 
         private final int number;
@@ -30,17 +30,17 @@ public record GroupChange(String group, List<GroupMember> members, List<Changed>
             this.number = number;
         }
 
-        /** Corosync's number. */
+        /** Returns Corosync's number for this reason. */
         public int number() {
             return number;
         }
     }
 
     /**
-     * One change.
+     * A member that joined or left.
      *
-     * @param member who
-     * @param reason why
+     * @param member the member
+     * @param reason why it joined or left
      */
     public record Changed(GroupMember member, Reason reason) {}
 }

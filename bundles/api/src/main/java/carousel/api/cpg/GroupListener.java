@@ -5,38 +5,54 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** A member's eyes. Called one call at a time, in the same order on every member of the group. */
+/**
+ * Receives the messages and membership changes of a process group. All members in the same partition see them in the
+ * same order.
+ *
+ * <p>The callbacks of one session never run concurrently. They run on the threads that the {@link JoinRequest} selects.
+ * An exception from a callback is logged and does not end the session.
+ */
 @ConsumerType
 public interface GroupListener {
     /**
-     * A message to the group, also the member's own.
+     * Handles a message that was sent to the group. A member also receives its own messages.
      *
-     * @param sender who sent it
-     * @param message its bytes between position and limit, read-only, the listener's to keep, but for one that is called {@link JoinRequest#onLoop
-     *     on the loop}
+     * @param sender the member that sent the message
+     * @param message the read-only payload, between position and limit. The listener may keep the buffer, unless it
+     *     runs {@linkplain JoinRequest#onLoop on the event loop}
      */
     void delivered(GroupMember sender, ByteBuffer message);
 
     /**
-     * The group's membership changed; the first call is the listener's own join. When the node stops, every member, the
-     * listener's own too, is told as left by NODEDOWN; with the next node it begins again with the own join.
+     * Handles a change in the group's membership. The first call reports this member's own join.
+     *
+     * <p>When the local node stops, all members, including this one, are reported as having left with the reason
+     * NODEDOWN. When a node starts again, the first call again reports this member's own join.
      */
     default void membershipChanged(GroupChange change) {}
 
-    /** The ring changed; told after the group changes that it caused. */
+    /** Handles a new ring. Called after the group membership changes that the new ring caused. */
     default void ringChanged(RingId ring, List<Integer> members) {}
 
-    /** {@link CpgSession#offer} refused a message before and may take one now. */
+    /** Signals that {@link CpgSession#offer} may accept a message again after it rejected one. */
     default void sendQueueAvailable() {}
 
     /**
-     * The session is over without having been closed. Either the cpg bundle stopped; or the listener fell behind by more than a
-     * quarter of the Java heap, or further behind than all others of a node whose listeners together are three eighths of the heap
-     * behind, or the unfinished long messages of its group do not fit into three eighths of the heap: then it lost what waited for it
-     * and leaves the group. No call follows. A listener whose executor refuses work leaves its group too, but cannot be told; one
-     * on the whiteboard is told nothing after it is unregistered.
+     * Signals that the session has ended although the application did not close it. This is the last callback. A
+     * session ends in these cases:
      *
-     * @param reason a sentence
+     * <ul>
+     *   <li>The cpg bundle stopped.
+     *   <li>This listener's backlog exceeded 1/4 of the Java heap.
+     *   <li>The backlogs of all listeners on the node exceeded 3/8 of the heap, and this listener had the largest.
+     *   <li>The group's partially received large messages did not fit into 3/8 of the heap.
+     * </ul>
+     *
+     * <p>In the last three cases, the backlog is discarded and the member leaves the group. A member also leaves if its
+     * executor rejects a task, but then this method cannot be called. A listener that was registered as a service
+     * receives no callback after it is unregistered.
+     *
+     * @param reason a message that explains why the session ended
      */
     default void ended(String reason) {}
 }

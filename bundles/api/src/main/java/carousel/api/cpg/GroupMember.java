@@ -1,21 +1,24 @@
 package carousel.api.cpg;
 
 /**
- * A member of a group.
+ * A member of a process group.
  *
- * @param nodeId the node it runs on
- * @param processId its process there; further sessions of one Java process in the same group get numbers of their own above
- *     2<sup>22</sup>, which no real process has
+ * @param nodeId the node that the member runs on
+ * @param processId the member's process id on that node. If a JVM joins the same group more than once, each further
+ *     session gets a synthetic id above 2<sup>22</sup>, which no real process has
  */
 public record GroupMember(int nodeId, int processId) implements Comparable<GroupMember> {
-    /** By node id, then process id, both unsigned, as Corosync lists them. */
+    /** Compares by node id and then by process id, both unsigned. Corosync lists members in this order. */
     @Override
     public int compareTo(GroupMember other) {
         int byNode = Integer.compareUnsigned(nodeId, other.nodeId);
         return byNode != 0 ? byNode : Integer.compareUnsigned(processId, other.processId);
     }
 
-    /** As a record's own, which is slow until it is fully compiled; listeners ask with each message. */
+    /**
+     * Compares both ids. This is written explicitly because listeners call it for every message, and the generated
+     * record method is slow until it is fully JIT-compiled.
+     */
     @Override
     public boolean equals(Object other) {
         return other instanceof GroupMember that && nodeId == that.nodeId && processId == that.processId;
@@ -26,7 +29,7 @@ public record GroupMember(int nodeId, int processId) implements Comparable<Group
         return 31 * nodeId + processId;
     }
 
-    /** Node and process, {@code 2:4711}. */
+    /** Returns the node id and the process id, for example {@code 2:4711}. */
     @Override
     public String toString() {
         return Integer.toUnsignedString(nodeId) + ":" + Integer.toUnsignedString(processId);

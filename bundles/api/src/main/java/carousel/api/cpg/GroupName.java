@@ -6,7 +6,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A group's name: up to 128 bytes of any value, equal when all bytes are (totem-wire 12.2). Ordered by its bytes, unsigned. */
+/**
+ * The name of a process group: up to 128 arbitrary bytes (totem-wire 12.2). Instances are immutable. They are compared
+ * and ordered by their bytes, unsigned.
+ */
 public final class GroupName implements Comparable<GroupName> {
     private final byte[] bytes;
     private final int hash;
@@ -17,10 +20,10 @@ public final class GroupName implements Comparable<GroupName> {
     }
 
     /**
-     * The name that a text has in UTF-8.
+     * Returns the name that consists of the UTF-8 bytes of a string.
      *
-     * @throws CorosyncException INVALID_PARAM when it is empty, NAME_TOO_LONG when it has more than
-     *     {@link Cpg#MAX_GROUP_NAME_BYTES} bytes
+     * @throws CorosyncException INVALID_PARAM if the string is empty, NAME_TOO_LONG if it has more than {@link
+     *     Cpg#MAX_GROUP_NAME_BYTES} bytes
      */
     public static GroupName of(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
@@ -32,9 +35,9 @@ public final class GroupName implements Comparable<GroupName> {
     }
 
     /**
-     * The name of these bytes, which are copied. None is a name too: programs in C may use it.
+     * Returns the name that consists of a copy of the bytes. The empty name is allowed, because C clients can use it.
      *
-     * @throws CorosyncException NAME_TOO_LONG when there are more than {@link Cpg#MAX_GROUP_NAME_BYTES}
+     * @throws CorosyncException NAME_TOO_LONG if there are more than {@link Cpg#MAX_GROUP_NAME_BYTES} bytes
      */
     public static GroupName of(byte[] bytes) {
         return checked(bytes.clone());
@@ -50,22 +53,22 @@ public final class GroupName implements Comparable<GroupName> {
         return new GroupName(bytes);
     }
 
-    /** Number of bytes. */
+    /** Returns the length in bytes. */
     public int length() {
         return bytes.length;
     }
 
-    /** A copy of the bytes. */
+    /** Returns a copy of the bytes. */
     public byte[] bytes() {
         return bytes.clone();
     }
 
-    /** Writes the bytes into a buffer, whose position stays. */
+    /** Writes the bytes to a buffer at an absolute index. The buffer's position does not change. */
     public void put(ByteBuffer target, int at) {
         target.put(at, bytes);
     }
 
-    /** Whether a buffer has exactly these bytes there. */
+    /** Returns whether the {@code length} bytes at the absolute index {@code at} of a buffer equal this name. */
     public boolean equalsBytes(ByteBuffer source, int at, int length) {
         if (length != bytes.length) {
             return false;
@@ -93,7 +96,7 @@ public final class GroupName implements Comparable<GroupName> {
         return hash;
     }
 
-    /** The bytes read as UTF-8; what is none is shown as U+FFFD. */
+    /** Returns the name decoded as UTF-8. Invalid bytes are replaced by U+FFFD. */
     @Override
     public String toString() {
         return new String(bytes, StandardCharsets.UTF_8);

@@ -6,44 +6,54 @@ import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The groups of this node for its satellites: nodes outside of the ring that take part through it. A satellite has a cpg service of its own, which is told
- * the ring's messages of service 2 in their order and sends its own through here, in the satellite's name. To all others its processes are members like any.
- * A service of the cpg bundle; to be used on the node's loop alone.
+ * Lets satellites take part in process groups through this node. A satellite is a node outside the ring with its own
+ * cpg service. That service receives the ring's cpg messages (service 2) in order, and sends its own through this
+ * interface under the satellite's node id. To other nodes, a satellite's processes are ordinary group members.
+ *
+ * <p>The cpg bundle registers this service. Call its methods only on the event loop.
  */
 @ProviderType
 public interface GroupRelay {
-    /** Says who carries messages to the satellites, until {@link #end}. */
+    /** Sets the listener that forwards messages to the satellites, until {@link #end} is called. */
     void carryBy(RelayListener carrier);
 
-    /** Nobody carries messages any more; satellites that are left are dismissed by {@link Reason#NODEDOWN}. */
+    /** Removes the listener and dismisses all remaining satellites with {@link Reason#NODEDOWN}. */
     void end();
 
     /**
-     * Lets a satellite take part. Its processes join their groups first; when the ring has delivered that, the carrier is told the ring and the members
-     * of all groups as they are there, and from then on what changes.
+     * Admits a satellite. First its processes join their groups. When the ring has delivered those joins, the listener
+     * receives the current ring and the members of all groups at that point in the message order, and then every
+     * change.
      *
-     * @param nodeId no member's of the ring, and no other satellite's
-     * @param joins the joins of its processes, as its cpg service has sent them before
-     * @throws carousel.api.CorosyncException MESSAGE_ERROR when there is something else among them; nobody was admitted then
+     * @param nodeId the satellite's id, which no ring member or other satellite may have
+     * @param joins the join messages of the satellite's processes, as its cpg service sent them earlier
+     * @throws carousel.api.CorosyncException MESSAGE_ERROR if one of the messages is not a join; the satellite is then
+     *     not admitted
      */
     void admit(int nodeId, List<ByteBuffer> joins);
 
-    /** Has the ring and the members of all groups told anew, as after {@link #admit}. */
+    /** Sends the current ring and the members of all groups to a satellite again, as after {@link #admit}. */
     void tellAgain(int nodeId);
 
     /**
-     * Sends a message of a satellite's cpg service to the ring.
+     * Sends a message from a satellite's cpg service to the ring.
      *
-     * @param message from its request header on; copied, left as it was
-     * @return false when the ring synchronises or has no room, or the satellite does not take part; {@link RelayListener#sendQueueAvailable} tells when to
-     *     try again
-     * @throws carousel.api.CorosyncException MESSAGE_ERROR for what such a service does not send
+     * @param message the message, starting at its request header; the buffer is copied and not modified
+     * @return false if a synchronisation is in progress, the send queue is full or the satellite is not admitted.
+     *     {@link RelayListener#sendQueueAvailable} signals when to retry
+     * @throws carousel.api.CorosyncException MESSAGE_ERROR if a satellite's cpg service would never send such a message
      */
     boolean multicast(int nodeId, ByteBuffer message);
 
-    /** Another node speaks for a satellite now: its processes stay in their groups. Without effect for one that does not take part here. */
+    /**
+     * Stops serving a satellite that has moved to another parent. Its processes stay in their groups. Does nothing if
+     * the satellite is not admitted here.
+     */
     void handOver(int nodeId);
 
-    /** A satellite takes part no more: its processes leave their groups for this reason. Without effect for one that does not. */
+    /**
+     * Removes a satellite. Its processes leave their groups with the given reason. Does nothing if the satellite is not
+     * admitted here.
+     */
     void dismiss(int nodeId, Reason reason);
 }

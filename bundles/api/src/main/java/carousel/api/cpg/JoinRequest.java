@@ -5,15 +5,15 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@link Cpg#join(JoinRequest, GroupListener)} may be told besides the group. A value: each method answers a changed copy.
+ * The group and the options for {@link Cpg#join(JoinRequest, GroupListener)}. Instances are immutable; each method
+ * returns a modified copy.
  *
- * @param group the group
- * @param executor runs the listener, or null for the bundle's own threads
- * @param loop the node's loop, when the listener is to be called there and then, or null
- * @param processId the process to join as, unsigned, or 0 for this Java process: for those who join in the name of other
- *     processes
- * @param currentRing whether the listener is told the current ring right behind its own join, without waiting for the ring to
- *     change (libcpg's flag {@code CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF})
+ * @param group the group to join
+ * @param executor runs the listener, or null to use the cpg bundle's threads
+ * @param loop the event loop if the listener is to be called directly during delivery, otherwise null
+ * @param processId the unsigned process id to join with on behalf of another process, or 0 for this JVM
+ * @param currentRing whether the listener receives the current ring immediately after its own join, instead of at the
+ *     next ring change (libcpg's {@code CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF})
  */
 public record JoinRequest(
         GroupName group,
@@ -21,38 +21,44 @@ public record JoinRequest(
         @Nullable EventLoop loop,
         int processId,
         boolean currentRing) {
-    /** A join as this Java process, with the bundle's own threads. */
+    /** Returns a request to join as this JVM, with the listener running on the cpg bundle's threads. */
     public static JoinRequest of(GroupName group) {
         return new JoinRequest(group, null, null, 0, false);
     }
 
-    /** The same with the name's text; for what may be wrong with it see {@link GroupName#of(String)}. */
+    /** Returns a request with the default options. The name is validated by {@link GroupName#of(String)}. */
     public static JoinRequest of(String group) {
         return of(GroupName.of(group));
     }
 
-    /** With an executor, which may have any number of threads. */
+    /**
+     * Returns a copy that runs the listener on an executor, replacing any {@link #onLoop} setting. The executor may
+     * have any number of threads; callbacks still run one at a time and in order.
+     */
     public JoinRequest withExecutor(Executor newExecutor) {
         return new JoinRequest(group, newExecutor, null, processId, currentRing);
     }
 
     /**
-     * With a listener that is called on the node's loop, while the message is delivered: no queue, no copy, no other thread. For those who only
-     * hand messages on. Such a listener does not wait for anything, since the ring waits for it, and a message is its own
-     * only until it returns, and not to be written to.
+     * Returns a copy that calls the listener directly on the event loop during delivery, without a queue, a copy or a
+     * thread switch. This replaces any executor, and is meant for listeners that only forward messages.
      *
-     * @param nodeLoop the loop of the node; should the node have another one meanwhile, the listener is still called on this one
+     * <p>The listener must not block, because the whole ring waits for it. A message buffer is valid only during the
+     * call and must not be modified.
+     *
+     * @param nodeLoop the node's event loop. If the node later gets a different loop, the listener is still called on
+     *     this one
      */
     public JoinRequest onLoop(EventLoop nodeLoop) {
         return new JoinRequest(group, null, nodeLoop, processId, currentRing);
     }
 
-    /** As this process. */
+    /** Returns a copy that joins with the given process id. */
     public JoinRequest withProcessId(int newProcessId) {
         return new JoinRequest(group, executor, loop, newProcessId, currentRing);
     }
 
-    /** With word of the current ring right behind the own join. */
+    /** Returns a copy that reports the current ring to the listener immediately after its own join. */
     public JoinRequest withCurrentRing() {
         return new JoinRequest(group, executor, loop, processId, true);
     }

@@ -6,31 +6,34 @@ import java.util.List;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Carries what satellites have to know to them ({@link GroupRelay}). Called on the node's loop while a message is delivered: the ring waits for it.
+ * Forwards ring changes and cpg messages from a {@link GroupRelay} to the satellites. Methods are called on the event
+ * loop during delivery and must not block, because the whole ring waits for them.
  */
 @ConsumerType
 public interface RelayListener {
     /**
-     * The ring changed, and its members are about to compare their groups: nothing can be sent.
+     * Signals that a new ring has formed and its members are about to synchronise their groups. No messages can be sent
+     * until they have finished.
      *
-     * @param satellites who is to know
-     * @param transitional members that come along from the ring before
-     * @param members all members
+     * @param satellites the node ids of the satellites to notify
+     * @param transitional the members that were also in this node's previous ring
+     * @param members all members of the new ring
      */
     void ringChanging(List<Integer> satellites, List<Integer> transitional, List<Integer> members, RingId ring);
 
     /**
-     * A message of the cpg service was delivered.
+     * Handles a delivered message of the cpg service.
      *
-     * @param satellites who is to know: of a message to a group, those with a process in it
-     * @param senderNodeId a member of the ring or a satellite; 0 for a list of all members of a group
-     * @param message from its request header on; valid only during the call
+     * @param satellites the node ids of the recipients. For a message to a group, these are the satellites that have a
+     *     process in the group
+     * @param senderNodeId a ring member or a satellite, or 0 if the message lists all members of a group
+     * @param message the message, starting at its request header; valid only during the call
      */
     void delivered(List<Integer> satellites, int senderNodeId, ByteBuffer message);
 
-    /** The members have compared their groups, and what was delivered since {@link #ringChanging} takes effect. */
+    /** Signals that the groups are synchronised. The messages delivered since {@link #ringChanging} now take effect. */
     void ringChanged(List<Integer> satellites);
 
-    /** The ring refused a message before and may take one now. */
+    /** Signals that {@link GroupRelay#multicast} may accept a message again after it rejected one. */
     void sendQueueAvailable();
 }

@@ -4,10 +4,10 @@ import carousel.api.totem.RingId;
 import java.util.List;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Told of rings without being in a group ({@link Cpg#follow}). */
+/** Receives ring changes without being a member of a group. See {@link Cpg#follow}. */
 @ConsumerType
 @FunctionalInterface
 public interface RingListener {
-    /** The ring changed, and all groups have followed. */
+    /** Handles a new ring. Called after all groups have been updated for it. */
     void ringChanged(RingId ring, List<Integer> members);
 }

@@ -4,7 +4,8 @@ import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Seals and opens packets with one configuration; used by one thread.
+ * Encrypts and authenticates ("seals") packets, and verifies and decrypts ("opens") them, with one key, cipher and
+ * hash. An instance is used by a single thread. The wire formats are:
  *
  * <pre>
  * cipher and hash:  salt(16) | AES-CBC(packet, PKCS#7) | HMAC(salt | ciphertext)
@@ -13,31 +14,35 @@ import org.osgi.annotation.versioning.ConsumerType;
  */
 @ConsumerType
 public interface PacketCrypto extends AutoCloseable {
-    /** Length of the HMAC: 16 (md5) to 64 (sha512). */
+    /** Returns the length of the HMAC, from 16 (md5) to 64 (sha512). */
     int hashBytes();
 
-    /** Length of the salt: 16 with a cipher, else 0. */
+    /** Returns the length of the salt: 16 with a cipher, otherwise 0. */
     int saltBytes();
 
-    /** Padding block: 16 with a cipher, else 0. */
+    /** Returns the block size for padding: 16 with a cipher, otherwise 0. */
     int blockBytes();
 
-    /** Length on the wire of a packet of {@code plainBytes}. */
+    /** Returns the length on the wire of a packet with {@code plainBytes} bytes of plaintext. */
     default int sealedBytes(int plainBytes) {
         int padding = blockBytes() == 0 ? 0 : blockBytes() - plainBytes % blockBytes();
         return saltBytes() + plainBytes + padding + hashBytes();
     }
 
     /**
-     * Seals what is between the plain buffer's position and limit; writes to the sealed buffer at its position and moves it.
-     * The plain buffer is left as it was.
+     * Encrypts and authenticates the remaining bytes of {@code plain}. Writes the result at the position of {@code
+     * sealed} and advances that position. The input buffer is not modified.
+     *
+     * @throws java.nio.BufferOverflowException if the output buffer has less space than {@link #sealedBytes} returns
+     * @throws IllegalStateException if this instance is closed
      */
     void seal(ByteBuffer plain, ByteBuffer sealed);
 
     /**
-     * Seals packets that stand back to back, as {@link #seal} would one after the other. A model that can do several at once overrides it.
+     * Seals consecutive packets in one buffer, with the same result as calling {@link #seal} for each. Override this
+     * method if the implementation can process several packets in parallel.
      *
-     * @param packetBytes length of each, above 0; the last may be shorter
+     * @param packetBytes the length of each packet, greater than 0; the last packet may be shorter
      */
     default void sealAll(ByteBuffer plain, int packetBytes, ByteBuffer sealed) {
         int position = plain.position();
@@ -52,14 +57,16 @@ public interface PacketCrypto extends AutoCloseable {
     }
 
     /**
-     * Opens what is between the sealed buffer's position and limit; writes to the plain buffer at its position and moves it.
-     * The sealed buffer is left as it was. Never throws, whatever the bytes are.
+     * Verifies and decrypts the remaining bytes of {@code sealed}. Writes the result at the position of {@code plain}
+     * and advances that position. The input buffer is not modified. The input comes from the network, so this method
+     * must not throw for any input.
      *
-     * @return whether the packet was authentic and well padded; if not, the plain buffer's position is unchanged
+     * @return true on success. False if authentication fails, the padding is invalid, the result does not fit or this
+     *     instance is closed; the output buffer's position is then unchanged
      */
     boolean open(ByteBuffer sealed, ByteBuffer plain);
 
-    /** Wipes what can be wiped of the key. */
+    /** Erases the key material from memory as far as possible. */
     @Override
     void close();
 }

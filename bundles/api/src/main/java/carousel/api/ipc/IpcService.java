@@ -3,29 +3,32 @@ package carousel.api.ipc;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * What a service of the node offers to programs on this machine that are clients of libqb, like libcpg and libcmap (ipc-wire). Register it as
- * a service: a socket of its name is there as long as it and the node are; when it goes, its clients lose their connections.
- * Methods are called on the node's loop and must not block.
+ * Serves local libqb clients, such as programs that use libcpg or libcmap (ipc-wire). Register it as a service. The
+ * node listens on a socket with the service's name while both are running. Unregistering the service disconnects its
+ * clients.
+ *
+ * <p>Methods are called on the event loop and must not block.
  */
 @ConsumerType
 public interface IpcService {
-    /** Answer of {@link #smallestRequestBytes} for requests that there are not. */
+    /** The result of {@link #smallestRequestBytes} for an unknown request id. */
     int UNKNOWN_REQUEST = -1;
 
-    /** Name of the socket, for instance {@code cpg}. */
+    /** Returns the name of the socket, for example {@code cpg}. */
     String name();
 
-    /** Number in the keys {@code stats.ipcs.serviceID.}; 0 to 7 are Corosync's. */
+    /** Returns the ID in the statistics keys {@code stats.ipcs.serviceID.}. Corosync's services use 0 to 7. */
     int id();
 
     /**
-     * The shortest request of a kind with its header (16 bytes): shorter ones are refused with INVALID_PARAM before the session sees them.
+     * Returns the minimum length of a request, including its 16-byte header. Shorter and unknown requests are rejected
+     * with INVALID_PARAM and never reach the session.
      *
-     * @param requestId the id in the request's header, any number
-     * @return at least 16, or {@link #UNKNOWN_REQUEST}: refused, too
+     * @param requestId the id from the request's header, which can have any value
+     * @return at least 16, or {@link #UNKNOWN_REQUEST}
      */
     int smallestRequestBytes(int requestId);
 
-    /** A program connected. */
+    /** Creates the session for a client that has just connected. */
     IpcSession connected(IpcClient client);
 }

@@ -3,32 +3,37 @@ package carousel.api.ipc;
 import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** A service's side of one client's connection. Called on the node's loop; must not block. What it throws ends the connection. */
+/**
+ * Handles the requests of one client connection. Methods are called on the event loop and must not block. An exception
+ * closes the connection.
+ */
 @ConsumerType
 public interface IpcSession {
-    /** What became of a request. */
+    /** The outcome of {@link IpcSession#request}. */
     enum Progress {
-        /** It was answered, or its kind has no answer. */
+        /** The response has been sent, or the request has no response. */
         DONE,
-        /** Its answer follows by {@link IpcClient#respond}; the client's next request waits until then. */
+        /**
+         * The response will be sent later with {@link IpcClient#respond}. The client's next request waits until then.
+         */
         ANSWER_FOLLOWS,
         /**
-         * Nothing was done, there is no room for it now: the same request comes again after {@link IpcClient#resume}. Meanwhile the client is told
-         * to wait (flow control, ipc-wire 5.2).
+         * The request was not processed for lack of capacity. It is delivered again after {@link IpcClient#resume}.
+         * Until then, flow control makes the client wait (ipc-wire 5.2).
          */
         NO_ROOM
     }
 
     /**
-     * A request.
+     * Handles a request.
      *
-     * @param requestId its id
-     * @param request the whole message from its header on (ipc-wire 6) between position 0 and limit, in the machine's byte order, at least
-     *     {@link IpcService#smallestRequestBytes} and exactly as long as its header says. Valid only during the call; other programs may write to it at
-     *     the same time, so read each field once
+     * @param requestId the id from the request's header
+     * @param request the message including its header (ipc-wire 6), from position 0 to the limit, in native byte order.
+     *     Its length matches the header and is at least {@link IpcService#smallestRequestBytes}. The buffer is valid
+     *     only during the call. Other processes can modify it concurrently, so read each field only once
      */
     Progress request(int requestId, ByteBuffer request);
 
-    /** The client is gone, or has to go; nothing can be sent to it any more. Called once. */
+    /** Signals that the connection has been closed, by either side. Nothing more can be sent. Called once. */
     void closed();
 }

@@ -4,36 +4,36 @@ import java.net.InetAddress;
 import java.util.Arrays;
 
 /**
- * An entry of a link's access list: whom to hear or not (knet-wire 3.2). Ports do not matter.
+ * An entry in a link's access list. It accepts or rejects packets by source address and ignores ports (knet-wire 3.2).
  *
- * @param action what to do when it matches
- * @param kind how the addresses are compared
- * @param first the address, the network, or the first address of a range
- * @param second the same address again, the mask, or the last address of a range; of the same family
+ * @param action the action for a matching packet
+ * @param kind how the source address is matched
+ * @param first the address, the network, or the first address of the range
+ * @param second the same address, the mask, or the last address of the range; of the same family as {@code first}
  */
 public record AccessRule(Action action, Kind kind, InetAddress first, InetAddress second) {
-    /** What to do with a packet. */
+    /** The action for a matching packet. */
     public enum Action {
-        /** Take it. */
+        /** The packet is accepted. */
         ACCEPT,
-        /** Drop it. */
+        /** The packet is dropped. */
         REJECT
     }
 
-    /** How addresses are compared. */
+    /** How a source address is matched. */
     public enum Kind {
-        /** Equal. */
+        /** The address equals {@code first}. */
         ADDRESS,
-        /** {@code (address & second) == first}. */
+        /** The address is in a network: {@code (address & second) == first}. */
         MASK,
-        /** From the first to the second, both included. */
+        /** The address is between {@code first} and {@code second}, inclusive. */
         RANGE
     }
 
     /**
-     * Checks the addresses.
+     * Validates the addresses.
      *
-     * @throws IllegalArgumentException when their families differ, or a range ends before it begins
+     * @throws IllegalArgumentException if their families differ, or the end of a range is lower than its start
      */
     public AccessRule {
         if (first.getClass() != second.getClass()) {
@@ -46,22 +46,22 @@ public record AccessRule(Action action, Kind kind, InetAddress first, InetAddres
         }
     }
 
-    /** A rule for one address. */
+    /** Returns a rule for one address. */
     public static AccessRule address(Action action, InetAddress address) {
         return new AccessRule(action, Kind.ADDRESS, address, address);
     }
 
-    /** A rule for a network. */
+    /** Returns a rule for a network. */
     public static AccessRule mask(Action action, InetAddress network, InetAddress mask) {
         return new AccessRule(action, Kind.MASK, network, mask);
     }
 
-    /** A rule for a range, both ends included. */
+    /** Returns a rule for an inclusive range of addresses. */
     public static AccessRule range(Action action, InetAddress from, InetAddress to) {
         return new AccessRule(action, Kind.RANGE, from, to);
     }
 
-    /** Whether the rule is about this address. */
+    /** Returns whether this rule matches an address. */
     public boolean matches(InetAddress address) {
         if (address.getClass() != first.getClass()) {
             return false;

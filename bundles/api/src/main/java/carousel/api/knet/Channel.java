@@ -3,20 +3,27 @@ package carousel.api.knet;
 import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Messages over the links beside the ring's: unordered, and lost when a packet is. To be used on the node's loop only. */
+/**
+ * Sends messages over the links, bypassing the ring. Delivery is unordered and unreliable. Use a channel only on the
+ * event loop.
+ */
 @ProviderType
 public interface Channel extends AutoCloseable {
     /**
-     * Sends to every reachable peer.
+     * Sends a message to every reachable peer.
      *
-     * @param message 1 to {@link Knet#MAX_MESSAGE_BYTES} bytes between position and limit; taken before the call returns, left as it was
+     * @param message 1 to {@link Knet#MAX_MESSAGE_BYTES} bytes between position and limit. The buffer is not modified
+     *     and can be reused when the method returns
      */
     void broadcast(ByteBuffer message);
 
-    /** Sends to one peer. Dropped when it is not reachable, unknown, or this node itself. Otherwise like {@link #broadcast}. */
+    /**
+     * Sends a message to one peer, with the same rules for the buffer as {@link #broadcast}. The message is dropped if
+     * the host is unreachable, unknown or this node.
+     */
     void unicast(int hostId, ByteBuffer message);
 
-    /** What comes afterwards is dropped. */
+    /** Closes the channel. Later messages are dropped. */
     @Override
     void close();
 }

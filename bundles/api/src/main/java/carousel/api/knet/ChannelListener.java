@@ -3,15 +3,15 @@ package carousel.api.knet;
 import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Gets what peers send on a channel. */
+/** Receives the messages that peers send on a {@link Channel}. */
 @ConsumerType
 @FunctionalInterface
 public interface ChannelListener {
     /**
-     * A message came; called on the node's loop.
+     * Handles a message. Called on the event loop; must not block.
      *
-     * @param sourceHostId who sent it
-     * @param message its bytes between position and limit; valid only during the call
+     * @param sourceHostId the node that sent the message
+     * @param message the payload, between position and limit; valid only during the call
      */
     void received(int sourceHostId, ByteBuffer message);
 }

@@ -1,13 +1,13 @@
 package carousel.api.knet;
 
 /**
- * How long something took.
+ * The minimum, mean and maximum duration of an operation.
  *
- * @param minNanos shortest, 0 before the first
- * @param aveNanos mean
- * @param maxNanos longest
+ * @param minNanos the minimum, or 0 before the first sample
+ * @param aveNanos the mean
+ * @param maxNanos the maximum
  */
 public record DurationStatistics(long minNanos, long aveNanos, long maxNanos) {
-    /** Nothing yet. */
+    /** The statistics before the first sample. */
     public static final DurationStatistics NONE = new DurationStatistics(0, 0, 0);
 }

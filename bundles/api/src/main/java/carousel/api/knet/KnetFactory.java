@@ -3,14 +3,17 @@ package carousel.api.knet;
 import carousel.api.loop.EventLoop;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Opens link managers. A service of the knet bundle, which finds transports, compression and crypto models by itself. */
+/**
+ * Opens link managers. The knet bundle registers this service, and discovers the transport, compression and crypto
+ * providers itself.
+ */
 @ProviderType
 public interface KnetFactory {
     /**
-     * Opens a link manager without hosts.
+     * Opens a link manager, initially without hosts.
      *
-     * @param loop the node's loop; the result is used on it only, and the listener called on it
-     * @throws IllegalArgumentException when a setting is out of range; the message names it
+     * @param loop the event loop. The result must be used only on it, and the listener is called on it
+     * @throws IllegalArgumentException if a setting is out of range; the message names the setting
      */
     Knet open(KnetSettings settings, EventLoop loop, KnetListener listener);
 }

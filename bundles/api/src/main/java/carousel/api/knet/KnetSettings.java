@@ -4,19 +4,20 @@ import carousel.api.crypto.CryptoSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a link manager needs to know besides hosts and links. All but the host id and the code point can be changed while it
- * works.
+ * The settings of a link manager, apart from its hosts and links. All except the host id and the DSCP can be changed at
+ * run time.
  *
  * @param hostId this node's id, 1 to 65535
- * @param policy how one of several links to a host is chosen ({@code totem.link_mode})
- * @param pmtudIntervalMillis time between searches for the path MTU ({@code totem.knet_pmtud_interval}), 1000 to 86400000
- * @param manualMtuBytes interface MTU to assume instead of searching ({@code totem.knet_mtu}), 0 to search, at most 65535
- * @param accessLists whether dynamic links heed their access lists, as static links always do ({@code totem.block_unlisted_ips})
- * @param ipDscp differentiated services code point of outgoing packets ({@code totem.ip_dscp}), 0 to 63; 0 stands for low
- *     delay as libknet 1.25 has it
- * @param compression how messages are compressed before sending, or null
- * @param crypto how packets are sealed from the start (slot 1 filled and chosen, clear traffic refused), or null for clear
- *     traffic
+ * @param policy how traffic is distributed over the links to a host ({@code totem.link_mode})
+ * @param pmtudIntervalMillis the interval of path MTU discovery, 1000 to 86400000 ({@code totem.knet_pmtud_interval})
+ * @param manualMtuBytes a fixed interface MTU of at most 65535, or 0 to use discovery ({@code totem.knet_mtu})
+ * @param accessLists whether dynamic links enforce their access lists; static links always do ({@code
+ *     totem.block_unlisted_ips})
+ * @param ipDscp the differentiated services code point of outgoing packets, 0 to 63 ({@code totem.ip_dscp}); 0 selects
+ *     low delay, as in libknet 1.25
+ * @param compression the compression settings, or null for no compression
+ * @param crypto the initial encryption settings, or null for unencrypted traffic. They are installed and activated in
+ *     slot 1, and unencrypted packets are then rejected
  */
 public record KnetSettings(
         int hostId,
@@ -28,42 +29,45 @@ public record KnetSettings(
         @Nullable CompressionSettings compression,
         @Nullable CryptoSettings crypto) {
 
-    /** Clear, uncompressed, passive, unlisted addresses blocked, the path MTU searched every 30 seconds: Corosync's defaults. */
+    /**
+     * Returns Corosync's defaults: no encryption or compression, passive link mode, unlisted addresses blocked, and
+     * path MTU discovery every 30 seconds.
+     */
     public static KnetSettings defaults(int hostId) {
         return new KnetSettings(hostId, LinkPolicy.PASSIVE, 30_000, 0, true, 0, null, null);
     }
 
-    /** The same with another policy. */
+    /** Returns a copy with a different link policy. */
     public KnetSettings withPolicy(LinkPolicy newPolicy) {
         return new KnetSettings(
                 hostId, newPolicy, pmtudIntervalMillis, manualMtuBytes, accessLists, ipDscp, compression, crypto);
     }
 
-    /** The same with other settings for the path MTU. */
+    /** Returns a copy with different path MTU settings. */
     public KnetSettings withPathMtu(long newIntervalMillis, int newManualMtuBytes) {
         return new KnetSettings(
                 hostId, policy, newIntervalMillis, newManualMtuBytes, accessLists, ipDscp, compression, crypto);
     }
 
-    /** The same with access lists on or off. */
+    /** Returns a copy with access lists enabled or disabled. */
     public KnetSettings withAccessLists(boolean newAccessLists) {
         return new KnetSettings(
                 hostId, policy, pmtudIntervalMillis, manualMtuBytes, newAccessLists, ipDscp, compression, crypto);
     }
 
-    /** The same with another code point. */
+    /** Returns a copy with a different DSCP. */
     public KnetSettings withIpDscp(int newIpDscp) {
         return new KnetSettings(
                 hostId, policy, pmtudIntervalMillis, manualMtuBytes, accessLists, newIpDscp, compression, crypto);
     }
 
-    /** The same with another compression. */
+    /** Returns a copy with different compression settings. */
     public KnetSettings withCompression(@Nullable CompressionSettings newCompression) {
         return new KnetSettings(
                 hostId, policy, pmtudIntervalMillis, manualMtuBytes, accessLists, ipDscp, newCompression, crypto);
     }
 
-    /** The same with another crypto configuration. */
+    /** Returns a copy with different encryption settings. */
     public KnetSettings withCrypto(@Nullable CryptoSettings newCrypto) {
         return new KnetSettings(
                 hostId, policy, pmtudIntervalMillis, manualMtuBytes, accessLists, ipDscp, compression, newCrypto);

@@ -4,23 +4,24 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * Counters of a handle since it was opened or cleared (knet-wire 7.3).
+ * The counters of a link manager since it was opened or last reset (knet-wire 7.3).
  *
- * @param txUncompressedPackets compression configured, but sent uncompressed (short, not shrinking, or no provider)
+ * @param txUncompressedPackets messages sent uncompressed although compression is configured, because they were short,
+ *     did not shrink, or no provider was available
  * @param txCompressedPackets messages sent compressed
- * @param txCompressedOriginalBytes their length before
- * @param txCompressedSizeBytes their length after
- * @param txCompressTime time per attempt to compress
+ * @param txCompressedOriginalBytes their size before compression
+ * @param txCompressedSizeBytes their size after compression
+ * @param txCompressTime the time per compression attempt
  * @param rxCompressedPackets messages decompressed
- * @param rxCompressedOriginalBytes their length after decompression
- * @param rxCompressedSizeBytes their length as received (libknet counts 8 more per message)
- * @param rxCompressTime time per decompression
- * @param txCryptPackets packets sealed, of every type
- * @param txCryptByteOverhead bytes that sealing added to data packets
- * @param txCryptTime time per sealed data packet; those of one message share their time evenly
- * @param rxCryptPackets packets opened, of every type
- * @param rxCryptTime time per opened packet
- * @param dropped packets and messages that went no further, by reason; every reason is there
+ * @param rxCompressedOriginalBytes their size after decompression
+ * @param rxCompressedSizeBytes their size as received; libknet counts 8 more bytes per message
+ * @param rxCompressTime the time per decompression
+ * @param txCryptPackets packets of all types that were encrypted
+ * @param txCryptByteOverhead the bytes that encryption added to data packets
+ * @param txCryptTime the encryption time per data packet; a message's time is divided evenly among its packets
+ * @param rxCryptPackets packets of all types that were decrypted
+ * @param rxCryptTime the decryption time per packet
+ * @param dropped the dropped packets and messages by reason, with an entry for every reason
  */
 public record KnetStatistics(
         long txUncompressedPackets,
@@ -39,7 +40,7 @@ public record KnetStatistics(
         DurationStatistics rxCryptTime,
         Map<DropReason, Long> dropped) {
 
-    /** Nothing yet. */
+    /** The statistics with all counters at 0. */
     public static final KnetStatistics NONE = new KnetStatistics(
             0,
             0,
@@ -57,7 +58,7 @@ public record KnetStatistics(
             DurationStatistics.NONE,
             Map.of());
 
-    /** Fills in the reasons that are missing. */
+    /** Copies the drop counts and adds a 0 for each missing reason. */
     public KnetStatistics {
         Map<DropReason, Long> complete = new EnumMap<>(DropReason.class);
         for (DropReason reason : DropReason.values()) {
@@ -66,7 +67,7 @@ public record KnetStatistics(
         dropped = Map.copyOf(complete);
     }
 
-    /** How many went no further for this reason. */
+    /** Returns the number of packets and messages that were dropped for a reason. */
     public long dropped(DropReason reason) {
         return dropped.getOrDefault(reason, 0L);
     }

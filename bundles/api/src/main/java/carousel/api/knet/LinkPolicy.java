@@ -1,11 +1,11 @@
 package carousel.api.knet;
 
-/** How the links to a host share its traffic ({@code totem.link_mode}; knet-wire 2.7). */
+/** Specifies how traffic is distributed over the links to a host ({@code totem.link_mode}; knet-wire 2.7). */
 public enum LinkPolicy {
-    /** The usable link with the highest priority, the lowest number on a tie. */
+    /** The usable link with the highest priority carries all packets. The lowest link number wins a tie. */
     PASSIVE,
     /** Every usable link carries every packet. */
     ACTIVE,
-    /** The usable links take turns, message by message. */
+    /** The usable links carry the messages in turn (round robin). */
     RR
 }

@@ -4,18 +4,18 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One link to one host.
+ * The settings of one link to one host.
  *
  * @param linkNumber 0 to 7, the same on both ends
- * @param transport the transport's name, for instance {@code udp}
- * @param local address and port to bind
- * @param remote the peer's address and port; null for a dynamic link, which learns them from the first valid packet of the
- *     peer (knet-wire 4.5)
- * @param priority 0 to 255, the highest wins
- * @param pingIntervalMillis time between heartbeats, 1 or more
- * @param pingTimeoutMillis silence after which the link is down, 1 or more
- * @param pingPrecision samples of the running mean of the latency, 1 or more
- * @param pongCount answers needed before the link is up (plus one, as libknet counts), 1 to 255
+ * @param transport the name of the transport, for example {@code udp}
+ * @param local the address and port to bind
+ * @param remote the peer's address and port, or null for a dynamic link, which learns them from the peer's first valid
+ *     packet (knet-wire 4.5)
+ * @param priority 0 to 255; the link with the highest priority is preferred
+ * @param pingIntervalMillis the time between heartbeats, at least 1
+ * @param pingTimeoutMillis the time without a response after which the link is down, at least 1
+ * @param pingPrecision the number of samples in the moving average of the latency, at least 1
+ * @param pongCount 1 to 255. As in libknet, the link comes up after one more heartbeat response than this
  */
 public record LinkSettings(
         int linkNumber,
@@ -28,12 +28,12 @@ public record LinkSettings(
         int pingPrecision,
         int pongCount) {
 
-    /** Whether the peer's address is learned. */
+    /** Returns whether the link learns the peer's address from incoming packets. */
     public boolean isDynamic() {
         return remote == null;
     }
 
-    /** The same with another priority. */
+    /** Returns a copy with a different priority. */
     public LinkSettings withPriority(int newPriority) {
         return new LinkSettings(
                 linkNumber,
@@ -47,7 +47,7 @@ public record LinkSettings(
                 pongCount);
     }
 
-    /** The same with other heartbeat parameters. */
+    /** Returns a copy with different heartbeat parameters. */
     public LinkSettings withHeartbeat(
             long newPingIntervalMillis, long newPingTimeoutMillis, int newPingPrecision, int newPongCount) {
         return new LinkSettings(

@@ -3,20 +3,21 @@ package carousel.api.knet;
 import java.util.List;
 
 /**
- * Counters of a link since it was configured or cleared (knet-wire 7.2).
+ * The counters of a link since it was configured or last reset (knet-wire 7.2).
  *
- * @param data messages and fragments; sent bytes as on the wire, received bytes opened (header of 14 and data), duplicates too
+ * @param data messages and fragments, including duplicates. Sent bytes are counted as on the wire; received bytes are
+ *     counted after decryption and include the 14-byte header
  * @param ping heartbeats
- * @param pong answers to heartbeats
- * @param pathMtu path MTU probes sent; probes and replies received
- * @param latencyMinMicros least running mean of the round trip, 0 before the first pong
- * @param latencyAveMicros running mean of the round trip
- * @param latencyMaxMicros largest running mean
- * @param latencySamples pongs in the running mean, at most the ping precision
- * @param downCount how often it went down; switching it on counts as one, as in libknet
- * @param upCount how often it came up
- * @param downTimesNanos when it last went down, the newest first, at most 16, by the clock of the node's loop
- * @param upTimesNanos when it last came up, likewise
+ * @param pong responses to heartbeats
+ * @param pathMtu path MTU probes sent, and probes and replies received
+ * @param latencyMinMicros the lowest moving average of the round-trip time, or 0 before the first pong
+ * @param latencyAveMicros the current moving average of the round-trip time
+ * @param latencyMaxMicros the highest moving average of the round-trip time
+ * @param latencySamples the number of pongs in the moving average, at most the ping precision
+ * @param downCount how often the link went down. As in libknet, enabling the link counts as one
+ * @param upCount how often the link came up
+ * @param downTimesNanos the last 16 times at most that the link went down, newest first, on the event loop's clock
+ * @param upTimesNanos the times that the link came up, in the same form
  */
 public record LinkStatistics(
         TrafficStatistics data,
@@ -32,7 +33,7 @@ public record LinkStatistics(
         List<Long> downTimesNanos,
         List<Long> upTimesNanos) {
 
-    /** How many times of each kind are kept. */
+    /** The maximum length of each list of times. */
     public static final int KEPT_TIMES = 16;
 
     /** Copies the lists. */
@@ -41,7 +42,7 @@ public record LinkStatistics(
         upTimesNanos = List.copyOf(upTimesNanos);
     }
 
-    /** Everything that travelled. */
+    /** Returns the sum of all packet types. */
     public TrafficStatistics total() {
         return data.plus(ping).plus(pong).plus(pathMtu);
     }

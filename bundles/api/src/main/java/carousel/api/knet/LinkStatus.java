@@ -1,27 +1,29 @@
 package carousel.api.knet;
 
 /**
- * A link as it is now (knet-wire 7.2).
+ * A snapshot of the status of a link (knet-wire 7.2).
  *
- * @param hostId the peer, or this node for the loopback link
+ * @param hostId the peer's id, or this node's id for the loopback link
  * @param hostName the peer's name
  * @param linkNumber 0 to 7
- * @param transport the transport's name, {@code loopback} for this node
- * @param localAddress address and port, empty for loopback
- * @param remoteAddress address and port, empty for loopback and for a dynamic link whose peer was not heard yet
- * @param enabled whether it is switched on and a transport carries it
- * @param connected whether the heartbeat says it is up
- * @param dynamicConnected whether it is dynamic and its peer's address is known
- * @param active whether the policy sends data on it now
- * @param priority its priority
- * @param latencyMicros running mean of the round trip, 0 before the first pong
- * @param lastPongNanos when the last pong came, by the clock of the node's loop; 0 for none since the link was last down
- * @param dataMtuBytes data bytes per packet on this link
- * @param overheadBytes bytes of a full packet that are no data: IP, transport, longest knet header, salt and HMAC; 0 before the
- *     path MTU is known
- * @param statistics its counters
- * @param problem why the transport cannot carry it, for instance {@code 127.0.0.1:5405: Address already in use}; empty when it can, or when there
- *     is no such transport
+ * @param transport the name of the transport, or {@code loopback} for the link to this node
+ * @param localAddress the local address and port; empty for loopback
+ * @param remoteAddress the peer's address and port; empty for loopback, and for a dynamic link that has not received a
+ *     packet yet
+ * @param enabled whether the link is enabled and its transport is available
+ * @param connected whether the link is up according to its heartbeat
+ * @param dynamicConnected whether the link is dynamic and the peer's address is known
+ * @param active whether the link policy currently sends data on this link
+ * @param priority the link's priority
+ * @param latencyMicros the moving average of the round-trip time, or 0 before the first pong
+ * @param lastPongNanos the time of the last pong on the event loop's clock, or 0 if there was none since the link was
+ *     last down
+ * @param dataMtuBytes the maximum payload of a packet on this link
+ * @param overheadBytes the bytes of a full packet that are not payload: the IP and transport headers, the longest knet
+ *     header, the salt and the HMAC. It is 0 until the path MTU is known
+ * @param statistics the link's counters
+ * @param problem why the transport cannot open the link, for example {@code 127.0.0.1:5405: Address already in use};
+ *     empty if there is no problem or the transport is not installed
  */
 public record LinkStatus(
         int hostId,
@@ -43,12 +45,12 @@ public record LinkStatus(
         String problem) {
     private static final String ADDRESS_TAKEN = "Address already in use";
 
-    /** Whether another process has the local address, so that this link is down until it is free. */
+    /** Returns whether the link is down because another process has bound its local address. */
     public boolean isAddressTaken() {
         return problem.endsWith(ADDRESS_TAKEN);
     }
 
-    /** A link without a problem. */
+    /** Creates the status of a link that has no transport problem. */
     public LinkStatus(
             int hostId,
             String hostName,

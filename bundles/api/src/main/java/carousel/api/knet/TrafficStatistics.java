@@ -1,21 +1,21 @@
 package carousel.api.knet;
 
 /**
- * What travelled over a link.
+ * The packet and byte counters of a link.
  *
- * @param txPackets packets handed to the transport
- * @param txBytes their bytes on the wire, without IP and transport headers
- * @param txErrors packets that the transport gave up
- * @param txRetries packets that the transport had to offer again
- * @param rxPackets packets accepted
- * @param rxBytes their bytes, opened
+ * @param txPackets the packets passed to the transport
+ * @param txBytes their size on the wire, without IP and transport headers
+ * @param txErrors the packets that the transport dropped
+ * @param txRetries the packets for which the transport had to retry the send
+ * @param rxPackets the packets accepted
+ * @param rxBytes their size after decryption
  */
 public record TrafficStatistics(
         long txPackets, long txBytes, long txErrors, long txRetries, long rxPackets, long rxBytes) {
-    /** Nothing yet. */
+    /** The statistics with all counters at 0. */
     public static final TrafficStatistics NONE = new TrafficStatistics(0, 0, 0, 0, 0, 0);
 
-    /** The sums. */
+    /** Returns the sum of these counters and the other's. */
     public TrafficStatistics plus(TrafficStatistics other) {
         return new TrafficStatistics(
                 txPackets + other.txPackets,

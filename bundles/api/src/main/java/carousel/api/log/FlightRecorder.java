@@ -5,18 +5,20 @@ import java.util.concurrent.CompletableFuture;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Keeps what was said last, of all subsystems and down to trace, whatever goes to the log's targets (corosync.conf(5),
- * {@code logging.blackbox}; logging reference 7). May be called from any thread.
+ * Records the most recent log messages of all subsystems down to trace level, regardless of the configured log levels.
+ * Corosync calls this the blackbox ({@code logging.blackbox} in corosync.conf(5); logging reference 7). This service is
+ * thread-safe.
  */
 @ProviderType
 public interface FlightRecorder {
     /**
-     * Writes everything that was said so far and is still kept to the file {@code fdata-TIME-PID}, which {@code qb-blackbox} reads,
-     * and has the symbolic link {@code fdata} beside it point there. While nothing is recorded the file has a header only, and the
-     * link stays as it is.
+     * Writes the recorded messages asynchronously to the file {@code fdata-TIME-PID}, which {@code qb-blackbox} can
+     * read. The symbolic link {@code fdata} in the same directory is updated to point to the file. If recording is
+     * disabled, the file contains only a header and the link is not changed.
      *
-     * @param directory an existing folder, usually the node's state directory
-     * @return the file, when it is written; completed with an {@link java.io.UncheckedIOException} when it cannot be
+     * @param directory an existing directory, usually the node's state directory
+     * @return a future for the path of the file, completed on the thread that writes the log. It fails with an {@link
+     *     java.io.UncheckedIOException} if the file cannot be written
      */
     CompletableFuture<Path> dump(Path directory);
 }

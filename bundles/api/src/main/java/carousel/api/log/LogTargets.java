@@ -6,25 +6,25 @@ import java.util.concurrent.CompletableFuture;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Where the node's log goes: standard error, files, syslog (corosync.conf(5), section {@code logging}; logging reference 1 to 6).
- * May be called from any thread.
+ * Controls the destinations of the node's log: standard error, files and syslog (section {@code logging} in
+ * corosync.conf(5); logging reference 1 to 6). This service is thread-safe.
  */
 @ProviderType
 public interface LogTargets {
     /**
-     * Takes up other settings, while the node runs too. Lines said before go to the old targets. Returns when files are open,
-     * but before lines were written.
+     * Applies new settings, at startup or at run time. Messages logged earlier go to the old destinations. This method
+     * blocks while it opens the files, but does not wait until queued messages are written.
      *
-     * @throws IOException when a file cannot be opened, with Corosync's sentence; nothing changes
+     * @throws IOException with Corosync's message if a file cannot be opened; the old settings then remain in effect
      */
     void apply(LoggingConfiguration settings) throws IOException;
 
     /**
-     * Closes all files and opens them under their names again, after they were renamed ({@code corosync-cfgtool -L}). No line is
-     * lost: those said before are in the old files.
+     * Closes and reopens all log files by name, for log rotation ({@code corosync-cfgtool -L}). No message is lost:
+     * those logged earlier go to the old files. This method does not block.
      *
-     * @return complete when it is done; with an {@link java.io.UncheckedIOException} when a file cannot be opened, which is tried
-     *     again with each line
+     * @return a future that is completed on the thread that writes the log. It fails with an {@link
+     *     java.io.UncheckedIOException} if a file cannot be opened; opening is then retried for each message
      */
     CompletableFuture<Void> reopen();
 }

@@ -1,4 +1,4 @@
-/** The node's log: what bundles say beyond SLF4J, and where it goes. */
+/** The node's log: additional priorities for SLF4J, the log destinations and the flight recorder. */
 @Export
 @NullMarked
 @Version("1.1.0")

@@ -4,7 +4,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What becomes of work for a loop that may have ended. */
+/** Submits tasks to an event loop that may have terminated. */
 final class EndedLoop {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 

@@ -6,44 +6,52 @@ import java.util.concurrent.TimeUnit;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * One thread that owns all protocol state of a node. A packet is received, opened, ordered and delivered to its service
- * in one go on this thread, so nothing here needs a lock. In the simulator the loop is a virtual clock.
+ * The single thread that owns all protocol state of a node. It receives, decrypts, orders and delivers each packet
+ * without a thread switch, so the protocol code needs no locks. In the simulator, the loop runs on a virtual clock.
  *
- * <p>Tasks run in the order in which they were handed over. A task or timer that throws is logged and does not end the
- * loop.
+ * <p>Tasks run in the order of submission. They must not block, because the node processes no packets while a task
+ * runs. An exception from a task or timer is logged and does not stop the loop.
  */
 @ProviderType
 public interface EventLoop extends Executor {
-    /** Monotonic time in nanoseconds; only differences mean something. */
+    /** Returns the monotonic time in nanoseconds. Only differences between two values are meaningful. */
     long nanoTime();
 
-    /** Whether the calling thread is the loop's own. */
+    /** Returns whether the calling thread is the event loop. */
     boolean inEventLoop();
 
-    /** Runs the task on the loop, after everything handed over before. May be called from any thread. */
+    /**
+     * Runs a task on the loop, after all tasks submitted earlier. This method is thread-safe and does not block.
+     *
+     * @throws java.util.concurrent.RejectedExecutionException if the loop has terminated
+     */
     @Override
     void execute(Runnable task);
 
-    /** Hands over a task like {@link #execute}; false when the loop has ended, and will not run it. */
+    /** Submits a task like {@link #execute}, but returns false instead of throwing if the loop has terminated. */
     default boolean tryExecute(Runnable task) {
         return EndedLoop.tryExecute(this, task);
     }
 
     /**
-     * A timer that runs {@code task} on the loop. Made once and started many times, so that starting it does not
-     * allocate.
+     * Creates a stopped timer that runs {@code task} on the loop. Create a timer once and restart it as needed, so that
+     * starting it does not allocate.
      */
     LoopTimer newTimer(Runnable task);
 
-    /** Whether tasks are still run: false when the thread has ended or hangs. For those who wait, about once a second; may be called from any thread. */
+    /**
+     * Returns whether the loop still runs tasks, or false if its thread has terminated or hangs. This method is
+     * thread-safe. It is meant to be polled about once per second by threads that wait for the loop.
+     */
     default boolean isAlive() {
         return true;
     }
 
     /**
-     * Waits for something that the loop does, for as long as the machine needs. Not to be called on the loop.
+     * Blocks until the loop counts the latch down. There is no fixed timeout, so a slow machine causes no failure. Do
+     * not call this method on the loop.
      *
-     * @return false when it is not done and will not be, because the loop has ended or hangs
+     * @return true if the latch reached zero; false if it has not and the loop has terminated or hangs
      */
     default boolean await(CountDownLatch done) throws InterruptedException {
         while (!done.await(1, TimeUnit.SECONDS)) {

@@ -2,19 +2,19 @@ package carousel.api.loop;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-/** A one-shot timer of an {@link EventLoop}; to be used on the loop's thread only. */
+/** A reusable one-shot timer of an {@link EventLoop}. Use it only on the event loop. */
 @ProviderType
 public interface LoopTimer {
     /**
-     * Starts the timer; a timer that is running starts again from now.
+     * Starts the timer. If it is already running, the new delay replaces the old one.
      *
-     * @param delayNanos nanoseconds from now, 0 or more
+     * @param delayNanos the delay from now, 0 or more
      */
     void start(long delayNanos);
 
-    /** Stops the timer; without effect when it is not running. */
+    /** Stops the timer. Does nothing if it is not running. */
     void cancel();
 
-    /** Whether the timer was started and has neither fired nor been cancelled. */
+    /** Returns whether the timer has been started and has neither fired nor been cancelled. */
     boolean isRunning();
 }

@@ -1,4 +1,7 @@
-/** The node's event loop: time, timers and a queue for calls from other threads. Protocol code knows no other clock. */
+/**
+ * The node's event loop, which provides the time, timers and a task queue for other threads. Protocol code uses no
+ * other clock.
+ */
 @Export
 @NullMarked
 @Version("1.1.0")

@@ -3,33 +3,33 @@ package carousel.api.maglev;
 import java.net.InetAddress;
 
 /**
- * Where packets are sent to.
+ * A server to which the load balancer forwards packets.
  *
- * @param name unique in its pool
- * @param address the end of the tunnel
- * @param encapsulation what packets are wrapped in
- * @param state what it may get
+ * @param name the name, unique within the pool
+ * @param address the backend's end of the tunnel
+ * @param encapsulation the tunnel protocol
+ * @param state the flows that the backend may receive
  */
 public record Backend(String name, InetAddress address, Encapsulation encapsulation, State state) {
-    /** What a packet is wrapped in, behind an outer IP header of the backend's family. */
+    /** The tunnel protocol. Its header follows an outer IP header of the backend's address family. */
     public enum Encapsulation {
-        /** Protocol 47, four bytes (RFC 2784). */
+        /** GRE: IP protocol 47 with a 4-byte header (RFC 2784). */
         GRE,
-        /** Nothing in between (RFC 2003, 2473, 4213). */
+        /** IP in IP, without an additional header (RFC 2003, 2473, 4213). */
         IPIP,
-        /** UDP, the inner packet directly behind it (variant 1). */
+        /** GUE variant 1: a UDP header, directly followed by the inner packet. */
         GUE,
-        /** UDP and the header of variant 0. */
+        /** GUE variant 0: a UDP header and a GUE header. */
         GUE_HEADER
     }
 
-    /** What a backend gets. */
+    /** Specifies the flows that a backend receives. */
     public enum State {
-        /** New and known flows. */
+        /** The backend receives new and existing flows. */
         UP,
-        /** Known flows alone. */
+        /** The backend receives only existing flows. */
         DRAINING,
-        /** Nothing; its known flows move. */
+        /** The backend receives nothing. Its existing flows move to other backends. */
         DOWN
     }
 }

@@ -6,53 +6,67 @@ import java.util.Map;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Forwards packets by the state it was given last, until it gets another one. An OSGi service: planes come and go while packets flow.
+ * Forwards packets according to the most recently installed {@link ForwardingState}. Register it as an OSGi service.
+ * Data planes can be added and removed while packets flow.
  *
- * <p>Several may work at a time. The one of the highest {@code service.ranking} sees a packet first, and passes on what it cannot decide; the
- * lowest decides everything. A new state goes to the lowest first, so that nothing is passed on to one that does not know the address.
+ * <p>Several planes can run together. The plane with the highest {@code service.ranking} sees a packet first and passes
+ * it on if it cannot handle it. The lowest-ranked plane handles all remaining packets. A new state is installed there
+ * first, so that no packet is passed to a plane that does not know its address yet.
  *
- * <p>A node that dies or is updated says nothing: the plane goes on with what it has ({@link ForwardingSettings#persistent}). One that leaves for
- * good installs a state without addresses.
+ * <p>If the node crashes or is upgraded, the plane is not notified and continues with its current state (see {@link
+ * ForwardingSettings#persistent}). A node that leaves permanently installs a state without addresses.
  */
 @ConsumerType
 public interface DataPlane {
-    /** Short name for logs and tools, for instance {@code tun}. */
+    /** Returns a short name for logs and tools, for example {@code tun}. */
     String name();
 
     /**
-     * Takes another state; when the call returns, no packet is decided by the one before. Known flows stay with their backends as long as these are
-     * in the same pool under the same name, address and encapsulation, and are not {@link Backend.State#DOWN}. Called by one thread at a time, which
-     * may block, and never by the node's loop.
+     * Replaces the forwarding state. After this method returns, no packet is handled by the old state. An existing flow
+     * keeps its backend if that remains in the same pool with the same name, address and encapsulation, and is not
+     * {@link Backend.State#DOWN}.
      *
-     * @param state without addresses: nothing is forwarded any more, and devices, links and memory are given back
-     * @throws IOException when it cannot follow and goes on with the state before: one sentence with cause and remedy
+     * <p>Calls never run concurrently or on the event loop, so this method may block.
+     *
+     * @param state the new state. If it has no addresses, the plane stops forwarding and releases its devices, links
+     *     and memory
+     * @throws IOException if the state cannot be installed; the old state then remains in effect. The message is one
+     *     sentence that gives the cause and the remedy
      */
     void install(ForwardingState state) throws IOException;
 
-    /** Whether it has anything to do by the state it was given; one without network interfaces to sit at follows every state, and forwards nothing. */
+    /**
+     * Returns whether the plane forwards packets with its current state. For example, a plane that has no network
+     * interfaces to attach to accepts every state but forwards nothing.
+     */
     default boolean isForwarding() {
         return true;
     }
 
     /**
-     * What it counted since it began, by the names of {@code stats.maglev.} without that prefix. A packet is counted by the plane that decides it.
+     * Returns the counters since the plane started. The keys are those of {@code stats.maglev.} without that prefix. A
+     * packet is counted only by the plane that handles it. This method must be thread-safe.
      *
      * <ul>
-     *   <li>{@code vip.ADDRESS.COUNTER}: packets, bytes, new_flows, conn_hit, conn_miss, conn_full, conn_expired, flood_bypass and others;
-     *       {@code vip.ADDRESS.drop.REASON}
-     *   <li>{@code backend.POOL.BACKEND.COUNTER}: packets, bytes, new_flows, passive_signals (routers that could not reach it)
-     *   <li>{@code io.COUNTER}: rx_packets, rx_bytes, rx_errors (packets that came too fast), tx_packets, tx_errors, batches
-     *   <li>{@code drop.REASON}: what was dropped before its address was known
+     *   <li>{@code vip.ADDRESS.COUNTER}: packets, bytes, new_flows, conn_hit, conn_miss, conn_full, conn_expired,
+     *       flood_bypass and others
+     *   <li>{@code vip.ADDRESS.drop.REASON}: dropped packets for a virtual address
+     *   <li>{@code backend.POOL.BACKEND.COUNTER}: packets, bytes, new_flows, passive_signals (reports from routers that
+     *       could not reach the backend)
+     *   <li>{@code io.COUNTER}: rx_packets, rx_bytes, rx_errors (packets that arrived too fast), tx_packets, tx_errors,
+     *       batches
+     *   <li>{@code drop.REASON}: packets that were dropped before their virtual address was determined
      * </ul>
      *
-     * ADDRESS, POOL and BACKEND are the names in the state. May be called from any thread.
+     * <p>ADDRESS, POOL and BACKEND are the names in the forwarding state.
      */
     Map<String, Long> counters();
 
     /**
-     * The way of a packet if it came now. It is not sent, counted or remembered. May be called from any thread.
+     * Returns what the plane would do with a packet if it arrived now. The packet is not sent, counted or tracked. This
+     * method must be thread-safe.
      *
-     * @param packet from its IP header on, between position and limit; left as it is
+     * @param packet the packet, starting at its IP header, between position and limit; the buffer is not modified
      */
     Verdict trace(ByteBuffer packet);
 }

@@ -2,72 +2,75 @@ package carousel.api.maglev;
 
 import java.util.Locale;
 
-/** Why a packet is dropped. */
+/** The reason why the load balancer dropped a packet. */
 public enum DropReason {
-    /** No whole IP header. */
+    /** The IP header is incomplete. */
     SHORT,
-    /** Neither IPv4 nor IPv6. */
+    /** The packet is neither IPv4 nor IPv6. */
     BAD_VERSION,
-    /** Shorter than its header says. */
+    /** The packet is shorter than its header specifies. */
     TRUNCATED,
-    /** An IPv4 header of less than 20 bytes. */
+    /** The IPv4 header length is less than 20 bytes. */
     BAD_IHL,
-    /** A packet length that does not hold the header. */
+    /** The packet's length field is smaller than its header. */
     BAD_LENGTH,
     /** The checksum of the IPv4 header is wrong. */
     IP_CHECKSUM,
-    /** For no virtual address, or for another port or protocol of one. */
+    /** No virtual address matches the destination address, port and protocol. */
     NO_VIP,
-    /** The pool has no backend for it. */
+    /** The pool has no backend for the packet. */
     NO_BACKEND,
-    /** No whole ports or TCP flags. */
+    /** The ports or the TCP flags are incomplete. */
     L4_TRUNCATED,
-    /** A fragment that hides the TCP header (RFC 1858, 3128). */
+    /** The fragment hides the TCP header (RFC 1858, 3128). */
     TINY_FRAGMENT,
-    /** The address takes no fragments. */
+    /** The virtual address does not accept fragments. */
     FRAG_DISALLOWED,
-    /** Too many fragments of a datagram wait. */
+    /** Too many fragments of one datagram are queued. */
     FRAG_OVERFLOW,
-    /** The first fragment did not come in time. */
+    /** The first fragment did not arrive in time. */
     FRAG_EXPIRED,
-    /** Too many datagrams or bytes wait. */
+    /** The limit on queued datagrams or bytes is reached. */
     FRAG_LIMIT,
-    /** A fragment of a tunnel packet to the balancer. */
+    /** The packet is a fragment of a tunnel packet that is addressed to the balancer. */
     OUTER_FRAGMENT,
-    /** GRE of another version than 0. */
+    /** The GRE version is not 0. */
     GRE_VERSION,
-    /** GRE with source routes. */
+    /** The GRE header uses source routing. */
     GRE_ROUTING,
-    /** The checksum of GRE is wrong. */
+    /** The GRE checksum is wrong. */
     GRE_CHECKSUM,
-    /** Another GRE key than the one that is asked for. */
+    /** The GRE key is not the expected one. */
     GRE_KEY,
-    /** GRE with something else than IP. */
+    /** The GRE payload is not IP. */
     GRE_PROTO,
-    /** A tunnel packet with another version of IP than it says. */
+    /** The IP version of the inner packet differs from the one in the tunnel header. */
     INNER_VERSION,
-    /** An ICMP error that does not quote enough. */
+    /** The ICMP error quotes too little of the original packet. */
     ICMP_TRUNCATED,
-    /** An ICMP error about a packet that no virtual address has sent. */
+    /** The ICMP error refers to a packet that was not sent from a virtual address. */
     ICMP_INNER_MISMATCH,
-    /** An ICMP error about a later fragment. */
+    /** The ICMP error refers to a fragment other than the first. */
     ICMP_INNER_FRAGMENT,
-    /** The address answers no pings, or an ICMP message of a kind that is not forwarded. */
+    /** The virtual address drops pings, or this ICMP type is not forwarded. */
     ICMP_POLICY,
-    /** IPv6 routing header of type 0 (RFC 5095). */
+    /** The packet has an IPv6 routing header of type 0 (RFC 5095). */
     V6_RH0,
-    /** More than eight IPv6 extension headers. */
+    /** The packet has more than eight IPv6 extension headers. */
     V6_EXT_LIMIT,
-    /** A jumbogram. */
+    /** The packet is an IPv6 jumbogram. */
     V6_JUMBO,
-    /** Too long for the way to the backend: the client was told. */
+    /** The packet is too large for the path to the backend, and the client was notified by ICMP. */
     PTB_SENT,
-    /** The machine did not take it. */
+    /** The operating system did not accept the packet for sending. */
     TX_ERROR,
-    /** A tunnel packet in a tunnel packet, or one that comes from another cluster's last resort and finds nobody here either. */
+    /**
+     * The packet is a nested tunnel packet, or another cluster sent it here as a fallback and no backend is available
+     * here either.
+     */
     LOOP;
 
-    /** As counters and tools have it, for instance {@code no_vip}. */
+    /** Returns the name used in counters and tools, for example {@code no_vip}. */
     public String text() {
         return name().toLowerCase(Locale.ROOT);
     }

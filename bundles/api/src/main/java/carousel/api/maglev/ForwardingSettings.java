@@ -7,20 +7,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What holds for all addresses.
+ * The forwarding settings that apply to all virtual addresses.
  *
- * @param hashKey of all flow hashes, the same on all nodes
- * @param tunnel4 this node's source address of tunnels over IPv4, where routers may send encapsulated packets, too; null for none. No address
- *     that the machine itself has
- * @param tunnel6 the same over IPv6
- * @param guePort where backends take GUE
- * @param mtuBytes longest packet that goes to a backend, when the plane does not know better
- * @param newFlowsPerSecond how many a thread or processor remembers at most; more are forwarded by the table alone
- * @param connections flows that a thread or processor has room for, a power of two
- * @param device the name of what a plane makes in the system: a network device, a folder for what it pins
- * @param interfaces where packets come in, for planes that sit at network interfaces; may be empty
- * @param persistent devices and programs of the plane outlive its bundle and the node, so that packets flow meanwhile
- * @param tracer a client that is told where its packets go, by a datagram for each to this port; null for nobody
+ * @param hashKey the key for all flow hashes, which is the same on all nodes
+ * @param tunnel4 this node's source address for IPv4 tunnels, or null for none. Routers may also send encapsulated
+ *     packets to it. It must not be an address of the host itself
+ * @param tunnel6 the equivalent address for IPv6 tunnels
+ * @param guePort the UDP port on which backends receive GUE
+ * @param mtuBytes the maximum size of a packet to a backend, unless the plane has learned the path MTU
+ * @param newFlowsPerSecond the maximum rate at which each thread or CPU tracks new flows; further flows are forwarded
+ *     by the lookup table alone
+ * @param connections the capacity of the connection table of each thread or CPU, a power of two
+ * @param device the name for the system resources that a plane creates, such as a network device or a directory for
+ *     pinned objects
+ * @param interfaces the ingress interfaces, for planes that attach to network interfaces; may be empty
+ * @param persistent whether the plane's devices and programs outlive its bundle and the node, so that forwarding
+ *     continues during a restart
+ * @param tracer a client that receives a datagram on this port for each of its packets, reporting where the packet
+ *     went; null to disable tracing
  */
 public record ForwardingSettings(
         HashKey hashKey,
@@ -34,7 +38,11 @@ public record ForwardingSettings(
         List<String> interfaces,
         boolean persistent,
         @Nullable InetSocketAddress tracer) {
-    /** Keeps a copy. */
+    /**
+     * Copies the list and validates the table capacity.
+     *
+     * @throws IllegalArgumentException if {@code connections} is not a power of two
+     */
     public ForwardingSettings {
         interfaces = List.copyOf(interfaces);
         if (Integer.bitCount(connections) != 1) {
@@ -42,7 +50,7 @@ public record ForwardingSettings(
         }
     }
 
-    /** Settings by which nobody is told anything. */
+    /** Creates settings without a tracer. */
     public ForwardingSettings(
             HashKey hashKey,
             @Nullable Inet4Address tunnel4,

@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * All that decides where packets go. Never changes; nodes with the same epoch have the same pools.
+ * The immutable state that determines where packets are forwarded. Nodes with the same epoch have the same pools.
  *
- * @param epoch counts the changes that all nodes have applied; rises
- * @param settings what holds for all addresses
- * @param addresses unique in address, protocol and port, and in their names
- * @param pools by name; every pool that an address names is there
- * @param balancers the nodes that balance, by their tunnel addresses: fragments of one datagram meet at one of them. Without slots while the node
- *     is alone
+ * @param epoch an increasing count of the changes that all nodes have applied
+ * @param settings the settings for all addresses
+ * @param addresses the virtual addresses. Each has a unique name and a unique combination of address, protocol and port
+ * @param pools the pools by name, including every pool that an address refers to
+ * @param balancers the balancer nodes with their tunnel addresses. This pool directs all fragments of a datagram to the
+ *     same node. Its table is empty while this node is the only balancer
  */
 public record ForwardingState(
         long epoch,
@@ -19,7 +19,11 @@ public record ForwardingState(
         List<VirtualAddress> addresses,
         Map<String, Pool> pools,
         Pool balancers) {
-    /** Keeps copies. */
+    /**
+     * Copies the collections and validates the references to pools.
+     *
+     * @throws IllegalArgumentException if an address or a fallback refers to a pool that does not exist
+     */
     public ForwardingState {
         addresses = List.copyOf(addresses);
         pools = Map.copyOf(pools);

@@ -5,20 +5,20 @@ import java.nio.ByteOrder;
 import java.util.HexFormat;
 
 /**
- * The key of SipHash-2-4, as its two words.
+ * A SipHash-2-4 key, as two 64-bit words.
  *
- * @param first bytes 0 to 7, little endian
- * @param second bytes 8 to 15, little endian
+ * @param first bytes 0 to 7, little-endian
+ * @param second bytes 8 to 15, little-endian
  */
 public record HashKey(long first, long second) {
-    /** Length in bytes. */
+    /** The length of a key in bytes. */
     public static final int LENGTH = 16;
 
     /**
-     * Reads a key.
+     * Parses a key.
      *
-     * @param digits 32 hexadecimal digits, the bytes in their order
-     * @throws IllegalArgumentException for any other text
+     * @param digits the 16 bytes in order, as 32 hexadecimal digits
+     * @throws IllegalArgumentException if the string has any other form
      */
     public static HashKey parse(String digits) {
         if (digits.length() != 2 * LENGTH) {
@@ -29,7 +29,7 @@ public record HashKey(long first, long second) {
         return new HashKey(bytes.getLong(), bytes.getLong());
     }
 
-    /** The digits that {@link #parse} reads. */
+    /** Returns the key in the format that {@link #parse} accepts. */
     @Override
     public String toString() {
         ByteBuffer bytes = ByteBuffer.allocate(LENGTH).order(ByteOrder.LITTLE_ENDIAN);

@@ -2,15 +2,23 @@ package carousel.api.maglev;
 
 import java.nio.IntBuffer;
 
-/** A Maglev table: unsigned flow hash modulo {@link #size} is the slot, which names a backend. Never changes. */
+/**
+ * An immutable Maglev lookup table. The unsigned flow hash modulo {@link #size} selects a slot, and the slot contains
+ * the index of a backend.
+ */
 public final class LookupTable {
-    /** The table of a pool that nobody serves. */
+    /** The table of a pool that has no backend for new flows. */
     public static final LookupTable EMPTY = new LookupTable();
 
     private final int[] slots;
     private final int highest;
 
-    /** Keeps a copy of the places in the pool's list, one for each slot. */
+    /**
+     * Creates a table from a copy of the array.
+     *
+     * @param slots for each slot, an index into the pool's list of backends
+     * @throws IllegalArgumentException if an index is negative
+     */
     public LookupTable(int... slots) {
         this.slots = slots.clone();
         int most = -1;
@@ -27,22 +35,22 @@ public final class LookupTable {
         }
     }
 
-    /** How many slots there are; 0 when the pool has no backend for new flows. */
+    /** Returns the number of slots, which is 0 if the pool has no backend for new flows. */
     public int size() {
         return slots.length;
     }
 
-    /** The place in the pool's list. */
+    /** Returns a slot's index into the pool's list of backends. */
     public int backend(int slot) {
         return slots[slot];
     }
 
-    /** All slots in order; cannot be written to. */
+    /** Returns a read-only view of all slots. */
     public IntBuffer slots() {
         return IntBuffer.wrap(slots).asReadOnlyBuffer();
     }
 
-    /** The last place that a slot leads to, -1 for none. */
+    /** Returns the highest backend index in any slot, or -1 if the table is empty. */
     int highest() {
         return highest;
     }

@@ -4,20 +4,28 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backends that serve the same.
+ * A set of backends that provide the same service.
  *
- * @param name unique
- * @param backends sorted by the bytes of their names, also those that get no new flows; unchanged ones are equal in the next state
- * @param table slots lead to places in that list, of backends that are up; the same object as before when no slot has changed
- * @param lastResort the pool that gets new flows while this one has no slots: balancers of another cluster with the same address. Packets go there in
- *     GRE with a recursion control of 2; one that comes with it is dropped in place of being sent on. Null for none
+ * @param name the unique name of the pool
+ * @param backends all backends, including those that receive no new flows, sorted by the bytes of their names. An
+ *     unchanged backend is equal to its entry in the next state
+ * @param table maps slots to the indexes of backends that are up. If no slot has changed, this is the same object as in
+ *     the previous state
+ * @param lastResort the name of the fallback pool, or null for none. It receives new flows while this pool's table is
+ *     empty, and consists of the balancers of another cluster with the same virtual address. Packets are sent there in
+ *     GRE with a recursion control of 2. A packet that arrives with this mark is dropped instead of being sent to
+ *     another fallback pool
  */
 public record Pool(
         String name,
         List<Backend> backends,
         LookupTable table,
         @Nullable String lastResort) {
-    /** Keeps a copy. */
+    /**
+     * Copies the list and validates the table.
+     *
+     * @throws IllegalArgumentException if the table refers to a backend that is not in the list
+     */
     public Pool {
         backends = List.copyOf(backends);
         if (table.highest() >= backends.size()) {
@@ -26,7 +34,7 @@ public record Pool(
         }
     }
 
-    /** A pool without a last resort. */
+    /** Creates a pool without a fallback pool. */
     public Pool(String name, List<Backend> backends, LookupTable table) {
         this(name, backends, table, null);
     }

@@ -2,41 +2,41 @@ package carousel.api.maglev;
 
 import java.nio.ByteBuffer;
 
-/** What becomes of a packet. Packets begin with their IP header. */
+/** A data plane's decision about a packet. All packet buffers start at the IP header. */
 public sealed interface Verdict {
     /**
-     * It goes to a backend.
+     * The packet is forwarded to a backend.
      *
-     * @param address name of the virtual address
-     * @param pool name of the pool, or of {@link ForwardingState#balancers} when another node has to decide
-     * @param backend name of the backend
-     * @param flowHash of the flow
-     * @param known whether the flow is remembered; if not, the table decided
-     * @param packet as it leaves, before it is cut into pieces for the way
+     * @param address the name of the virtual address
+     * @param pool the name of the pool, or that of {@link ForwardingState#balancers} if another node has to decide
+     * @param backend the name of the backend
+     * @param flowHash the hash of the packet's flow
+     * @param known true if the flow is in the connection table, false if the lookup table selected the backend
+     * @param packet the outgoing packet, before any fragmentation
      */
     record Forwarded(String address, String pool, String backend, long flowHash, boolean known, ByteBuffer packet)
             implements Verdict {}
 
     /**
-     * The client gets an answer in the name of the address: an echo, or that its packet is too long.
+     * The plane responds on behalf of the virtual address, with an echo reply or a "packet too big" error.
      *
-     * @param packet the answer
+     * @param packet the response
      */
     record Answered(ByteBuffer packet) implements Verdict {}
 
-    /** It waits for the first fragment of its datagram. */
+    /** The packet is a fragment, and is queued until the first fragment of its datagram arrives. */
     record Held() implements Verdict {}
 
-    /** It told the balancer about the way to a backend. */
+    /** The packet informs the balancer about the path to a backend, and is not forwarded. */
     record Noted() implements Verdict {}
 
-    /** The next plane decides. */
+    /** The packet is passed to the next data plane. */
     record Passed() implements Verdict {}
 
     /**
-     * It is dropped.
+     * The packet is dropped.
      *
-     * @param reason why
+     * @param reason the reason for the drop
      */
     record Dropped(DropReason reason) implements Verdict {}
 }

@@ -3,17 +3,18 @@ package carousel.api.maglev;
 import java.net.InetAddress;
 
 /**
- * An address that clients talk to. The exact one is looked for first, then one for any port, then one for any protocol.
+ * An address that clients connect to. A packet is matched against an exact entry first, then against an entry for any
+ * port, and then against an entry for any protocol.
  *
- * @param name unique, for logs and counters
- * @param address where packets go to
- * @param protocol of IP, 0 for any
- * @param port 0 for any
- * @param pool the name of the pool that serves it
- * @param flowKey what makes a flow
- * @param connections whether flows are remembered; if not, the table alone decides
+ * @param name a unique name for logs and counters
+ * @param address the destination address of the clients' packets
+ * @param protocol the IP protocol number, or 0 for any
+ * @param port the destination port, or 0 for any
+ * @param pool the name of the pool that serves this address
+ * @param flowKey the packet fields that identify a flow
+ * @param connections whether flows are tracked; if not, the lookup table alone selects the backend
  * @param fragments whether fragments are forwarded
- * @param echo what becomes of a ping
+ * @param echo how pings are handled
  */
 public record VirtualAddress(
         String name,
@@ -27,13 +28,13 @@ public record VirtualAddress(
         Echo echo) {
 
     /**
-     * What is hashed, as it is in the packet and in this order. Packets of protocols without ports are hashed by {@link #THREE_TUPLE} where ports are
-     * asked for.
+     * The packet fields that are hashed, in the order listed and as they appear on the wire. If the key includes ports
+     * and the protocol has none, {@link #THREE_TUPLE} is used instead.
      */
     public enum FlowKey {
-        /** Both addresses, both ports, protocol. */
+        /** Both addresses, both ports and the protocol. */
         FIVE_TUPLE,
-        /** Both addresses, protocol. */
+        /** Both addresses and the protocol. */
         THREE_TUPLE,
         /** The client's address. */
         SOURCE,
@@ -41,13 +42,13 @@ public record VirtualAddress(
         SOURCE_PORT
     }
 
-    /** What becomes of echo requests. */
+    /** Specifies how ICMP echo requests are handled. */
     public enum Echo {
-        /** A backend answers. */
+        /** The request is forwarded to a backend. */
         FORWARD,
-        /** The plane answers. */
+        /** The data plane replies. */
         REPLY,
-        /** Nobody answers. */
+        /** The request is dropped. */
         DROP
     }
 }

@@ -1,4 +1,7 @@
-/** Contract between the balancer's control side and its data planes, which forward packets for virtual addresses to backends. */
+/**
+ * The interface between the load balancer's control plane and its data planes, which forward packets for virtual
+ * addresses to backends.
+ */
 @Export
 @NullMarked
 @Version("1.0.0")

@@ -1,20 +1,20 @@
 package carousel.api.node;
 
-/** What a node's process ends with when it cannot run; the numbers are Corosync's. */
+/** The exit statuses of a node that cannot run. The numbers are the same as Corosync's. */
 public final class ExitStatus {
     /** A log file cannot be written. */
     public static final int LOGGING = 7;
 
-    /** The configuration is wrong or cannot be read. */
+    /** The configuration is invalid or cannot be read. */
     public static final int CONFIGURATION = 8;
 
-    /** The node cannot go on. */
+    /** A fatal error occurred. */
     public static final int FATAL = 15;
 
-    /** The state folder cannot be used. */
+    /** The state directory cannot be used. */
     public static final int STATE_DIRECTORY = 16;
 
-    /** Another node or daemon has the local sockets. */
+    /** Another Carousel node or Corosync daemon already uses the local sockets. */
     public static final int RUNNING_ALREADY = 18;
 
     /** A service cannot start. */

@@ -7,20 +7,20 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * A node as it was at one moment.
+ * A snapshot of the status of a node.
  *
- * @param clusterName the cluster's name
- * @param nodeId this node
- * @param nodeName its name
- * @param nodeNames names of all configured nodes by id
- * @param ring its place in the ring
+ * @param clusterName the name of the cluster
+ * @param nodeId this node's id
+ * @param nodeName this node's name
+ * @param nodeNames the names of all configured nodes, by id
+ * @param ring this node's view of the ring
  * @param synchronised whether the synchronisation of services is complete
- * @param services names of the attached services by id
- * @param links every link
+ * @param services the names of the attached services, by id
+ * @param links the status of every link
  * @param knet the link manager's counters
- * @param dataMtuBytes data bytes per packet now
- * @param compressionModel the configured model, {@code none} without one
- * @param cryptoModel the configured model and ciphers, {@code none} for clear traffic
+ * @param dataMtuBytes the current maximum payload of a packet
+ * @param compressionModel the configured compression model, or {@code none}
+ * @param cryptoModel the configured crypto model and algorithms, or {@code none} for unencrypted traffic
  */
 public record NodeStatus(
         String clusterName,

@@ -1,24 +1,25 @@
 package carousel.api.node;
 
 /**
- * A datagram of the ring that a node sent or received, without what applications put into it.
+ * A summary of a Totem datagram that a node sent or received. It contains no application data.
  *
- * @param epochMicros when, by the clock of the node's machine
- * @param sent false for one that was received
- * @param peerNodeId who it came from or went to; 0 when it went to all
- * @param kind what it is for
- * @param text what it says, in the same words at its sender and its receivers: {@code join {1 2 3} failed {3}}
+ * @param epochMicros the time of the event on the node's wall clock
+ * @param sent true if the datagram was sent, false if it was received
+ * @param peerNodeId the sender or the recipient, or 0 if the datagram was sent to all nodes
+ * @param kind the type of the datagram
+ * @param text a description that is identical on the sender and the receivers, for example {@code join {1 2 3} failed
+ *     {3}}
  */
 public record RingDatagram(long epochMicros, boolean sent, int peerNodeId, Kind kind, String text) {
-    /** The datagrams that have a part in a change of membership. */
+    /** The types of datagram that take part in a membership change. */
     public enum Kind {
-        /** The token. */
+        /** The regular token. */
         TOKEN,
-        /** A message of the ring before, sent again during recovery. */
+        /** A message from the previous ring that is resent during recovery. */
         RECOVERY,
-        /** A search for other rings. */
+        /** A probe that detects other rings. */
         MERGE_DETECT,
-        /** Whom a node proposes as members, or that it leaves. */
+        /** A join message, in which a node proposes the members or announces that it is leaving. */
         JOIN,
         /** The commit token. */
         COMMIT

@@ -1,4 +1,4 @@
-/** The running node, for shells and tools. */
+/** Access to the running node, for shells and tools. */
 @Export
 @NullMarked
 @Version("1.2.0")

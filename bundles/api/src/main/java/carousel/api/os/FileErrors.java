@@ -8,16 +8,16 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import org.jspecify.annotations.Nullable;
 
-/** Why a file cannot be used, as strerror(3) has it: Java's exceptions often have but the file's name for a message. */
+/** Describes file errors as strerror(3) does. The messages of Java's exceptions often contain only the file name. */
 public final class FileErrors {
     private record Errno(int number, String text) {}
 
-    /** Java adds its own idea of ELOOP. */
+    /** The suffix that Java appends to the system's message for ELOOP. */
     private static final String ADDITION = " or unable to access attributes of symbolic link";
 
     private FileErrors() {}
 
-    /** What programs in C print behind the colon, for instance {@code No such file or directory}. */
+    /** Returns the reason that a C program would print, for example {@code No such file or directory}. */
     public static String reason(Exception failure) {
         Errno errno = errno(failure);
         if (errno != null) {
@@ -27,7 +27,10 @@ public final class FileErrors {
         return reason == null ? failure.getClass().getSimpleName() : reason.replace(ADDITION, "");
     }
 
-    /** The reason as Corosync's log has it, for instance {@code No such file or directory (2)}; without the number where Java does not tell it. */
+    /**
+     * Returns the reason in Corosync's log format, for example {@code No such file or directory (2)}. The number is
+     * omitted if the exception does not identify it.
+     */
     public static String numberedReason(Exception failure) {
         Errno errno = errno(failure);
         return errno == null ? reason(failure) : errno.text() + " (" + errno.number() + ")";

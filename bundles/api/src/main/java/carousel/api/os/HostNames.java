@@ -7,27 +7,27 @@ import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The system's resolver, as programs in C ask it: what {@code /etc/hosts} or a name server says at the time of the call. The JVM keeps
- * its answers for a while, unknown names too.
+ * Resolves host names through the C library, so that results reflect the current {@code /etc/hosts} and DNS. The JVM's
+ * own resolver caches results, including failures.
  *
- * <p>May be called from any thread, and blocks as long as the system waits for a name server. A bundle that offers this service
- * provides the capability {@code carousel.os;name=host-names}.
+ * <p>Methods are thread-safe, and block for as long as the system waits for a name server. A bundle that registers this
+ * service provides the capability {@code carousel.os;name=host-names}.
  */
 @ProviderType
 public interface HostNames {
     /**
-     * The addresses of a name, for datagrams and in the resolver's order (getaddrinfo(3)).
+     * Returns the addresses of a host name for datagram sockets, in the resolver's order (getaddrinfo(3)).
      *
-     * @throws UnknownHostException when there are none
-     * @throws IOException when nobody could say, for instance because no name server answers
+     * @throws UnknownHostException if the name has no addresses
+     * @throws IOException if the lookup fails, for example because no name server responds
      */
     List<InetAddress> addresses(String name) throws IOException;
 
     /**
-     * The name of an address (getnameinfo(3)).
+     * Returns the host name of an address (getnameinfo(3)).
      *
-     * @throws UnknownHostException when it has none
-     * @throws IOException when nobody could say
+     * @throws UnknownHostException if the address has no name
+     * @throws IOException if the lookup fails
      */
     String name(InetAddress address) throws IOException;
 }

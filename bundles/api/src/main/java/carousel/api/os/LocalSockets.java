@@ -5,47 +5,50 @@ import java.nio.file.Path;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Sockets of the local kind (unix(7)) under libqb's abstract names: a zero, the name, and zeros up to the whole 108 bytes of an address. Neither Java nor Netty
- * can say such an address (ipc-wire 14.1). Descriptors do not block and are closed in programs that are started; they belong to the caller.
- * May be called from any thread. A bundle that offers this service provides the capability {@code carousel.os;name=local-sockets}.
+ * Provides Unix domain sockets (unix(7)) with libqb's abstract addresses. Such an address consists of a NUL byte and
+ * the name, padded with NUL bytes to the full 108 bytes. Neither Java nor Netty can express it (ipc-wire 14.1).
+ *
+ * <p>The returned file descriptors are non-blocking and close-on-exec, and the caller must close them. This service is
+ * thread-safe. A bundle that registers it provides the capability {@code carousel.os;name=local-sockets}.
  */
 @ProviderType
 public interface LocalSockets {
-    /** Longest name; what is longer is cut, as libqb does. */
+    /** The maximum length of a name. Longer names are truncated, as in libqb. */
     int MAX_NAME_BYTES = 106;
 
     /**
-     * A stream socket that listens.
+     * Opens a listening stream socket with an abstract name, and returns its file descriptor.
      *
-     * @param name its name in UTF-8
-     * @param backlog connections that may wait to be accepted
-     * @throws SystemCallException with EADDRINUSE (98) when another program has the name
+     * @param name the name, which is encoded in UTF-8
+     * @param backlog the maximum number of connections that wait to be accepted
+     * @throws SystemCallException with EADDRINUSE (98) if the name is in use
      */
     int listen(String name, int backlog) throws IOException;
 
     /**
-     * A stream socket that listens at a file, which everybody may connect to. It takes the place of a file at which nobody listens.
+     * Opens a listening stream socket in the file system, and returns its file descriptor. All users may connect to it.
+     * An existing file is replaced if no process listens on it.
      *
-     * @param file a path of at most 107 bytes; it stays when the socket is closed
-     * @param backlog connections that may wait to be accepted
-     * @throws SystemCallException with EADDRINUSE (98) when another program listens there
+     * @param file a path of at most 107 bytes; the file is not deleted when the socket is closed
+     * @param backlog the maximum number of connections that wait to be accepted
+     * @throws SystemCallException with EADDRINUSE (98) if another process listens on the file
      */
     int listen(Path file, int backlog) throws IOException;
 
     /**
-     * A datagram socket of that name.
+     * Opens a datagram socket with an abstract name, and returns its file descriptor.
      *
-     * @param bufferBytes what it should be able to hold each way; the system may give less
+     * @param bufferBytes the requested size of the send and receive buffers; the system may grant less
      */
     int openDatagrams(String name, int bufferBytes) throws IOException;
 
     /**
-     * Connects a datagram socket.
+     * Connects a datagram socket to an abstract name.
      *
-     * @throws SystemCallException with ECONNREFUSED (111) when nobody has that name
+     * @throws SystemCallException with ECONNREFUSED (111) if no socket has that name
      */
     void connect(int fileDescriptor, String name) throws IOException;
 
-    /** Closes a descriptor. */
+    /** Closes a file descriptor. */
     void close(int fileDescriptor);
 }

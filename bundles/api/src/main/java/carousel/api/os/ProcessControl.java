@@ -4,70 +4,75 @@ import java.io.IOException;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * What a process may ask for itself so that it runs in time (corosync.conf(5), section {@code system}). A bundle that offers
- * this service provides the capability {@code carousel.os;name=process-control}.
+ * Controls the scheduling and memory locking of this process, so that the node responds on time (section {@code system}
+ * in corosync.conf(5)). A bundle that registers this service provides the capability {@code
+ * carousel.os;name=process-control}.
  */
 @ProviderType
 public interface ProcessControl {
     /**
-     * Keeps every page of this process in memory that it has touched or will touch: {@code mlockall} with {@code MCL_ONFAULT}.
-     * Pages that are only reserved, as most of a JVM's heap, stay where they are: the process does not grow by it.
+     * Locks every page that this process has touched or will touch into memory, using {@code mlockall} with {@code
+     * MCL_ONFAULT}. Pages that are only reserved, like most of a JVM's heap, are not faulted in, so memory use does not
+     * grow.
      *
-     * @throws MemoryLimitException when locked memory is limited and the limit cannot be lifted; nothing is locked then
-     * @throws SystemCallException when it is refused for another reason
+     * @throws MemoryLimitException if the limit on locked memory cannot be removed; nothing is locked in that case
+     * @throws SystemCallException if locking fails for another reason
      */
     void lockMemory() throws IOException;
 
     /**
-     * Schedules round-robin in real time: the calling thread, and those threads of the virtual machine that it waits for during a
-     * garbage collection. From then on the compilers of the virtual machine are watched: while threads in real time leave them no
-     * processor, they are scheduled so too, with the lowest priority. All others stay as they are, also those that the calling thread starts.
+     * Enables real-time round-robin scheduling for the calling thread, and for the JVM threads that it waits for during
+     * garbage collection.
      *
-     * @return the priority it got, the highest there is
-     * @throws SchedulingRefusedException when it may not
+     * <p>From then on, the JIT compiler threads are monitored. While real-time threads starve them of CPU time, they
+     * also run in real time, at the lowest priority. No other thread is affected, including threads that the caller
+     * starts.
+     *
+     * @return the priority that was set, which is the system's maximum
+     * @throws SchedulingRefusedException if the system denies real-time scheduling
      */
     int scheduleInRealTime() throws SchedulingRefusedException;
 
     /**
      * Sets the nice value of the calling thread (setpriority(2)).
      *
-     * @param nice from -20, the most urgent, to 19
-     * @throws SystemCallException when it may not
+     * @param nice from -20 (highest priority) to 19
+     * @throws SystemCallException if the system denies the change
      */
     void setNice(int nice) throws IOException;
 
     /**
-     * Moves the process into the root control group, where real-time scheduling is not limited; version 1 with its controller of
-     * the processor, or version 2.
+     * Moves the process to the root control group, where real-time scheduling is not restricted. This supports cgroup
+     * v1 with the CPU controller, and cgroup v2.
      *
-     * @return false when the system has no control groups that matter for it
-     * @throws IOException when it may not
+     * @return false if the system has neither
+     * @throws IOException if the process cannot be moved
      */
     boolean moveToRootCgroup() throws IOException;
 
-    /** Memory that a process may lock is limited. */
+    /** Thrown when memory cannot be locked because of the process's resource limit. */
     final class MemoryLimitException extends IOException {
         private static final long serialVersionUID = 1;
 
-        /** The limit stays, because the system refused another. */
+        /** Creates an exception from the failed attempt to raise the limit. */
         public MemoryLimitException(SystemCallException cause) {
             super(cause.getMessage(), cause);
         }
     }
 
-    /** Real-time scheduling was refused. */
+    /** Thrown when the system denies real-time scheduling. */
     final class SchedulingRefusedException extends IOException {
         private static final long serialVersionUID = 1;
 
         private final int priority;
 
-        /** Refused by the system, for this priority. */
+        /** Creates an exception for the priority that was requested. */
         public SchedulingRefusedException(int priority, SystemCallException cause) {
             super(cause.getMessage(), cause);
             this.priority = priority;
         }
 
-        /** What was asked for. */
+        /** Returns the priority that was requested. */
         public int priority() {
             return priority;
         }

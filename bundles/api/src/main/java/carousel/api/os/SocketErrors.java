@@ -3,32 +3,33 @@ package carousel.api.os;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Reads the error queues of sockets: what became of packets after they were sent (knet-wire 6.2). A socket has entries in
- * it only with the options {@code IP_RECVERR} or {@code IPV6_RECVERR}. Who sets them must read the queue whenever the socket
- * reports an error, for an entry makes later calls on the socket fail until it is read.
+ * Reads the error queue of a socket, which reports failures that occur after a packet was sent (knet-wire 6.2). Only
+ * sockets with the option {@code IP_RECVERR} or {@code IPV6_RECVERR} queue errors. If you set one of these, read the
+ * queue whenever the socket reports an error, because an unread entry makes later calls on the socket fail.
  *
- * <p>May be called from any thread. A bundle that offers this service provides the capability
- * {@code carousel.os;name=socket-errors}.
+ * <p>This service is thread-safe. A bundle that registers it provides the capability {@code
+ * carousel.os;name=socket-errors}.
  */
 @ProviderType
 public interface SocketErrors {
-    /** Namespace of the bundle capability. */
+    /** The namespace of the bundle capability. */
     String NAMESPACE = "carousel.os";
 
     /**
-     * Takes entries out of a socket's error queue, oldest first. Does not block; makes no garbage when the queue is empty.
+     * Removes entries from a socket's error queue, oldest first. Does not block, and does not allocate if the queue is
+     * empty.
      *
-     * @param fileDescriptor of an open socket
-     * @param limit the most entries to take, 1 or more
-     * @param handler told of each entry, before the call returns
-     * @return how many entries were taken; when it is less than the limit the queue was empty in the end
+     * @param fileDescriptor an open socket
+     * @param limit the maximum number of entries to remove, at least 1
+     * @param handler called for each entry before this method returns
+     * @return the number of entries removed; a number below the limit means that the queue was drained
      */
     int read(int fileDescriptor, int limit, Handler handler);
 
-    /** Takes entries. */
+    /** Receives the entries of an error queue. */
     @FunctionalInterface
     interface Handler {
-        /** An entry came out of the queue. */
+        /** Handles one entry. */
         void failed(SocketError error);
     }
 }

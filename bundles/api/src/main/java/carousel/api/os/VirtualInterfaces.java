@@ -5,43 +5,48 @@ import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Ethernet interfaces of the kernel at whose other end is a program (TAP). A bundle that offers this service provides the capability {@code
- * carousel.os;name=virtual-interfaces}.
+ * Creates virtual Ethernet (TAP) interfaces, whose frames this process reads and writes. A bundle that registers this
+ * service provides the capability {@code carousel.os;name=virtual-interfaces}.
  */
 @ProviderType
 public interface VirtualInterfaces {
-    /** Longest frame, headers included. */
+    /** The maximum size of a frame, including its headers. */
     int MAX_FRAME_BYTES = 65_536;
 
     /**
-     * Makes an interface, which is down and without addresses, and which goes when it is closed.
+     * Creates an interface that is down and has no addresses. Closing it removes it.
      *
-     * @param name 1 to 15 bytes
-     * @throws SystemCallException when it cannot be made, for instance for want of rights or because there is one of that name
+     * @param name the interface name, 1 to 15 bytes
+     * @throws SystemCallException if the interface cannot be created, for example because the process lacks privileges
+     *     or the name is in use
      */
     VirtualInterface open(String name) throws IOException;
 
-    /** An open interface. */
+    /** An open TAP interface. One thread may read while another writes. */
     interface VirtualInterface extends AutoCloseable {
-        /** Waits for frames that the kernel sends, or for {@link #close}. For the thread that reads. */
+        /** Blocks until a frame is available or {@link #close} is called. Call it only from the reading thread. */
         void await();
 
         /**
-         * Takes the next frame that the kernel sends, to the buffer's position on. For one thread.
+         * Reads the next frame from the kernel into the buffer, and advances its position. Does not block.
          *
-         * @param frame with room for the longest
-         * @return false when none waits
+         * @param frame a buffer with space for {@link VirtualInterfaces#MAX_FRAME_BYTES}
+         * @return false if no frame is available
+         * @throws IOException if the read fails or the interface is closed
          */
         boolean read(ByteBuffer frame) throws IOException;
 
         /**
-         * Hands the kernel a frame as if it came from the network. Never waits. For one thread.
+         * Passes a frame to the kernel as if it had arrived from the network. Does not block.
          *
-         * @return false when the kernel does not take it, for instance because the interface is down
+         * @return false if the kernel does not accept the frame, for example because the interface is down
          */
         boolean write(ByteBuffer frame);
 
-        /** From any thread; the one that reads is told so by an {@link IOException}. */
+        /**
+         * Closes the interface. Any thread may call this; the reader's next {@link #read} throws an {@link
+         * IOException}.
+         */
         @Override
         void close();
     }

@@ -4,32 +4,36 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** What restarts a machine: watchdog devices, and the system itself. A bundle that offers this service provides the capability {@code carousel.os;name=watchdogs}. */
+/**
+ * Opens watchdog devices, and reboots or powers off the machine. A bundle that registers this service provides the
+ * capability {@code carousel.os;name=watchdogs}.
+ */
 @ProviderType
 public interface Watchdogs {
     /**
-     * Opens a device, which restarts the machine from now on unless it is tickled in time.
+     * Opens and arms a watchdog device. From then on, it resets the machine unless {@link Watchdog#tickle} is called
+     * within each timeout.
      *
-     * @param timeoutSeconds what the device is set to; one that cannot be set keeps its own
-     * @throws SystemCallException when it cannot be opened
+     * @param timeoutSeconds the requested timeout; a device that does not accept it keeps its current timeout
+     * @throws SystemCallException if the device cannot be opened
      */
     Watchdog open(Path device, int timeoutSeconds) throws IOException;
 
-    /** Restarts the machine at once, without stopping anything. */
+    /** Reboots the machine immediately, without a clean shutdown. */
     void restart() throws IOException;
 
-    /** Switches the machine off at once, without stopping anything. */
+    /** Powers off the machine immediately, without a clean shutdown. */
     void powerOff() throws IOException;
 
-    /** An open device. */
+    /** An open watchdog device. */
     interface Watchdog {
-        /** The time that it has, in seconds; 0 when it does not tell. */
+        /** Returns the effective timeout, or 0 if the device does not report it. */
         int timeoutSeconds();
 
-        /** The machine is fine. */
+        /** Sends a keepalive, which restarts the timeout. */
         void tickle() throws IOException;
 
-        /** The device is closed so that it restarts nothing (the "magic close" of its driver). */
+        /** Disarms and closes the device, using the driver's "magic close" feature. */
         void close() throws IOException;
     }
 }

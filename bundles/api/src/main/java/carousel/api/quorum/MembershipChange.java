@@ -4,11 +4,11 @@ import carousel.api.totem.RingId;
 import java.util.List;
 
 /**
- * A new ring, told before quorum is decided for it.
+ * A change in the ring's membership. It is reported before quorum has been decided for the new ring.
  *
  * @param ring the new ring
- * @param members ascending
- * @param joined members that were not in this node's ring before
- * @param left nodes of the ring before that are not members, or went and came back
+ * @param members the node ids of all members, in ascending order
+ * @param joined the members that were not in this node's previous ring
+ * @param left the members of the previous ring that are gone, or that left and rejoined
  */
 public record MembershipChange(RingId ring, List<Integer> members, List<Integer> joined, List<Integer> left) {}

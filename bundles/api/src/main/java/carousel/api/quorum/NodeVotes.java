@@ -1,22 +1,22 @@
 package carousel.api.quorum;
 
 /**
- * What votequorum knows of a node.
+ * The votes and the state of a node, as known to votequorum.
  *
- * @param nodeId the node, or 0 for the quorum device in lists of a {@link VotequorumListener}
- * @param state whether it is here
- * @param votes its votes, unsigned 32 bit
- * @param expectedVotes what it expects, unsigned 32 bit
- * @param device how its quorum device stands
+ * @param nodeId the node id. In the lists passed to a {@link VotequorumListener}, 0 denotes the quorum device
+ * @param state whether the node is a member
+ * @param votes the node's votes, an unsigned 32-bit number
+ * @param expectedVotes the node's expected votes, an unsigned 32-bit number
+ * @param device the state of the node's quorum device
  */
 public record NodeVotes(int nodeId, State state, long votes, long expectedVotes, DeviceFlags device) {
-    /** Whether a node is here, with Corosync's numbers. */
+    /** The membership state of a node. */
     public enum State {
-        /** It is a member. */
+        /** The node is a member of the ring. */
         MEMBER(1),
-        /** It was a member, or is known from a list only. */
+        /** The node is a former member, or is known only from a list of nodes. */
         DEAD(2),
-        /** It said that it leaves. */
+        /** The node has announced that it is leaving. */
         LEAVING(3);
 
         private final int number;
@@ -25,22 +25,22 @@ public record NodeVotes(int nodeId, State state, long votes, long expectedVotes,
             this.number = number;
         }
 
-        /** Corosync's number for it. */
+        /** Returns Corosync's number for this state. */
         public int number() {
             return number;
         }
     }
 
     /**
-     * How a node's quorum device stands.
+     * The state of a node's quorum device.
      *
-     * @param registered a device is registered with the node
-     * @param alive it asked in time
-     * @param castsVote it votes for this node's side
-     * @param masterWins its vote alone decides
+     * @param registered whether a device is registered with the node
+     * @param alive whether the device has polled within its timeout
+     * @param castsVote whether the device votes for the node's partition
+     * @param masterWins whether the device's vote alone makes the partition quorate
      */
     public record DeviceFlags(boolean registered, boolean alive, boolean castsVote, boolean masterWins) {
-        /** No device. */
+        /** The flags of a node without a quorum device. */
         public static final DeviceFlags NONE = new DeviceFlags(false, false, false, false);
     }
 }

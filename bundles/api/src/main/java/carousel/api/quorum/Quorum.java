@@ -3,17 +3,18 @@ package carousel.api.quorum;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Quorum of the cluster (services reference 3, quorum_overview(3)). A service of the quorum bundle; may be used from any thread
- * and never blocks.
+ * Reports whether this node's partition has quorum (services reference 3, quorum_overview(3)). The quorum bundle
+ * registers this service. All methods are thread-safe and do not block.
  *
- * <p>An application that must not act on both sides of a split registers a {@link QuorumListener} and stops when it is told that
- * the state is not quorate.
+ * <p>An application that must run in only one partition registers a {@link QuorumListener} and stops working when
+ * quorum is lost. This alone does not prevent split brain, because a node remains quorate until it detects the
+ * partition. Protect shared resources with fencing.
  */
 @ProviderType
 public interface Quorum {
-    /** How things stand; {@link QuorumState#UNDECIDED} while no node runs. */
+    /** Returns the current state, or {@link QuorumState#UNDECIDED} while the node is not running. */
     QuorumState state();
 
-    /** Follows quorum until the track is closed. */
+    /** Reports the current state and every later change to a listener, until the returned handle is closed. */
     QuorumTrack track(QuorumListener listener);
 }

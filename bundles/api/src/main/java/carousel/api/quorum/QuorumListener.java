@@ -3,14 +3,20 @@ package carousel.api.quorum;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * An application's eyes on quorum (quorum_overview(3), notification model 1). Register it as a service, or hand it to {@link
- * Quorum#track}. Called one call at a time on a thread of the JVM's common pool, in order; the first calls tell how things stand.
+ * Receives quorum and membership changes (quorum_overview(3), notification model 1). Register it as a service or pass
+ * it to {@link Quorum#track}. The first callbacks report the current state.
+ *
+ * <p>Callbacks run in order on threads of the JVM's common pool, and never concurrently. An exception from a callback
+ * is logged and does not remove the listener.
  */
 @ConsumerType
 public interface QuorumListener {
-    /** The cluster decided anew: at the end of each synchronisation, whatever came of it, and when something else changes it. */
+    /**
+     * Handles a quorum decision. Called at the end of every synchronisation, even if the result is unchanged, and
+     * whenever quorum changes for another reason.
+     */
     void quorumChanged(QuorumState state);
 
-    /** A ring was formed; {@link #quorumChanged} for it follows when all members are synchronised. */
+    /** Handles a new ring. {@link #quorumChanged} follows when all members have synchronised. */
     default void membershipChanged(MembershipChange change) {}
 }

@@ -4,14 +4,14 @@ import carousel.api.totem.RingId;
 import java.util.List;
 
 /**
- * Whether this node's side of the cluster may go on, as the provider decided for a ring.
+ * The quorum provider's decision for this node's partition.
  *
- * @param provided whether there is a provider of quorum; without one every node may go on
- * @param quorate whether it may go on
- * @param ring the ring that this was decided for; {@link RingId#NONE} before the first
- * @param members nodes that were counted, ascending; empty before the first ring
+ * @param provided whether a quorum provider is configured. Without a provider, every node is quorate
+ * @param quorate whether the partition has quorum
+ * @param ring the ring that the decision applies to, or {@link RingId#NONE} before the first ring
+ * @param members the node ids that were counted, in ascending order; empty before the first ring
  */
 public record QuorumState(boolean provided, boolean quorate, RingId ring, List<Integer> members) {
-    /** Of a node that does not run, or has not decided yet: nobody may go on. */
+    /** The state of a node that is not running or has not decided yet. It is not quorate. */
     public static final QuorumState UNDECIDED = new QuorumState(true, false, RingId.NONE, List.of());
 }

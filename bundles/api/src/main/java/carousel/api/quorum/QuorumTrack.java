@@ -2,10 +2,13 @@ package carousel.api.quorum;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-/** A listener that follows, until it is closed. */
+/** The registration of a {@link QuorumListener} or a {@link VotequorumListener}. */
 @ProviderType
 public interface QuorumTrack extends AutoCloseable {
-    /** No call begins any more; one that runs may still end. */
+    /**
+     * Removes the listener. Queued callbacks are dropped, but this method does not wait for a running callback. It is
+     * thread-safe.
+     */
     @Override
     void close();
 }

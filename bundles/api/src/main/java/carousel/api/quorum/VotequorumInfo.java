@@ -3,15 +3,16 @@ package carousel.api.quorum;
 import java.util.Set;
 
 /**
- * A node's votes and, as this node sees them, those of the cluster ({@code votequorum_getinfo}, services reference 4.6).
+ * The votes of one node, together with this node's view of the cluster's votes ({@code votequorum_getinfo}, services
+ * reference 4.6).
  *
- * @param node the node that was asked for
- * @param highestExpected the highest expected votes of the members, unsigned 32 bit
- * @param totalVotes votes of the members, and of the device when it casts its vote
- * @param quorum votes that are needed
- * @param flags how the cluster decides
- * @param deviceVotes votes of the quorum device, 0 without one
- * @param deviceName its name, empty without one
+ * @param node the node that was queried
+ * @param highestExpected the highest expected votes of any member, an unsigned 32-bit number
+ * @param totalVotes the sum of the members' votes, plus those of the quorum device if it casts its vote
+ * @param quorum the number of votes required for quorum
+ * @param flags the votequorum options in effect, and whether the partition is quorate
+ * @param deviceVotes the votes of the quorum device, or 0 if there is none
+ * @param deviceName the name of the quorum device, or the empty string if there is none
  */
 public record VotequorumInfo(
         NodeVotes node,
@@ -22,19 +23,19 @@ public record VotequorumInfo(
         long deviceVotes,
         String deviceName) {
 
-    /** How the cluster decides, with Corosync's numbers. The device's are those of {@link NodeVotes.DeviceFlags}. */
+    /** A votequorum option or status. The flags of the quorum device are in {@link NodeVotes.DeviceFlags}. */
     public enum Flag {
-        /** {@code two_node}. */
+        /** The option {@code two_node} is in effect. */
         TWO_NODE(1),
-        /** This side may go on. */
+        /** This node's partition has quorum. */
         QUORATE(2),
-        /** {@code wait_for_all}. */
+        /** The option {@code wait_for_all} is in effect. */
         WAIT_FOR_ALL(4),
-        /** {@code last_man_standing}. */
+        /** The option {@code last_man_standing} is in effect. */
         LAST_MAN_STANDING(8),
-        /** {@code auto_tie_breaker}. */
+        /** The option {@code auto_tie_breaker} is in effect. */
         AUTO_TIE_BREAKER(16),
-        /** {@code allow_downscale}. */
+        /** The option {@code allow_downscale} is in effect. */
         ALLOW_DOWNSCALE(32);
 
         private final int number;
@@ -43,7 +44,7 @@ public record VotequorumInfo(
             this.number = number;
         }
 
-        /** Corosync's bit for it. */
+        /** Returns Corosync's bit mask for this flag. */
         public int number() {
             return number;
         }

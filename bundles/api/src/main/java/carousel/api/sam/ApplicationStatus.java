@@ -1,39 +1,40 @@
 package carousel.api.sam;
 
 /**
- * An application at one moment.
+ * A snapshot of the status of a supervised application.
  *
- * @param name its name
- * @param state what it does
- * @param instance 1 for its first process, 2 for the next; 0 before the first
- * @param processId 0 when there is no process
- * @param supervisorId the process in {@code resources.process.PID}: the application's guard, which stays while instances come and go; 0 when there is none
- * @param restarts how often it was started again after a failure
- * @param lastFailure why it failed the last time or cannot be started, empty when it never did
+ * @param name the name of the application
+ * @param state the lifecycle state
+ * @param instance the number of the latest instance: 1 for the first process, 2 for the next, and 0 before the first
+ * @param processId the id of the application's process, or 0 if there is none
+ * @param supervisorId the process id of the guard, a helper process that kills the application if the node dies, or 0
+ *     if there is none. It stays the same across restarts, and is the PID in the keys {@code resources.process.PID}
+ * @param restarts the number of restarts after a failure
+ * @param lastFailure why the application last failed or cannot be started; empty if it has never failed
  */
 public record ApplicationStatus(
         String name, State state, int instance, long processId, long supervisorId, long restarts, String lastFailure) {
 
-    /** The same, with another reason. */
+    /** Returns a copy with a different failure reason. */
     public ApplicationStatus withLastFailure(String reason) {
         return new ApplicationStatus(name, state, instance, processId, supervisorId, restarts, reason);
     }
 
-    /** What an application does. */
+    /** The lifecycle state of an application. */
     public enum State {
-        /** It was stopped, or has ended in order. */
+        /** The application was stopped or has exited cleanly. */
         STOPPED,
-        /** It runs, and has not said yet that it works ({@link Health.Heartbeat}). */
+        /** The process is running, but has not yet reported that it is ready. See {@link Health.Heartbeat}. */
         STARTING,
-        /** It works. */
+        /** The application is running and ready. */
         RUNNING,
-        /** It may not work before the node is quorate. */
+        /** The application requires quorum, and the node is not quorate. */
         WAITING_FOR_QUORUM,
-        /** It has failed; the next instance comes after a pause. */
+        /** The application has failed and will be restarted after a delay. */
         PAUSING,
-        /** It was told to end. */
+        /** The application has been signalled to stop and has not exited yet. */
         STOPPING,
-        /** It has failed and is not started again by itself, or it cannot be started. */
+        /** The application has failed and will not be restarted automatically, or it cannot be started. */
         FAILED
     }
 }

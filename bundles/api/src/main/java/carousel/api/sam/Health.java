@@ -3,25 +3,28 @@ package carousel.api.sam;
 import java.net.URI;
 import java.util.List;
 
-/** How it is known that an application works. */
+/** Specifies how the supervisor checks the health of an application. */
 public sealed interface Health {
-    /** Its process is there. */
+    /** The application is healthy while its process exists. */
     record Alive() implements Health {}
 
-    /** It says so itself, by the class {@code carousel.sam.Sam}. Its watch begins when it asks for it. */
+    /**
+     * The application sends heartbeats through the class {@code carousel.sam.Sam}. Monitoring begins when it calls
+     * {@code start} on that class.
+     */
     record Heartbeat() implements Health {}
 
     /**
-     * A command ends with status 0.
+     * The application is healthy if a command exits with status 0.
      *
      * @param words the program and its arguments
      */
     record Command(List<String> words) implements Health {}
 
     /**
-     * A web server answers with a status of 200 to 299.
+     * The application is healthy if an HTTP request returns a status from 200 to 299.
      *
-     * @param uri http or https
+     * @param uri an http or https URI
      */
     record Address(URI uri) implements Health {}
 }

@@ -1,9 +1,9 @@
 package carousel.api.sam;
 
-/** What follows when an application has failed; words as in {@code resources.process.PID.recovery}. */
+/** The action to take when an application fails. The names match {@code resources.process.PID.recovery}. */
 public enum Recovery {
-    /** Nothing: it stays as it is until somebody starts it. */
+    /** The application remains failed until it is started explicitly. */
     QUIT,
-    /** Its next instance is started. */
+    /** The application is restarted according to its {@link RestartRules}. */
     RESTART
 }

@@ -3,17 +3,17 @@ package carousel.api.sam;
 import java.util.Set;
 
 /**
- * When the next instance of a failed application is started. The first one comes at once. Each that fails before it has run for the settling time makes the
- * pause before the next one twice as long.
+ * The restart policy for a failed application. The first restart is immediate, and the second follows after {@code
+ * pauseMillis}. The delay then doubles with each instance that fails within the settling time.
  *
- * @param pauseMillis the pause before the second
- * @param longestPauseMillis pauses grow up to this
- * @param settlingMillis an instance that has run for so long makes up for all failures before it
- * @param limit so many restarts without such an instance, and no more; 0 for any number
- * @param finalStatuses an application that ends with one of these is not started again
+ * @param pauseMillis the delay before the second consecutive restart
+ * @param longestPauseMillis the maximum delay
+ * @param settlingMillis how long an instance must run to reset the count of consecutive failures
+ * @param limit the maximum number of consecutive restarts, or 0 for no limit
+ * @param finalStatuses the exit statuses after which the application is not restarted
  */
 public record RestartRules(
         long pauseMillis, long longestPauseMillis, long settlingMillis, int limit, Set<Integer> finalStatuses) {
-    /** Half a second, growing to 30, for ever. */
+    /** Unlimited restarts, with a delay that grows from 500 ms to 30 s and a settling time of 60 s. */
     public static final RestartRules DEFAULT = new RestartRules(500, 30_000, 60_000, 0, Set.of());
 }

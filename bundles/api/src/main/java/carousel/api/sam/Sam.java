@@ -5,33 +5,48 @@ import java.util.concurrent.CompletableFuture;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Applications that run beside the node and are watched: those of corosync.conf and those that programs bring. May be used from any thread and never blocks.
- * An application ends with the node, however that ends. Results fail with a {@link carousel.api.CorosyncException}:
+ * Manages the applications that the node supervises: those configured in corosync.conf and those added through this
+ * service. An application never outlives its node, even if the node is killed.
+ *
+ * <p>All methods are thread-safe and do not block. Futures are completed on the default asynchronous executor of {@link
+ * CompletableFuture}. They fail with a {@link carousel.api.CorosyncException}:
  *
  * <ul>
  *   <li>NOT_EXIST: no application has this name
- *   <li>EXIST: one has it already
- *   <li>INVALID_PARAM: it cannot be run so; the sentence says why
- *   <li>LIBRARY: the bundle stops
+ *   <li>EXIST: an application with this name already exists
+ *   <li>INVALID_PARAM: the application cannot run with its settings; the message explains why
+ *   <li>LIBRARY: the sam bundle is stopping
  * </ul>
  */
 @ProviderType
 public interface Sam {
-    /** Starts an application and watches it until it is removed; it stays when this service is updated. */
+    /** Starts an application and supervises it until it is removed. It keeps running when the sam bundle is updated. */
     CompletableFuture<Void> add(Application application);
 
-    /** Ends one that was added, and forgets it. Those of corosync.conf go by a reload. */
+    /**
+     * Stops and removes an application that was added with {@link #add}. Fails with INVALID_PARAM for an application in
+     * corosync.conf; delete its section and reload instead.
+     */
     CompletableFuture<Void> remove(String name);
 
-    /** All applications by name. */
+    /** Returns the status of all applications, sorted by name. */
     CompletableFuture<List<ApplicationStatus>> applications();
 
-    /** Starts one that is stopped or has failed; its failures are forgotten. Done when its process is there, or waits for quorum. */
+    /**
+     * Starts a stopped or failed application and resets its count of consecutive failures. Does nothing if the
+     * application is running. An application that is stopping starts again after it has exited.
+     *
+     * <p>The future does not wait for quorum or for the application to become healthy. Use {@link #applications} to
+     * check the outcome.
+     */
     CompletableFuture<Void> start(String name);
 
-    /** Ends one; it stays stopped until it is started. Done when no process of it is left. */
+    /** Stops an application until {@link #start} is called. The future completes when all its processes have exited. */
     CompletableFuture<Void> stop(String name);
 
-    /** Kills one without warning and leaves it failed: nothing starts it again by itself. */
+    /**
+     * Kills an application without a warning signal and marks it as failed. It is not restarted automatically. The
+     * future completes when all its processes have exited.
+     */
     CompletableFuture<Void> markFailed(String name);
 }

@@ -1,4 +1,4 @@
-/** For programs: applications that the node starts, watches and starts again (sam_overview(3)). */
+/** Process supervision: the node starts, monitors and restarts applications (sam_overview(3)). */
 @Export
 @NullMarked
 @Version("1.0.0")

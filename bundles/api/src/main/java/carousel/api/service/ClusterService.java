@@ -8,107 +8,124 @@ import java.util.List;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * A service of the cluster, found as an OSGi service and bound at run time. Every method is called on the node's loop and must
- * not block. A bundle with a service provides the capability {@code carousel.service;name=NAME}.
+ * A service that runs inside the node and exchanges totally ordered messages with its peers on other nodes. Register it
+ * as an OSGi service; the node attaches it at run time. The bundle provides the capability {@code
+ * carousel.service;name=NAME}. Methods are called on the event loop and must not block.
  *
- * <p>After each change of the ring the engine runs a synchronisation: for each service in ascending order of ids,
- * {@link #syncInit}, then {@link #syncProcess} until it says it is done, then, when every member has got there,
- * {@link #syncActivate}. That last call happens at the same place in the order of messages on all members.
+ * <p>After each ring change, the engine synchronises the services one at a time, in ascending order of id. It calls
+ * {@link #syncInit}, then {@link #syncProcess} until that returns true, and then {@link #syncActivate} once all members
+ * have reached this point. All members call {@code syncActivate} at the same position in the message order.
  */
 @ConsumerType
 public interface ClusterService {
-    /** Namespace of the bundle capability. */
+    /** The namespace of the bundle capability. */
     String NAMESPACE = "carousel.service";
 
-    /** 0 to 63; the ids 0 to 7 are Corosync's (totem-wire 12). */
+    /** Returns the service id, from 0 to 63. Corosync's services use 0 to 7 (totem-wire 12). */
     int id();
 
-    /** Short name for logs and tools, for instance {@code cpg}. */
+    /** Returns a short name for logs and tools, for example {@code cpg}. */
     String name();
 
-    /** What the log calls it when it comes and goes; Corosync's words for Corosync's services. The name unless overridden. */
+    /**
+     * Returns the description that is logged when the service is loaded or unloaded. Corosync's services use Corosync's
+     * wording. The default is {@link #name}.
+     */
     default String description() {
         return name();
     }
 
-    /** How many functions its messages have, for the counters {@code runtime.services.*}. */
+    /**
+     * Returns the number of message types (functions), for the counters {@code runtime.services.*}. The default is 0.
+     */
     default int functions() {
         return 0;
     }
 
-    /** Whether a node with this configuration has the service; asked when it would be attached. */
+    /**
+     * Returns whether the service should run with this configuration. Called before the service is attached. The
+     * default is true.
+     */
     default boolean isWanted(ClusterConfiguration configuration) {
         return true;
     }
 
     /**
-     * Whether the service has to compare with other members what it knows. One that does not can come without a new ring: it is told the present one by
-     * {@link #syncInit}, {@link #syncActivate} and {@link #synchronised}, one behind the other.
+     * Returns whether the service must exchange state with other members. The default is true.
+     *
+     * <p>A service that returns false can be attached without forming a new ring. It learns the current ring through
+     * consecutive calls of {@link #syncInit}, {@link #syncActivate} and {@link #synchronised}.
      */
     default boolean needsSynchronisation() {
         return true;
     }
 
-    /** The service is in the node; called before anything else. A synchronisation follows. */
+    /**
+     * Attaches the service to the node. Called before any message or synchronisation event. A synchronisation follows.
+     * If this method throws, the service is not attached.
+     */
     void attach(ServiceContext context);
 
-    /** The service leaves the node, or the node stops: say goodbye to the other members and forget the context. */
+    /**
+     * Detaches the service because it was unregistered or the node is stopping. Send any final messages to the other
+     * members, and do not use the context afterwards.
+     */
     void detach();
 
     /**
-     * A message of this service.
+     * Handles a message for this service. An exception is logged and does not affect other services.
      *
-     * @param function the function number, the lower half of the message's id
-     * @param senderNodeId who sent it
-     * @param message the whole executive message from its request header on (16 bytes), between position and limit, little
-     *     endian; valid only during the call
+     * @param function the message type, from the lower 16 bits of the message id
+     * @param senderNodeId the node that sent the message
+     * @param message the message including its 16-byte {@link RequestHeader}, between position and limit, in
+     *     little-endian order; valid only during the call
      */
     void deliver(int function, int senderNodeId, ByteBuffer message);
 
     /**
-     * A synchronisation begins.
+     * Starts the synchronisation for a new ring.
      *
-     * @param transitional members that come along from the ring before
-     * @param members all members
+     * @param transitional the members that were also in this node's previous ring
+     * @param members all members of the new ring
      * @param ring the new ring
      */
     void syncInit(List<Integer> transitional, List<Integer> members, RingId ring);
 
     /**
-     * One step of the synchronisation, at a visit of the token: send what the others need.
+     * Sends the state that other members need, or the next part of it. Called at a visit of the token.
      *
-     * @return whether all is sent; if not, the next visit asks again
+     * @return true if everything has been sent; false to be called again at the next visit
      */
     boolean syncProcess();
 
-    /** All members have sent theirs: what was gathered takes effect. */
+    /** Applies the state that was received during the synchronisation. All members have finished sending. */
     void syncActivate();
 
-    /** The ring changed again before the end: what was gathered is void. */
+    /** Discards the state that was received during the synchronisation, because the ring changed again. */
     void syncAbort();
 
-    /** The synchronisation of all services is complete: messages may be sent, until the next {@link #syncInit}. */
+    /** Signals that all services are synchronised. The service may send messages until the next {@link #syncInit}. */
     void synchronised();
 
     /**
-     * The node runs with other settings now: its file was read again, or a key of the map was set.
+     * Handles a configuration change, caused by a reload or by setting a cmap key.
      *
-     * @param change what is different
+     * @param change the differences from the previous configuration
      */
     default void configurationChanged(ReloadPlan change) {
         // most services have no settings
     }
 
     /**
-     * The node's file was read again and holds, be anything different or not. Comes in place of {@link #configurationChanged}, for a
-     * service that has to tell the two apart.
+     * Handles a successful reload, even if nothing changed. The default calls {@link #configurationChanged}. Override
+     * this method to distinguish a reload from a change to a cmap key.
      *
-     * @param change what is different
+     * @param change the differences from the previous configuration
      */
     default void configurationReread(ReloadPlan change) {
         configurationChanged(change);
     }
 
-    /** The ring refused a message before ({@link ServiceContext#multicast}) and would take one now. */
+    /** Signals that {@link ServiceContext#multicast} would accept a message again after it rejected one. */
     void sendQueueAvailable();
 }

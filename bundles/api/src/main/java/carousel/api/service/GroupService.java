@@ -5,35 +5,40 @@ import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * A service that reads and sends messages of a group besides its executive messages: of one whose messages have no request header and
- * so name no service, like {@link MessageGroup#YKD} (totem-wire 12.7).
+ * A cluster service that also sends and receives the messages of a Totem message group, such as {@link
+ * MessageGroup#YKD} (totem-wire 12.7). These messages have no request header, so they cannot be routed by service id.
+ * Message groups are unrelated to process groups.
  */
 @ConsumerType
 public interface GroupService extends ClusterService {
-    /** Sends to the service's group. To be used on the loop. */
+    /** Sends messages to the service's message group. Use it only on the event loop. */
     @FunctionalInterface
     interface Sender {
         /**
-         * Sends a message to all members, this one included; when {@link ServiceContext#multicast} may be used, too.
+         * Sends a message to all members, including this node. This is allowed whenever {@link
+         * ServiceContext#multicast} is.
          *
-         * @param message copied, left as it was
-         * @return false when it may not, or the queue has no room: {@link ClusterService#syncProcess}, {@link ClusterService#synchronised} and
-         *     {@link ClusterService#sendQueueAvailable} tell when to try again
+         * @param message the message; the buffer is copied and not modified
+         * @return false if sending is not allowed now or the queue is full. Retry in {@link
+         *     ClusterService#syncProcess}, {@link ClusterService#synchronised} or {@link
+         *     ClusterService#sendQueueAvailable}
          */
         boolean multicast(ByteBuffer message);
     }
 
-    /** Its group. */
+    /** Returns the message group of this service. */
     MessageGroup group();
 
-    /** How to send to the group, until the service is detached. Called before {@link #attach}. */
+    /**
+     * Provides the sender for the group, which is valid until the service is detached. Called before {@link #attach}.
+     */
     void openGroup(Sender sender);
 
     /**
-     * A message of the group.
+     * Handles a message that was sent to the group.
      *
-     * @param senderNodeId who sent it
-     * @param message between position and limit; valid only during the call
+     * @param senderNodeId the node that sent the message
+     * @param message the message, between position and limit; valid only during the call
      */
     void deliverToGroup(int senderNodeId, ByteBuffer message);
 }

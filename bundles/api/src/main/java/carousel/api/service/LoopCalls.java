@@ -6,50 +6,59 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Brings calls of any thread to the loop of the node that a service is attached to, and their results back to others. */
+/**
+ * Helps a cluster service to offer an asynchronous API. It runs calls from any thread on the event loop, and completes
+ * their futures on a separate executor. This class is thread-safe.
+ */
 public final class LoopCalls {
-    /** Completes the futures of callers, so that none of their code runs on the loop. */
+    /** Completes the callers' futures, so that their code never runs on the event loop. */
     private final Executor results;
 
     private final String absence;
 
-    /** Set by the loop, read by any thread. */
+    /** Written on the event loop, read by any thread. */
     private volatile @Nullable ServiceContext context;
 
     /**
-     * Calls for one service.
+     * Creates an instance for one service, initially detached.
      *
-     * @param results completes the futures of callers
-     * @param absence what callers are told while the service has no node, a sentence
+     * @param results the executor that completes the callers' futures
+     * @param absence the error message for calls that are made while the service is detached
      */
     public LoopCalls(Executor results, String absence) {
         this.results = results;
         this.absence = absence;
     }
 
-    /** The service has a node from now on. */
+    /** Starts accepting calls. Call this from {@link ClusterService#attach}. */
     public void attach(ServiceContext node) {
         context = node;
     }
 
-    /** The service has none any more. */
+    /** Stops accepting calls. Call this from {@link ClusterService#detach}. */
     public void detach() {
         context = null;
     }
 
-    /** The node, null when there is none. */
+    /** Returns the service's context, or null while the service is detached. */
     public @Nullable ServiceContext context() {
         return context;
     }
 
-    /** What is to be done on the loop. */
+    /** An operation that runs on the event loop. */
     @FunctionalInterface
     public interface Call<T> {
-        /** Does it, and completes the result now or later. */
+        /**
+         * Performs the operation. It must complete the result, now or later, with {@link LoopCalls#complete}, {@link
+         * LoopCalls#done} or {@link LoopCalls#fail}. If it throws, the result is not completed.
+         */
         void run(ServiceContext node, CompletableFuture<T> result);
     }
 
-    /** Runs a call on the loop; without a node the result fails. */
+    /**
+     * Runs a call on the event loop, without blocking the caller. The future fails with LIBRARY if the service is
+     * detached or the loop has terminated.
+     */
     public <T> CompletableFuture<T> call(Call<T> call) {
         CompletableFuture<T> result = new CompletableFuture<>();
         ServiceContext attached = context;
@@ -72,17 +81,17 @@ public final class LoopCalls {
         fail(result, CorosyncStatus.LIBRARY, absence);
     }
 
-    /** Answers a caller. */
+    /** Completes a future with a value, on the results executor. */
     public <T> void complete(CompletableFuture<T> result, T value) {
         results.execute(() -> result.complete(value));
     }
 
-    /** What was asked for is under way or done. */
+    /** Completes a future that has no value, on the results executor. */
     public void done(CompletableFuture<@Nullable Void> result) {
         results.execute(() -> result.complete(null));
     }
 
-    /** Refuses what was asked for. */
+    /** Fails a future with a {@link CorosyncException}, on the results executor. */
     public void fail(CompletableFuture<?> result, CorosyncStatus status, String sentence) {
         results.execute(() -> result.completeExceptionally(new CorosyncException(status, sentence)));
     }

@@ -13,33 +13,40 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** What services that steer the node need, such as Corosync's cfg. To be used on the node's loop. */
+/** Lets services such as cfg inspect, reconfigure and stop the node. Use it only on the event loop. */
 @ProviderType
 public interface NodeControl {
-    /** What the node runs with. */
+    /** Returns the running configuration. */
     ClusterConfiguration configuration();
 
-    /** Where the node keeps what must outlive it ({@code system.state_dir}, or the instance's own folder). Exists and can be written. */
+    /**
+     * Returns the directory for persistent state: {@code system.state_dir}, or the instance's own directory. It exists
+     * and is writable.
+     */
     Path stateDirectory();
 
-    /** How the node stands. */
+    /** Returns a snapshot of the node's status. */
     NodeStatus status();
 
     /**
-     * Reads corosync.conf again and applies it, all or nothing. A new key is only made ready: outgoing packets use it from
-     * {@link #activateCrypto} on, and the old one is good until {@link #cleanUpCrypto} (config reference 9.1). Blocks while the file
-     * is read: until every member has the new key no token may pass, which is what makes the phases safe. Blocks while host names are
-     * looked up, too, which {@link #readAgain} does not.
+     * Reloads corosync.conf and applies either all changes or none. A new cluster key is only prepared: outgoing
+     * packets use it after {@link #activateCrypto}, and the old key is accepted until {@link #cleanUpCrypto} (config
+     * reference 9.1).
      *
-     * @return what was changed
-     * @throws ConfigurationException when the file cannot be used; everything is as it was
+     * <p>This method blocks the event loop while it reads the file. That makes the key change safe, because the token
+     * cannot pass a member that does not have the new key yet. Unlike {@link #readAgain}, it also blocks while it
+     * resolves host names.
+     *
+     * @return the changes that were applied
+     * @throws ConfigurationException if the file cannot be used; the configuration is then unchanged
      */
     ReloadPlan reload() throws ConfigurationException;
 
     /**
-     * Reads corosync.conf again, to be applied later: as {@link #reload} in two steps, neither of which waits for a name server.
+     * Reads corosync.conf now, to be applied later. This splits {@link #reload} into two steps, neither of which blocks
+     * on host name resolution.
      *
-     * @throws ConfigurationException when nobody reads files now
+     * @throws ConfigurationException if no {@code ConfigurationReader} service is available
      */
     default PendingReload readAgain() throws ConfigurationException {
         return () -> {
@@ -52,40 +59,44 @@ public interface NodeControl {
     }
 
     /**
-     * Changes one key of the configuration, whatever the file says, and applies it, all or nothing; the next {@link #reload} follows
-     * the file again.
+     * Changes one configuration key on this node and applies either all resulting changes or none. The file is not
+     * modified, so the next {@link #reload} reverts the change.
      *
-     * @param key a key that the file could have, for instance {@code totem.token}
-     * @param value null takes the key away
-     * @return what was changed; completed on the loop, with a {@link ConfigurationException} when the node cannot run with it
+     * @param key a key that is valid in corosync.conf, for example {@code totem.token}
+     * @param value the new value, or null to remove the key
+     * @return the changes that were applied. The future is completed on the event loop, and fails with a {@link
+     *     ConfigurationException} if the node cannot run with the value
      */
     CompletableFuture<ReloadPlan> change(String key, @Nullable CmapValue value);
 
-    /** Opens a way to the other nodes beside the ring, until the node stops; see {@link Knet#openChannel}. */
+    /**
+     * Opens a channel to the other nodes that bypasses the ring. It lasts until the node stops. See {@link
+     * Knet#openChannel}.
+     */
     Channel openChannel(int number, ChannelListener listener);
 
-    /** What the node counts. */
+    /** Returns access to the node's counters. */
     NodeStatistics statistics();
 
-    /** The node looks for members again although nothing is wrong ({@code runtime.force_gather}). */
+    /** Forces the node into the gather state, so that a new ring is formed ({@code runtime.force_gather}). */
     void gather();
 
-    /** Whether a new key is ready, or in use but not the only one yet: the phases are not over. */
+    /** Returns whether a key change is in progress: a new key is prepared, or the old key is still accepted. */
     boolean isCryptoChanging();
 
-    /** Outgoing packets use the key that {@link #reload} made ready; nothing happens when there is none. */
+    /** Switches outgoing packets to the key that {@link #reload} prepared. Does nothing if there is none. */
     void activateCrypto();
 
-    /** The key before the one in use is forgotten; nothing happens when there is none. */
+    /** Discards the previous key. Does nothing if there is none. */
     void cleanUpCrypto();
 
-    /** The process ends in order, as by SIGTERM: services say goodbye, the node leaves the ring. */
+    /** Shuts down the process cleanly, as SIGTERM does. The services are detached and the node leaves the ring. */
     void shutDown();
 
     /**
-     * The process ends at once, without a word to the other members.
+     * Terminates the process immediately, without notifying the other members.
      *
-     * @param status its exit status
+     * @param status the exit status
      */
     void exit(int status);
 }

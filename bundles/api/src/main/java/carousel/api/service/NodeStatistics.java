@@ -5,27 +5,30 @@ import java.util.List;
 import java.util.Map;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** What a node counts besides its links, which are in {@link NodeControl#status}. To be used on the node's loop. */
+/**
+ * Reads and resets a node's counters. The link counters are read with {@link NodeControl#status}. Use this interface
+ * only on the event loop.
+ */
 @ProviderType
 public interface NodeStatistics {
-    /** Misses that are kept. */
+    /** The maximum number of scheduling misses that are kept. */
     int MAX_MISSES = 10;
 
-    /** The ring. */
+    /** Returns the ring's counters and gauges. */
     Map<RingCounter, Long> ring();
 
-    /** Sets the ring's counters back to 0. */
+    /** Resets the ring's counters to 0. */
     void clearRing();
 
-    /** Sets the counters of links and link manager back to 0. */
+    /** Resets the counters of the links and of the link manager to 0. */
     void clearLinks();
 
-    /** Messages of a service by function number; empty for a service that is not attached. */
+    /** Returns a service's message counts, indexed by function number; empty if the service is not attached. */
     List<ServiceTraffic> traffic(int serviceId);
 
-    /** The last misses, the newest first, at most {@link #MAX_MISSES}. */
+    /** Returns up to {@link #MAX_MISSES} recent scheduling misses, newest first. */
     List<SchedulingMiss> misses();
 
-    /** Forgets the misses. */
+    /** Discards the recorded scheduling misses. */
     void clearMisses();
 }

@@ -4,22 +4,23 @@ import carousel.api.config.ReloadPlan;
 import java.util.concurrent.CompletableFuture;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** A corosync.conf that was read again and is to be followed. To be used on the node's loop. */
+/** A corosync.conf that has been read but not yet applied. Use it only on the event loop. */
 @ProviderType
 public interface PendingReload {
     /**
-     * Follows the file as it was when it was read, all or nothing. Its host names are looked up beside the loop, for 20 s at most; without
-     * any the result is there when the call returns.
+     * Applies the file's content as it was read, either all changes or none. Host names are resolved on other threads,
+     * for at most 20 seconds. If there are none to resolve, the future is complete when this method returns.
      *
-     * <p>Meanwhile a new key is ready already: what others send by it is understood, and {@link NodeControl#activateCrypto} uses it.
+     * <p>A new cluster key is prepared immediately, without waiting for the names. The node can then decrypt packets
+     * with it, and {@link NodeControl#activateCrypto} switches to it.
      *
-     * @return what was changed, as of {@link NodeControl#reload}; completed on the loop, with a {@link
-     *     carousel.api.config.ConfigurationException} when the file cannot be used
+     * @return the changes that were applied, as for {@link NodeControl#reload}. The future is completed on the event
+     *     loop, and fails with a {@link carousel.api.config.ConfigurationException} if the file cannot be used
      */
     CompletableFuture<ReloadPlan> apply();
 
-    /** After a refusal: a new key that is ready and not in use is forgotten. */
+    /** Discards a new key that was prepared but is not in use. Call this after {@link #apply} has failed. */
     default void forgetKey() {
-        // none was made ready
+        // by default, no key is prepared in advance
     }
 }

@@ -1,9 +1,9 @@
 package carousel.api.service;
 
 /**
- * A time in which the node's loop should have run and did not ({@code stats.schedmiss.*}).
+ * A period in which the event loop was due to run but did not ({@code stats.schedmiss.*}).
  *
- * @param epochMillis when it was noticed
- * @param delayMillis how long it took
+ * @param epochMillis the time at which the miss was detected
+ * @param delayMillis the length of the period
  */
 public record SchedulingMiss(long epochMillis, float delayMillis) {}

@@ -1,9 +1,9 @@
 package carousel.api.service;
 
 /**
- * Executive messages of one function of a service since it was attached.
+ * The message counts for one function of a service, since the service was attached.
  *
- * @param sent by this node
- * @param received from all members, this one included
+ * @param sent the number of messages that this node sent
+ * @param received the number of messages received from all members, including this node
  */
 public record ServiceTraffic(long sent, long received) {}

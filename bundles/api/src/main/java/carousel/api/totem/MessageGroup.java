@@ -2,13 +2,16 @@ package carousel.api.totem;
 
 import java.nio.charset.StandardCharsets;
 
-/** The groups of the packing layer that a Carousel node reads (totem-wire 11). */
+/**
+ * The message groups of Totem's packing layer that a Carousel node receives (totem-wire 11). They are unrelated to
+ * process groups.
+ */
 public enum MessageGroup {
-    /** Executive messages of all services. */
+    /** The messages of all cluster services, which Corosync calls executive messages. */
     EXECUTIVE("a"),
-    /** The synchronisation engine. */
+    /** The messages of the synchronisation engine. */
     SYNC("sync"),
-    /** The quorum provider {@code corosync_ykd}. */
+    /** The messages of the quorum provider {@code corosync_ykd}. */
     YKD("ykd");
 
     private final String wireName;
@@ -17,7 +20,7 @@ public enum MessageGroup {
         this.wireName = wireName;
     }
 
-    /** The name as it stands in the group header. */
+    /** Returns the name as it appears in the group header. */
     public byte[] wireName() {
         return wireName.getBytes(StandardCharsets.US_ASCII);
     }

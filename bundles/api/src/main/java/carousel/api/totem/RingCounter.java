@@ -1,22 +1,25 @@
 package carousel.api.totem;
 
-/** What a ring member counts and measures, with Corosync's names ({@code stats.srp.*}, {@code stats.pg.*}; services reference 5.5). */
+/**
+ * The counters and gauges of a ring member. The names match Corosync's keys {@code stats.srp.*} and {@code stats.pg.*}
+ * (services reference 5.5).
+ */
 public enum RingCounter {
-    /** Tokens that this member made, not those that it passed on. */
+    /** Tokens that this member created. Forwarded tokens are not counted. */
     ORF_TOKEN_TX(Group.SRP, true),
     /** Tokens accepted. */
     ORF_TOKEN_RX(Group.SRP, true),
-    /** Searches for other rings sent. */
+    /** Merge detection messages sent. These probe for other rings. */
     MEMB_MERGE_DETECT_TX(Group.SRP, true),
-    /** Searches received. */
+    /** Merge detection messages received. */
     MEMB_MERGE_DETECT_RX(Group.SRP, true),
     /** Join messages sent. */
     MEMB_JOIN_TX(Group.SRP, true),
-    /** Join messages received, own ones too. */
+    /** Join messages received, including this member's own. */
     MEMB_JOIN_RX(Group.SRP, true),
     /** Messages sent for the first time. */
     MCAST_TX(Group.SRP, true),
-    /** Messages sent again because others missed them. */
+    /** Messages retransmitted because other members missed them. */
     MCAST_RETX(Group.SRP, true),
     /** Messages received. */
     MCAST_RX(Group.SRP, true),
@@ -24,54 +27,54 @@ public enum RingCounter {
     MEMB_COMMIT_TOKEN_TX(Group.SRP, true),
     /** Commit tokens received. */
     MEMB_COMMIT_TOKEN_RX(Group.SRP, true),
-    /** Requests to go on with a held token sent. */
+    /** Requests sent to release a held token. */
     TOKEN_HOLD_CANCEL_TX(Group.SRP, true),
-    /** Such requests received. */
+    /** Requests received to release a held token. */
     TOKEN_HOLD_CANCEL_RX(Group.SRP, true),
-    /** Rings installed. */
+    /** Transitions to the operational state, each of which installs a ring. */
     OPERATIONAL_ENTERED(Group.SRP, true),
-    /** Tokens lost in that state. */
+    /** Tokens lost in the operational state. */
     OPERATIONAL_TOKEN_LOST(Group.SRP, true),
-    /** Gatherings begun. */
+    /** Transitions to the gather state. */
     GATHER_ENTERED(Group.SRP, true),
-    /** Tokens lost in that state. */
+    /** Tokens lost in the gather state. */
     GATHER_TOKEN_LOST(Group.SRP, true),
-    /** Memberships committed. */
+    /** Transitions to the commit state. */
     COMMIT_ENTERED(Group.SRP, true),
-    /** Tokens lost in that state. */
+    /** Tokens lost in the commit state. */
     COMMIT_TOKEN_LOST(Group.SRP, true),
-    /** Recoveries begun. */
+    /** Transitions to the recovery state. */
     RECOVERY_ENTERED(Group.SRP, true),
-    /** Tokens lost in that state. */
+    /** Tokens lost in the recovery state. */
     RECOVERY_TOKEN_LOST(Group.SRP, true),
-    /** Rounds of gathering that ended without consensus. */
+    /** Gather rounds that timed out without consensus. */
     CONSENSUS_TIMEOUTS(Group.SRP, true),
     /** Datagrams dropped as malformed. */
     RX_MSG_DROPPED(Group.SRP, true),
-    /** Milliseconds since a token was accepted. */
+    /** Milliseconds since the last token was accepted. */
     TIME_SINCE_TOKEN_LAST_RECEIVED(Group.SRP, false),
-    /** Mean milliseconds from one token to the next, over the last hundred. */
+    /** The mean time between two tokens in milliseconds, over the last 100 tokens. */
     MTT_RX_TOKEN(Group.SRP, false),
-    /** Mean milliseconds that a token was kept, over the last hundred. */
+    /** The mean time that this member kept the token in milliseconds, over the last 100 tokens. */
     AVG_TOKEN_WORKLOAD(Group.SRP, false),
-    /** Mean number of frames that waited when a token came, over the last hundred. */
+    /** The mean number of queued frames when the token arrived, over the last 100 tokens. */
     AVG_BACKLOG_CALC(Group.SRP, false),
-    /** Rounds of gathering since the last ring. */
+    /** Gather rounds since the last ring was installed. */
     CONTINUOUS_GATHER(Group.SRP, false),
-    /** Failed sends in a row; always 0 over knet, which counts errors by link. */
+    /** Consecutive send failures. Always 0 with knet, which counts errors per link. */
     CONTINUOUS_SENDMSG_FAILURES(Group.SRP, false),
-    /** 1 when no ring comes about. */
+    /** 1 if repeated gather rounds have failed to form a ring, otherwise 0. */
     FIREWALL_ENABLED_OR_NIC_FAILURE(Group.SRP, false),
-    /** Frames that the queue of messages to be sent has room for. */
+    /** The free capacity of the send queue, in frames. */
     MSG_QUEUE_AVAIL(Group.PG, false),
-    /** Frames in that queue. */
+    /** The number of frames in the send queue. */
     MSG_RESERVED(Group.PG, false);
 
-    /** Layers that Corosync counts in. */
+    /** The protocol layer, which determines the prefix of Corosync's key. */
     public enum Group {
         /** The single ring protocol. */
         SRP,
-        /** Process groups: the packing of messages. */
+        /** The layer that packs and fragments messages (totempg in Corosync). */
         PG
     }
 
@@ -83,12 +86,12 @@ public enum RingCounter {
         this.counted = counted;
     }
 
-    /** The layer. */
+    /** Returns the protocol layer. */
     public Group group() {
         return group;
     }
 
-    /** Whether it grows from 0 and can be cleared; else it tells how things are now. */
+    /** Returns true for a counter, which increases from 0 and can be reset, and false for a gauge. */
     public boolean isCounted() {
         return counted;
     }

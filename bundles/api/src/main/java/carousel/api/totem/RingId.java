@@ -3,16 +3,19 @@ package carousel.api.totem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A ring's identity (totem-wire 3). Printed like Corosync does, both numbers hexadecimal: {@code 1.d}.
+ * Identifies a ring (totem-wire 3). The string form is Corosync's, with both numbers in hexadecimal: {@code 1.d}.
  *
- * @param representative node id of the representative, the lowest of the ring, as unsigned 32-bit number
- * @param sequence grows with each ring
+ * @param representative the lowest node id in the ring, an unsigned 32-bit number
+ * @param sequence a number that increases with each new ring
  */
 public record RingId(int representative, long sequence) {
-    /** Before the first ring. */
+    /** The id that is used before the first ring has formed. */
     public static final RingId NONE = new RingId(0, 0);
 
-    /** Written out, like the next: the first call of what Java makes for a record costs a starting node several milliseconds. */
+    /**
+     * Compares both numbers. This method and {@link #hashCode} are written explicitly because the first call of a
+     * generated record method adds several milliseconds to the node's startup.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof RingId ring && ring.representative == representative && ring.sequence == sequence;

@@ -2,12 +2,12 @@ package carousel.api.totem;
 
 /** The state of a ring member (totem-protocol 2). */
 public enum RingState {
-    /** A token turns, or no ring was formed yet. */
+    /** The token is circulating, or no ring has formed yet. */
     OPERATIONAL,
-    /** Members are being found. */
+    /** The nodes are agreeing on the new membership. */
     GATHER,
-    /** A new ring is being agreed. */
+    /** The members are committing to the new ring. */
     COMMIT,
-    /** Messages of the old ring are being exchanged. */
+    /** The members are exchanging missing messages from the old ring. */
     RECOVERY
 }

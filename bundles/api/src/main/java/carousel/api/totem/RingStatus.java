@@ -3,18 +3,18 @@ package carousel.api.totem;
 import java.util.List;
 
 /**
- * A ring member as it is now.
+ * A snapshot of the status of a ring member.
  *
- * @param state where it is in the protocol
- * @param ring the ring installed last; {@link RingId#NONE} before the first
- * @param members its members in ascending order
- * @param highDelivered sequence number of the message delivered last
- * @param messagesSent messages multicast by this node
- * @param messagesDelivered ring messages delivered
- * @param retransmissions messages sent again for others
- * @param tokensReceived tokens accepted
- * @param tokenLosses times the token did not come in time
- * @param datagramsDropped datagrams dropped as malformed
+ * @param state the protocol state
+ * @param ring the most recently installed ring, or {@link RingId#NONE} before the first
+ * @param members the node ids in that ring, in ascending order
+ * @param highDelivered the sequence number of the last delivered message
+ * @param messagesSent the number of messages that this node has multicast
+ * @param messagesDelivered the number of ring messages delivered
+ * @param retransmissions the number of messages retransmitted for other members
+ * @param tokensReceived the number of tokens accepted
+ * @param tokenLosses the number of token timeouts
+ * @param datagramsDropped the number of datagrams dropped as malformed
  */
 public record RingStatus(
         RingState state,

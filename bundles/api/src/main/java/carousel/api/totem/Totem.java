@@ -4,89 +4,110 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** A ring member. To be used on the node's loop only. */
+/** One member of a ring, which runs the Totem protocol. Use it only on the event loop. */
 @ProviderType
 public interface Totem extends AutoCloseable {
-    /** Longest message, group header not counted (totem-wire 14: the reassembly buffer of a real daemon). */
+    /**
+     * The maximum message size, excluding the group header. It is limited by Corosync's reassembly buffer (totem-wire
+     * 14).
+     */
     int MAX_MESSAGE_BYTES = 1_048_576 + 65_536 - 64;
 
-    /** Begins to look for other members. */
+    /** Starts the protocol and begins to search for other members. */
     void start();
 
-    /** A datagram came from a network that does not know its sender; malformed ones are counted and dropped. */
+    /**
+     * Processes a datagram from a network that cannot identify the sender. Malformed datagrams are counted and dropped.
+     */
     void received(ByteBuffer datagram);
 
     /**
-     * A datagram came from the network; malformed ones, and those that name another sender, are counted and dropped.
+     * Processes a datagram from a known sender. Datagrams that are malformed or claim a different sender are counted
+     * and dropped.
      *
-     * @param senderNodeId who sent it, as the network knows
+     * @param senderNodeId the sender, as identified by the network
      */
     void received(int senderNodeId, ByteBuffer datagram);
 
     /**
-     * Queues a message for all members, this one included.
+     * Queues a message for all members, including this one. This method does not reject {@link MessageGroup#EXECUTIVE}
+     * messages during a synchronisation; the caller must hold them back.
      *
-     * @param group whom it is for
-     * @param header first part of the message, between position and limit; copied, left as it was
-     * @param payload second part, copied, left as it was; may be empty
-     * @return false when the queue has no room or, for {@link MessageGroup#EXECUTIVE} messages, never: sending while a
-     *     synchronisation runs is the owner's to prevent. {@link TotemListener#sendQueueAvailable} tells when to try again
-     * @throws IllegalArgumentException when it is longer than {@link #MAX_MESSAGE_BYTES}
+     * @param group the message group
+     * @param header the first part of the message, between position and limit; the buffer is copied and not modified
+     * @param payload the second part, which may be empty; the buffer is copied and not modified
+     * @return false if this member is not running or the queue is full. {@link TotemListener#sendQueueAvailable}
+     *     signals when the queue has space again
+     * @throws IllegalArgumentException if the message is longer than {@link #MAX_MESSAGE_BYTES}
      */
     boolean multicast(MessageGroup group, ByteBuffer header, ByteBuffer payload);
 
     /**
-     * Queues a message as {@link #multicast(MessageGroup, ByteBuffer, ByteBuffer)} does, in the name of a node outside of the ring: every
-     * member is told that node's id as the sender's.
+     * Queues a message like {@link #multicast(MessageGroup, ByteBuffer, ByteBuffer)}, on behalf of a node outside the
+     * ring. All members see that node as the sender.
      *
-     * @param senderNodeId not 0, and no member's: members could not tell its messages from that member's
+     * @param senderNodeId the sender's id. It must not be 0 or the id of a member, whose messages would be
+     *     indistinguishable
      */
     boolean multicastAs(int senderNodeId, MessageGroup group, ByteBuffer header, ByteBuffer payload);
 
-    /** Whether {@link TotemListener#tokenSent} is called, and an idle ring's held token fetched for it. */
+    /**
+     * Enables or disables calls of {@link TotemListener#tokenSent}. Enabling them also requests the token if an idle
+     * ring is holding it.
+     */
     void wantTokenSteps(boolean wanted);
 
-    /** Service synchronisation of the current ring is complete: messages queued before the transition go out again (D-6). */
+    /**
+     * Signals that the services are synchronised for the current ring. Messages that were queued before the ring change
+     * can be sent again (D-6).
+     */
     void synchronised();
 
-    /** How it stands. */
+    /** Returns a snapshot of this member's status. */
     RingStatus status();
 
-    /** What it counted since it was made or cleared, and what it measures; every counter is there. */
+    /**
+     * Returns a value for every {@link RingCounter}. Counters start at the creation of this member or at the last
+     * reset.
+     */
     Map<RingCounter, Long> statistics();
 
-    /** Sets what is counted back to 0. */
+    /** Resets the counters to 0. */
     void clearStatistics();
 
-    /** Looks for members again although nothing is wrong; a new ring and a synchronisation follow ({@code runtime.force_gather}). */
+    /**
+     * Forces this member into the gather state. A new ring and a synchronisation follow ({@code runtime.force_gather}).
+     */
     void gather();
 
     /**
-     * It is known that another node's process has ended. If the node is a member, the others form a ring without it at once
-     * instead of waiting for the token and for its consensus. Not in Corosync, but daemons follow: they learn it as from any
-     * node that gave up another. A mistake costs a new ring, and the node comes back by the next one.
+     * Reports that another node's process has terminated. If that node is a member, the remaining members form a new
+     * ring immediately, without waiting for the token and consensus timeouts.
+     *
+     * <p>Corosync has no such feature but is compatible with it: its nodes see an ordinary report of a failed member. A
+     * false report costs one ring change, and the node rejoins with the next one.
      */
     void memberGone(int nodeId);
 
     /**
-     * Changes settings while the ring turns, without a new ring: a time counts from the next start of its timer, a limit from
-     * the next visit of the token. What cannot be changed so is {@link TotemSettings#nodeId} and
-     * {@link TotemSettings#netMtuBytes}; {@link TotemSettings#randomSeed} is not looked at. All settings are tested before any
-     * is taken.
+     * Changes the settings at run time, without forming a new ring. A timeout takes effect when its timer next starts,
+     * and a limit at the next visit of the token. {@link TotemSettings#nodeId} and {@link TotemSettings#netMtuBytes}
+     * cannot be changed, and {@link TotemSettings#randomSeed} is ignored.
      *
-     * @throws IllegalArgumentException when one is out of range or cannot be changed; the message names it, its value and the
-     *     reason, and everything stays as it was
+     * @throws IllegalArgumentException if a setting is out of range or cannot be changed; no setting is changed in that
+     *     case. The message names the setting, its value and the reason
      */
     void update(TotemSettings settings);
 
     /**
-     * Sends what is queued, for at most one token time-out, then tells the others that this member leaves (X-1), and stops.
+     * Leaves the ring cleanly. This member sends its queued messages for at most one token timeout, announces that it
+     * is leaving (X-1), and stops. The method does not block.
      *
-     * @param done run on the loop when it has stopped
+     * @param done runs on the event loop when this member has stopped
      */
     void leave(Runnable done);
 
-    /** Stops at once, without a word to the others. */
+    /** Stops immediately, without notifying the other members. */
     @Override
     void close();
 }

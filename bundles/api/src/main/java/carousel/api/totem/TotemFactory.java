@@ -3,15 +3,15 @@ package carousel.api.totem;
 import carousel.api.loop.EventLoop;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Makes ring members. A service of the totem bundle. */
+/** Creates ring members. The totem bundle registers this service. */
 @ProviderType
 public interface TotemFactory {
     /**
-     * Makes a ring member, not yet started.
+     * Creates a ring member, without starting it.
      *
-     * @param loop the node's loop; the result is used on it only, and network and listener called on it
-     * @param store where the ring sequence survives a restart
-     * @throws IllegalArgumentException when a setting is out of range; the message names it
+     * @param loop the event loop. The result must be used only on it, and the network and the listener are called on it
+     * @param store persists the ring sequence number across restarts
+     * @throws IllegalArgumentException if a setting is out of range; the message names the setting
      */
     Totem open(TotemSettings settings, EventLoop loop, TotemNetwork network, RingStore store, TotemListener listener);
 }

@@ -3,28 +3,37 @@ package carousel.api.totem;
 import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** What a ring member tells its owner, on the node's loop. The owner may call the member back from within. */
+/**
+ * Receives the events of a ring member. Methods are called on the event loop and must not block. They may call the
+ * {@link Totem} instance.
+ */
 @ConsumerType
 public interface TotemListener {
     /**
-     * A message, in the order agreed by all members.
+     * Handles a message, in the order that all members agreed on.
      *
-     * @param group the group it was sent to
-     * @param senderNodeId who sent it
-     * @param message its bytes between position and limit, behind the group header, in little endian order; valid only during
-     *     the call
+     * @param group the message group
+     * @param senderNodeId the node that sent the message
+     * @param message the bytes after the group header, between position and limit, in little-endian order; valid only
+     *     during the call
      */
     void delivered(MessageGroup group, int senderNodeId, ByteBuffer message);
 
-    /** The membership changed; its place in the order of messages is the same on all members that come along. */
+    /**
+     * Handles a membership change. All members that move together to the new ring see it at the same position in the
+     * message order.
+     */
     void configurationChanged(ConfigurationChange change);
 
-    /** The token was passed on; called only while {@link Totem#wantTokenSteps} is set. */
+    /** Signals that the token was forwarded. Called only while enabled by {@link Totem#wantTokenSteps}. */
     void tokenSent();
 
-    /** {@link Totem#multicast} refused a message before and would take one now. */
+    /** Signals that {@link Totem#multicast} would accept a message again after it rejected one. */
     void sendQueueAvailable();
 
-    /** The member cannot go on (an invariant broke, or the ring sequence cannot be stored) and has stopped. */
+    /**
+     * Signals that the member has stopped, because an invariant was violated or the ring sequence number could not be
+     * stored.
+     */
     void failed(Throwable cause);
 }

@@ -4,35 +4,39 @@ import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * What the ring needs below it: unreliable, unordered datagrams of up to 65536 bytes (totem-protocol 17). A network implements {@link
- * #unicast} and {@link #broadcast}.
+ * The network that a ring runs on. It carries unreliable, unordered datagrams of up to 65536 bytes (totem-protocol 17).
+ * Implement {@link #unicast} and {@link #broadcast}. They are called on the event loop and must not block.
  */
 @ConsumerType
 public interface TotemNetwork {
     /**
-     * Sends to every configured node.
+     * Sends a datagram to every configured node.
      *
-     * @param datagram taken before the call returns, left as it was
-     * @param loopback whether this node gets it too, in a later turn of the loop
+     * @param datagram the datagram, which must be sent or copied before the method returns, and must not be modified
+     * @param loopback whether this node also receives the datagram, in a later iteration of the event loop
      */
     default void broadcast(ByteBuffer datagram, boolean loopback) {
-        multicast(datagram, loopback); // of a network that was written for version 1.0 of this package
+        multicast(datagram, loopback); // supports implementations written for version 1.0 of this package
     }
 
     /**
-     * Sends to every configured node.
+     * Sends a datagram to every configured node.
      *
-     * @deprecated is called {@link #broadcast} now; "multicast" is what the ring does with messages
+     * @deprecated Use {@link #broadcast}. The term "multicast" is reserved for the ring's ordered messages.
      */
     @Deprecated(since = "0.1.0")
     default void multicast(ByteBuffer datagram, boolean loopback) {
         broadcast(datagram, loopback);
     }
 
-    /** Sends to one node, this one included (then in a later turn of the loop). */
+    /** Sends a datagram to one node. A datagram for this node is delivered in a later iteration of the event loop. */
     void unicast(int nodeId, ByteBuffer datagram);
 
-    /** The longest datagram that is sent at the least cost: messages are packed into none longer. Longer ones are sent all the same. Never changes. */
+    /**
+     * Returns the size of the largest datagram that the network sends efficiently. Messages are not packed together
+     * beyond this size, but the network must still send longer datagrams. The value must not change. The default is no
+     * limit.
+     */
     default int preferredDatagramBytes() {
         return Integer.MAX_VALUE;
     }

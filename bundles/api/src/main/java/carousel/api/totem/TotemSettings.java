@@ -1,29 +1,31 @@
 package carousel.api.totem;
 
 /**
- * The settings of a ring member, with the names of corosync.conf's totem section (totem-protocol 1). All times are
- * effective values: coefficient and formulas are already applied.
+ * The settings of a ring member, named after the keys in the {@code totem} section of corosync.conf (totem-protocol 1).
+ * All times are effective values, with the token coefficient and the default formulas already applied.
  *
- * @param nodeId this node, an unsigned 32-bit number, not 0
- * @param tokenMillis silence after which the token is lost, 30 or more
- * @param tokenWarningPercent share of the token time after which a missing token is logged, 0 to 100, 0 = never
- * @param tokenRetransmitMillis silence after which the last token is sent again, 30 or more
- * @param holdMillis how long an idle ring's representative keeps the token, 14 or more
- * @param joinMillis time between join messages, 30 or more
- * @param sendJoinMillis longest random delay before a join message, 0 or more
- * @param consensusMillis how long members are gathered, at least join
- * @param mergeMillis quiet time after which an idle ring looks for others, 30 or more
- * @param failReceiveConst visits without progress before this node gives up receiving
- * @param seqnoUnchangedConst visits without a message before the token is held
- * @param heartbeatFailuresAllowed tokens that may fail to come before the token counts as lost early, 0 = only its own time
- *     counts
- * @param maxNetworkDelayMillis added to that time, 30 or more
- * @param windowSize messages per rotation of the token, all members together
- * @param maxMessages messages per visit of the token
- * @param missCountConst visits before a missing message is asked for
- * @param cancelTokenHoldOnRetransmit whether a retransmission ends the holding of the token
- * @param netMtuBytes longest datagram given to the network, 65536 on knet
- * @param randomSeed for the delays of join messages
+ * @param nodeId this node's id, an unsigned 32-bit number other than 0
+ * @param tokenMillis the timeout after which the token counts as lost, at least 30
+ * @param tokenWarningPercent the percentage of the token timeout after which a missing token is logged, up to 100; 0
+ *     disables the warning
+ * @param tokenRetransmitMillis the timeout after which the last token is retransmitted, at least 30
+ * @param holdMillis how long the representative of an idle ring holds the token, at least 14
+ * @param joinMillis the interval between join messages, at least 30
+ * @param sendJoinMillis the maximum random delay before a join message, 0 or more
+ * @param consensusMillis how long to wait for consensus on the membership, at least {@code joinMillis}
+ * @param mergeMillis the idle time after which a ring probes for other rings, at least 30
+ * @param failReceiveConst the number of token visits without progress after which this node counts as failing to
+ *     receive
+ * @param seqnoUnchangedConst the number of token visits without a new message after which the token is held
+ * @param heartbeatFailuresAllowed the number of token retransmit intervals after which the token counts as lost before
+ *     its timeout; 0 disables this early detection
+ * @param maxNetworkDelayMillis the time that is added to those intervals, at least 30
+ * @param windowSize the maximum number of messages that all members together send in one token rotation
+ * @param maxMessages the maximum number of messages that this member sends in one token visit
+ * @param missCountConst the number of token visits after which a missing message is requested
+ * @param cancelTokenHoldOnRetransmit whether a retransmission releases a held token
+ * @param netMtuBytes the maximum size of a datagram that is passed to the network; 65536 with knet
+ * @param randomSeed the seed for the random delays of join messages
  */
 public record TotemSettings(
         int nodeId,
@@ -46,7 +48,7 @@ public record TotemSettings(
         int netMtuBytes,
         long randomSeed) {
 
-    /** Corosync's defaults for a given effective token time-out, over knet. */
+    /** Returns Corosync's defaults for knet, derived from an effective token timeout. */
     public static TotemSettings defaults(int nodeId, long tokenMillis) {
         long retransmit = (long) (tokenMillis / (4 + 0.2));
         return new TotemSettings(

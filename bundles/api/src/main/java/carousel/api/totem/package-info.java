@@ -1,4 +1,7 @@
-/** The ring: agreed order and extended virtual synchrony over any datagram network. */
+/**
+ * The Totem ring protocol, which provides totally ordered messages and extended virtual synchrony over any datagram
+ * network.
+ */
 @Export
 @NullMarked
 @Version("1.1.0")

@@ -4,44 +4,51 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** The way from an endpoint to one remote address. To be used on the node's loop only. */
+/**
+ * Sends packets from an endpoint to one remote address. Methods are called only on the event loop and must not block.
+ */
 @ConsumerType
 public interface TransportLink extends AutoCloseable {
-    /** Where packets go. */
+    /** Returns the address that packets are sent to. */
     InetSocketAddress remoteAddress();
 
-    /** Whether packets can travel now; always true for a transport without connections. */
+    /** Returns whether packets can be sent now. A connectionless transport always returns true. */
     boolean isConnected();
 
     /**
-     * Sends the packets that stand back to back between position and limit. Each has {@code packetSizeBytes} bytes but for
-     * the last, which may be shorter: the fragments of a frame, fit for one segmented system call.
+     * Sends the consecutive packets between the buffer's position and limit. These are the fragments of one frame, laid
+     * out so that a single system call with segmentation can send them.
      *
-     * <p>The bytes are taken before the call returns; the buffer's position and limit are left as they were. Delivery is
-     * not promised. A packet that is too long for the path is reported by {@link TransportListener#packetTooLong}.
+     * <p>The bytes must be sent or copied before the method returns, and the buffer's position and limit must not
+     * change. Delivery is not guaranteed. Report a packet that is too long for the path with {@link
+     * TransportListener#packetTooLong}.
      *
-     * @param packets best in a direct buffer
-     * @param packetSizeBytes 1 or more
+     * @param packets the packets, preferably in a direct buffer
+     * @param packetSizeBytes the length of each packet, at least 1; the last packet may be shorter
      */
     void send(ByteBuffer packets, int packetSizeBytes);
 
-    /** Packets given up since the link was made, because the system refused them or a queue was full. */
+    /**
+     * Returns the number of packets that this link has dropped because the operating system rejected them or a queue
+     * was full.
+     */
     default long lostPackets() {
         return 0;
     }
 
-    /** Packets that had to be offered to the system again since the link was made. */
+    /** Returns the number of packets for which this link had to retry the send. */
     default long retriedPackets() {
         return 0;
     }
 
     /**
-     * The peer has fallen silent. A transport with connections makes a new one: what an old one still holds back would come late, and it
-     * may wait for minutes.
+     * Replaces the connection because the peer has stopped responding. Data queued on the old connection would arrive
+     * late, and the connection could stall for minutes. The default does nothing, which suits connectionless
+     * transports.
      */
     default void reconnect() {}
 
-    /** Ends the link; later sends do nothing. */
+    /** Closes the link. Later calls of {@link #send} do nothing. */
     @Override
     void close();
 }

@@ -6,34 +6,44 @@ import java.net.InetSocketAddress;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * A kind of link, found as a service by its name; {@code docs/writing-a-provider.md} has the whole contract. When the provider leaves, its links go down like a pulled cable; when
- * one with the same name comes, they come back. A bundle with a transport provides the capability
- * {@code carousel.transport;name=NAME}.
+ * Implements a transport for the links between nodes. Register it as a service; the node looks it up by name. The
+ * bundle provides the capability {@code carousel.transport;name=NAME}. See {@code docs/writing-a-provider.md} for the
+ * full contract.
+ *
+ * <p>When the provider is unregistered, its links go down as in a network failure. They come up again when a provider
+ * with the same name is registered.
  */
 @ConsumerType
 public interface TransportProvider {
-    /** Namespace of the bundle capability. */
+    /** The namespace of the bundle capability. */
     String NAMESPACE = "carousel.transport";
 
     /**
-     * The value of {@code knet_transport} in corosync.conf, for instance {@code udp}. The configuration takes it as long as the
-     * provider is there, and always {@code udp} and {@code sctp}.
+     * Returns the value of {@code knet_transport} that selects this transport, for example {@code udp}. The
+     * configuration accepts a name only while its provider is registered; {@code udp} and {@code sctp} are always
+     * accepted.
      */
     String name();
 
-    /** Bytes that the transport puts around a packet, without the IP header: 8 for UDP, 28 for SCTP (knet-wire 5.2, T). */
+    /**
+     * Returns the bytes that the transport adds to each packet, excluding the IP header: 8 for UDP and 28 for SCTP (the
+     * value T in knet-wire 5.2).
+     */
     int overheadBytes();
 
     /**
-     * Opens a local address. Links to any number of hosts share one endpoint. What fails is tried again each second.
+     * Opens an endpoint on a local address. Links to any number of hosts share the endpoint. Called on the event loop;
+     * must not block. After a failure, the node retries once per second.
      *
-     * @param loop the node's loop, on which this is called; the listener is called on it, too. It takes sockets only of transports
-     *     on Netty (bundle {@code carousel.loop}); others serve theirs on a thread of their own and come back by {@code execute}
-     * @param local address and port to bind; the address need not exist yet. A link-local one has the number of its interface, which
-     *     is there; when it comes back with another number the address is opened anew
-     * @param settings what else matters to the packets; the same for as long as the endpoint is open
-     * @param listener told of packets and failures until the endpoint is closed
-     * @throws IOException when the address cannot be used; the message names it
+     * @param loop the event loop, on which the listener must be called. Only Netty-based transports can register
+     *     sockets with it, through the bundle {@code carousel.loop}. Other transports do their I/O on their own thread
+     *     and return to the loop with {@code execute}
+     * @param local the address and port to bind; the address may not be assigned to the host yet. A link-local address
+     *     carries the index of an existing interface. If that interface is recreated with a different index, the node
+     *     reopens the endpoint
+     * @param settings the packet options, which do not change while the endpoint is open
+     * @param listener receives packets and failures until the endpoint is closed
+     * @throws IOException if the address cannot be used; the message must include the address
      */
     TransportEndpoint open(
             EventLoop loop, InetSocketAddress local, TransportSettings settings, TransportListener listener)

@@ -1,22 +1,22 @@
 package carousel.api.transport;
 
 /**
- * What an endpoint is to know beyond its address (knet-wire 6.1).
+ * The packet options of a transport endpoint (knet-wire 6.1).
  *
- * @param ipDscp differentiated services code point of the packets, 0 to 63 ({@code totem.ip_dscp}): the type of service is
- *     {@code ipDscp << 2}. 0 is libknet 1.25's behaviour: low delay (type of service 0x10). The socket's priority is 6
- *     either way. A transport without IP packets ignores it.
+ * @param ipDscp the differentiated services code point, 0 to 63 ({@code totem.ip_dscp}). The IP type of service is
+ *     {@code ipDscp << 2}, except that 0 selects low delay (0x10), as in libknet 1.25. The socket priority is always 6.
+ *     A transport that does not use IP ignores this value
  */
 public record TransportSettings(int ipDscp) {
-    /** What libknet 1.25 does. */
+    /** The default options, which match libknet 1.25. */
     public static final TransportSettings DEFAULT = new TransportSettings(0);
 
     private static final int MAX_DSCP = 63;
 
     /**
-     * Checks the ranges.
+     * Validates the code point.
      *
-     * @throws IllegalArgumentException when the code point is out of range
+     * @throws IllegalArgumentException if the code point is out of range
      */
     public TransportSettings {
         if (ipDscp < 0 || ipDscp > MAX_DSCP) {
