@@ -4,8 +4,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Four signs of health an interval; each fourth asks the program first, on the same thread, so that a stuck answer stops them all. Written without a lambda, as
- * all of the client: the first one costs a starting program several milliseconds.
+ * Sends four heartbeats per interval, and runs the application's health check before every fourth. Both happen on one
+ * thread, so a health check that hangs stops the heartbeats.
+ *
+ * <p>The client library uses no lambdas, because the first one adds several milliseconds to an application's startup.
  */
 final class Heartbeat implements Runnable {
     private static final int BEATS_AN_INTERVAL = 4;
@@ -29,7 +31,7 @@ final class Heartbeat implements Runnable {
         thread.start();
     }
 
-    /** Not by an interrupt: that would close the connection which the thread may write to. */
+    /** Stops the thread. An interrupt is not used, because it would close the channel if the thread is writing. */
     synchronized void end() {
         ended = true;
         notifyAll();

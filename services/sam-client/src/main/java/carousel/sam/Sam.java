@@ -6,7 +6,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a program that runs under a node has of it: libsam's calls for its child. May be used from any thread.
+ * Connects a supervised application to the node that started it. This class provides the calls that libsam offers to
+ * its child process, and is thread-safe.
  *
  * <pre>{@code
  * Sam sam = Sam.current();
@@ -14,9 +15,12 @@ import org.jspecify.annotations.Nullable;
  * sam.onHealthCheck(() -> queue.isMoving());
  * sam.start();
  * }</pre>
+ *
+ * <p>{@link #start}, {@link #stop} and {@link #store} block until the supervisor responds, without a timeout. If the
+ * connection is lost, the client reconnects and repeats pending requests.
  */
 public final class Sam implements AutoCloseable {
-    /** Longest data that may be stored. */
+    /** The maximum size of the data for {@link #store}: 1 MiB. */
     public static final int MAX_DATA_BYTES = Frame.MAX_DATA_BYTES;
 
     private static final String FOLDER = "CAROUSEL_SAM";
@@ -24,7 +28,7 @@ public final class Sam implements AutoCloseable {
 
     private static @Nullable Sam current;
 
-    /** What the program has said so far. */
+    /** The lifecycle state, which determines the calls that are allowed. */
     private enum Phase {
         REGISTERED,
         STARTING,
@@ -41,12 +45,12 @@ public final class Sam implements AutoCloseable {
         this.supervisor = supervisor;
     }
 
-    /** Whether this program was started by a node. */
+    /** Returns whether this process was started by a node. */
     public static boolean isSupervised() {
         return System.getenv(FOLDER) != null;
     }
 
-    /** Has the JVM load what {@link #current} needs, by a connection that says nothing. */
+    /** Preloads the classes that {@link #current} needs, by opening and closing a connection. */
     static void prepare() {
         String folder = System.getenv(FOLDER);
         if (folder != null) {
@@ -55,9 +59,11 @@ public final class Sam implements AutoCloseable {
     }
 
     /**
-     * This program's supervisor; the same object each time.
+     * Returns the connection to this process's supervisor. The first call connects and blocks for up to 30 seconds.
+     * Later calls return the same object.
      *
-     * @throws SamException LIBRARY when the program was not started by a node, or the node does not answer
+     * @throws SamException LIBRARY if the process was not started by a node, the node does not respond in time, or the
+     *     thread is interrupted
      */
     public static synchronized Sam current() {
         Sam known = current;
@@ -76,30 +82,31 @@ public final class Sam implements AutoCloseable {
         return known;
     }
 
-    /** 1 for the first process of the application, 2 for the next. */
+    /** Returns the instance number: 1 for the application's first process, 2 for the next, and so on. */
     public int instance() {
         return supervisor.instance();
     }
 
-    /** The longest time between two signs of health, 0 when none are asked for. */
+    /** Returns the maximum time allowed between two heartbeats, or 0 if no heartbeats are required. */
     public long intervalMillis() {
         return supervisor.intervalMillis();
     }
 
-    /** Whether the node is quorate. */
+    /** Returns whether the node is quorate, as last reported by the supervisor. */
     public boolean isQuorate() {
         return supervisor.isQuorate();
     }
 
-    /** What this instance or one before it has stored last; empty when none has. */
+    /** Returns a copy of the data last stored by this or an earlier instance, or an empty array if there is none. */
     public byte[] data() {
         return supervisor.data();
     }
 
     /**
-     * Keeps data for this instance and those that come after it. Returns when the supervisor has them.
+     * Stores data for this and later instances, replacing the previous data. Blocks until the supervisor has received
+     * it. The data is kept in the node's memory and is lost when the node stops.
      *
-     * @throws SamException TOO_BIG for more than {@value #MAX_DATA_BYTES} bytes; BAD_HANDLE when this is closed
+     * @throws SamException TOO_BIG for more than {@value #MAX_DATA_BYTES} bytes; BAD_HANDLE after {@link #close}
      */
     public synchronized void store(byte[] data) throws InterruptedException {
         require(phase != Phase.CLOSED, "store", "this was closed");
@@ -112,10 +119,12 @@ public final class Sam implements AutoCloseable {
     }
 
     /**
-     * Has signs of health sent by a thread that asks this first. While it answers false, throws or does not return there are none, and the supervisor will
-     * end the program.
+     * Sets a health check and enables automatic heartbeats. After {@link #start}, a background thread runs the check
+     * once per interval and sends heartbeats. If the check returns false, throws or hangs, the heartbeats stop and the
+     * supervisor terminates the process.
      *
-     * @throws SamException BAD_HANDLE behind {@link #start}; INVALID_PARAM when the application has no interval
+     * @throws SamException BAD_HANDLE if monitoring is started or this object is closed; INVALID_PARAM if the
+     *     application has no health check interval
      */
     public synchronized void onHealthCheck(BooleanSupplier isHealthy) {
         require(phase == Phase.REGISTERED, "onHealthCheck", "it belongs before start");
@@ -128,9 +137,10 @@ public final class Sam implements AutoCloseable {
     }
 
     /**
-     * The program works from now on, and is watched. Waits for quorum if the application needs it; other threads may store data meanwhile.
+     * Reports that the application is ready, and starts health monitoring. If the application requires quorum, this
+     * method blocks until the node is quorate. Other threads can call {@link #store} in the meantime.
      *
-     * @throws SamException BAD_HANDLE when it is started already
+     * @throws SamException BAD_HANDLE if monitoring is already started or this object is closed
      */
     public void start() throws InterruptedException {
         synchronized (this) {
@@ -156,9 +166,9 @@ public final class Sam implements AutoCloseable {
     }
 
     /**
-     * The program is not watched any more and may end.
+     * Stops health monitoring, so that the process can exit cleanly. Blocks until the supervisor has confirmed.
      *
-     * @throws SamException BAD_HANDLE when it is not started
+     * @throws SamException BAD_HANDLE if monitoring is not started
      */
     public synchronized void stop() throws InterruptedException {
         require(phase == Phase.STARTED, "stop", "it is not started");
@@ -172,9 +182,10 @@ public final class Sam implements AutoCloseable {
     }
 
     /**
-     * One sign of health, for a program without {@link #onHealthCheck}.
+     * Sends one heartbeat, without waiting for a response. An application that does not use {@link #onHealthCheck} must
+     * call this at least once per interval.
      *
-     * @throws SamException BAD_HANDLE when it is not started
+     * @throws SamException BAD_HANDLE if monitoring is not started
      */
     public synchronized void heartbeat() {
         require(phase == Phase.STARTED, "heartbeat", "it is not started");
@@ -182,9 +193,10 @@ public final class Sam implements AutoCloseable {
     }
 
     /**
-     * Has this process killed, and no other started in its place.
+     * Requests that the supervisor kill this process and not restart it. Does not wait for a response.
      *
-     * @throws SamException INVALID_PARAM when the application shows no keys ({@code cmap: yes}); BAD_HANDLE when this is closed
+     * @throws SamException INVALID_PARAM unless the application is configured with {@code cmap: yes}; BAD_HANDLE after
+     *     {@link #close}
      */
     public synchronized void markFailed() {
         require(phase != Phase.CLOSED, "markFailed", "this was closed");
@@ -197,9 +209,9 @@ public final class Sam implements AutoCloseable {
     }
 
     /**
-     * The program has nothing more to say to its supervisor; it is not watched any more.
+     * Ends the use of this object. If monitoring is started, this method first calls {@link #stop}.
      *
-     * @throws SamException BAD_HANDLE when it is closed already, or about to start
+     * @throws SamException BAD_HANDLE if this object is already closed, or a call of {@link #start} is in progress
      */
     @Override
     public synchronized void close() {

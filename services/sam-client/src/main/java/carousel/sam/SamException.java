@@ -1,17 +1,17 @@
 package carousel.sam;
 
-/** A call was refused; the message says in a sentence why. */
+/** Thrown when a call of {@link Sam} fails. {@link #status} gives the reason, and the message gives the details. */
 public final class SamException extends RuntimeException {
-    /** No node answers, or the program does not run under one. */
+    /** The node does not respond, or the process was not started by a node. */
     public static final int LIBRARY = 2;
 
-    /** An argument that does not fit how the application is run. */
+    /** The application's settings do not allow the call. */
     public static final int INVALID_PARAM = 7;
 
-    /** Not now: the order of calls is wrong. */
+    /** The call is not allowed in the current state, for example a heartbeat before the start. */
     public static final int BAD_HANDLE = 9;
 
-    /** More data than may be stored. */
+    /** The data exceeds {@link Sam#MAX_DATA_BYTES}. */
     public static final int TOO_BIG = 26;
 
     private static final long serialVersionUID = 1L;
@@ -23,7 +23,7 @@ public final class SamException extends RuntimeException {
         this.status = status;
     }
 
-    /** The number that libsam gives for the same mistake ({@code cs_error_t}). */
+    /** Returns the status that libsam returns for the same error ({@code cs_error_t}). */
     public int status() {
         return status;
     }

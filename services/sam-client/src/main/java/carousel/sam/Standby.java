@@ -6,24 +6,24 @@ import java.lang.reflect.Method;
 import java.util.Arrays;
 
 /**
- * A JVM that is ready for its program: what a node runs for a class with {@code spare: yes}. Nothing of the program happens before the node writes a line to
- * standard input, which has its end behind that.
+ * The main class of a spare JVM, which the node starts in advance for a Java application with {@code spare: yes}. No
+ * application code runs until the node writes a line to standard input. Standard input ends after that line.
  */
 public final class Standby {
     private Standby() {}
 
     /**
-     * Waits, and is the program from then on.
+     * Waits for the node's signal and then calls the application's main method.
      *
-     * @param arguments the program's main class, and what it is given
+     * @param arguments the application's main class, followed by its arguments
      */
     public static void main(String[] arguments) throws Throwable {
         Class<?> program = Class.forName(arguments[0], false, Standby.class.getClassLoader());
         Method main = program.getMethod("main", String[].class);
-        main.setAccessible(true); // the class need not be public, as for the JVM itself
+        main.setAccessible(true); // like the java launcher, accept a main class that is not public
         Sam.prepare();
         if (!isCalled()) {
-            return; // the node has no use for it any more
+            return; // the node no longer needs this spare
         }
         try {
             main.invoke(null, (Object) Arrays.copyOfRange(arguments, 1, arguments.length));

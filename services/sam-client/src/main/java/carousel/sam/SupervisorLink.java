@@ -16,11 +16,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection to the supervisor. The node may replace its supervisor while the program runs: the connection comes back by itself, and requests that were
- * under way are sent again.
+ * The connection to the supervisor. The node can replace its supervisor while the application runs, so this class
+ * reconnects automatically and resends pending requests.
  */
 final class SupervisorLink implements Runnable {
-    /** Beside the application's folder: tells the path of the supervisor's socket. */
+    /** The file, next to the application's directory, that contains the path of the supervisor's socket. */
     private static final String ADDRESS = ".address";
 
     private static final long RETRY_MILLIS = 50;
@@ -29,7 +29,7 @@ final class SupervisorLink implements Runnable {
     private final Path folder;
     private final int instance;
 
-    // All that follows is guarded by this.
+    // All following fields are guarded by this.
     private final Map<Kind, Request> requests = new EnumMap<>(Kind.class);
     private @Nullable SocketChannel channel;
     private boolean welcome;
@@ -39,7 +39,7 @@ final class SupervisorLink implements Runnable {
     private long intervalMillis;
     private byte[] data = {};
 
-    /** What the supervisor has not answered yet. There is one of a kind at the most. */
+    /** A request that the supervisor has not acknowledged yet. At most one request of each kind is pending. */
     private static final class Request {
         private final Frame frame;
         private boolean isDone;
@@ -55,10 +55,10 @@ final class SupervisorLink implements Runnable {
     }
 
     /**
-     * Connects.
+     * Connects to the supervisor and waits for its welcome message.
      *
-     * @param folder the application's own
-     * @throws SamException LIBRARY when nobody answers
+     * @param folder the application's directory
+     * @throws SamException LIBRARY if the supervisor does not respond in time
      */
     static SupervisorLink open(Path folder, int instance) {
         SupervisorLink link = new SupervisorLink(folder, instance);
@@ -115,12 +115,12 @@ final class SupervisorLink implements Runnable {
         return abandoned;
     }
 
-    /** Connects once, for the classes that it takes. */
+    /** Opens and closes a connection, to preload the classes involved. */
     static void prepare(Path folder) {
         try {
             connect(folder).close();
         } catch (IOException e) {
-            // who needs the connection will tell
+            // open() reports the failure if the application needs the connection
         }
     }
 
@@ -179,7 +179,7 @@ final class SupervisorLink implements Runnable {
         }
     }
 
-    /** Sends now if there is a connection; a broken one is noticed by who reads. */
+    /** Sends a frame if connected, and otherwise drops it. The reader thread handles a broken connection. */
     private synchronized void send(Frame frame) {
         SocketChannel connection = channel;
         if (connection != null) {
@@ -191,7 +191,7 @@ final class SupervisorLink implements Runnable {
         }
     }
 
-    /** Reaches the supervisor, or the one that takes its place. */
+    /** Sends a request without waiting. It is resent after each reconnection until it is acknowledged. */
     private synchronized Request tell(Frame frame) {
         Request request = new Request(frame);
         requests.put(frame.kind(), request);
@@ -199,7 +199,9 @@ final class SupervisorLink implements Runnable {
         return request;
     }
 
-    /** Returns when the supervisor has answered. It hears the question also when the thread is interrupted. */
+    /**
+     * Sends a request and waits for the acknowledgement. An interrupt ends the wait, but does not cancel the request.
+     */
     private synchronized void ask(Frame question) throws InterruptedException {
         Request request = tell(question);
         while (!request.isDone) {
@@ -211,7 +213,7 @@ final class SupervisorLink implements Runnable {
         try {
             ask(Frame.of(Kind.START));
         } catch (InterruptedException e) {
-            tell(Frame.of(Kind.STOP)); // nobody would send signs of health
+            tell(Frame.of(Kind.STOP)); // undo the start, because no heartbeats would follow
             throw e;
         }
     }

@@ -1,4 +1,7 @@
-/** For programs that run under a node of Carousel: their instance, their data, their heartbeat. */
+/**
+ * The client library for applications that a Carousel node supervises. It provides heartbeats, the instance number and
+ * data that survives a restart of the application.
+ */
 @NullMarked
 package carousel.sam;
 

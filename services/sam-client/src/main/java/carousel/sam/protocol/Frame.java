@@ -4,39 +4,43 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message: its kind in one byte, the length of its content in four, the content; numbers in network order.
+ * A message between an application and its supervisor. On the wire, it consists of the kind (1 byte), the content
+ * length (4 bytes) and the content. Numbers are big-endian.
  *
- * @param kind what it says
- * @param content between position and limit
+ * @param kind the message type
+ * @param content the payload, between position and limit
  */
 public record Frame(Kind kind, ByteBuffer content) {
-    /** Longest data that an application may store: the supervisor keeps them in the node's memory. */
+    /** The maximum size of an application's stored data, which the supervisor keeps in the node's memory. */
     public static final int MAX_DATA_BYTES = 1 << 20;
 
-    /** Longest content: such data, and what goes with them. */
+    /** The maximum content size: the stored data plus the fields that precede it. */
     static final int MAX_CONTENT_BYTES = MAX_DATA_BYTES + 64;
 
     static final int HEADER_BYTES = 5;
 
-    /** What messages say, each with its number on the wire. */
+    /** The message types and their numbers on the wire. */
     public enum Kind {
-        /** From the application, first: its instance (4 bytes) and its name. */
+        /** The application's first message: its instance number (4 bytes) and its name. */
         HELLO(1),
-        /** The answer: interval in ms (8 bytes), whether its keys are shown (1), whether the node is quorate (1), its data. */
+        /**
+         * The response to HELLO: the heartbeat interval in milliseconds (8 bytes), whether the application has cmap
+         * keys (1 byte), whether the node is quorate (1 byte), and the stored data.
+         */
         WELCOME(2),
-        /** The application works from now on: to be answered when it may. */
+        /** Starts monitoring. Acknowledged when the application may begin its work, which can require quorum. */
         START(3),
-        /** Its watch is off. To be answered. */
+        /** Stops monitoring. Acknowledged with DONE. */
         STOP(4),
-        /** A sign of health. */
+        /** A heartbeat. */
         BEAT(5),
-        /** Data for the next instance. To be answered. */
+        /** Stores data for later instances. Acknowledged with DONE. */
         STORE(6),
-        /** It has failed and wants to be killed. */
+        /** Marks the application as failed, so that the supervisor kills it. */
         FAIL(7),
-        /** The answer to a request: its number (1 byte). */
+        /** Acknowledges a request. The content is the number of the request's kind (1 byte). */
         DONE(8),
-        /** To the application: whether the node is quorate (1 byte). */
+        /** Notifies the application whether the node is quorate (1 byte). */
         QUORUM(9);
 
         private static final Kind[] ALL = values();
@@ -47,7 +51,7 @@ public record Frame(Kind kind, ByteBuffer content) {
             this.number = number;
         }
 
-        /** Null for a number that no kind has. */
+        /** Returns the kind with this number, or null if there is none. */
         static @Nullable Kind of(int number) {
             for (Kind kind : ALL) {
                 if (kind.number == number) {
@@ -58,27 +62,27 @@ public record Frame(Kind kind, ByteBuffer content) {
         }
     }
 
-    /** One without content. */
+    /** Returns a frame without content. */
     public static Frame of(Kind kind) {
         return new Frame(kind, ByteBuffer.allocate(0));
     }
 
-    /** One with bytes. */
+    /** Returns a frame that wraps the array without copying it. */
     public static Frame of(Kind kind, byte[] content) {
         return new Frame(kind, ByteBuffer.wrap(content));
     }
 
-    /** The answer to a request. */
+    /** Returns the acknowledgement for a request. */
     public static Frame done(Kind request) {
         return of(Kind.DONE, new byte[] {(byte) request.number});
     }
 
-    /** What a {@link Kind#DONE} answers; null for what is no request. */
+    /** Returns the kind that this {@link Kind#DONE} frame acknowledges, or null if it is missing or unknown. */
     public @Nullable Kind answered() {
         return content.hasRemaining() ? Kind.of(content.get(content.position())) : null;
     }
 
-    /** Its bytes on the wire. */
+    /** Returns a new buffer with the frame in its wire format. */
     public ByteBuffer encode() {
         return ByteBuffer.allocate(HEADER_BYTES + content.remaining())
                 .put((byte) kind.number)

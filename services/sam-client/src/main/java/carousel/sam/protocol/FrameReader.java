@@ -6,22 +6,22 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ReadableByteChannel;
 import org.jspecify.annotations.Nullable;
 
-/** Puts messages together out of what a channel gives. */
+/** Reassembles frames from the bytes of a channel. Not thread-safe. */
 public final class FrameReader {
     private static final int ROOM_BYTES = 512;
 
     private final ReadableByteChannel channel;
     private ByteBuffer received = ByteBuffer.allocate(ROOM_BYTES);
 
-    /** Reads from a channel, which may block or not. */
+    /** Creates a reader for a blocking or non-blocking channel. */
     public FrameReader(ReadableByteChannel channel) {
         this.channel = channel;
     }
 
     /**
-     * Reads once from the channel.
+     * Reads from the channel once. Blocks if the channel is in blocking mode and has no data.
      *
-     * @throws EOFException when the other side has closed
+     * @throws EOFException if the peer has closed the connection
      */
     public void fill() throws IOException {
         if (channel.read(received) < 0) {
@@ -30,10 +30,10 @@ public final class FrameReader {
     }
 
     /**
-     * The next message of what was read.
+     * Returns the next frame from the bytes that have been read.
      *
-     * @return null when it is not complete yet
-     * @throws IOException when it is none
+     * @return the frame, or null if it is not complete yet
+     * @throws IOException if the header has an unknown kind or an invalid length
      */
     public @Nullable Frame next() throws IOException {
         if (received.position() < Frame.HEADER_BYTES) {
@@ -61,7 +61,7 @@ public final class FrameReader {
         return Frame.of(kind, content);
     }
 
-    /** Grows with what has come, not with what was announced. */
+    /** Grows the buffer only when it is full, so that a large length in a header alone allocates nothing. */
     private void makeRoom(int end) {
         if (!received.hasRemaining()) {
             int larger = Math.min(end, 4 * received.capacity());

@@ -1,4 +1,4 @@
-/** What an application and its supervisor say to each other. */
+/** The wire protocol between a supervised application and its supervisor. */
 @NullMarked
 package carousel.sam.protocol;
 
