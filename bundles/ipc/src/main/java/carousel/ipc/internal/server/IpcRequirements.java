@@ -10,9 +10,13 @@ import carousel.loop.NettyEventLoop;
 import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -32,17 +36,50 @@ public final class IpcRequirements {
     private static final Logger LOG = LoggerFactory.getLogger("QB");
     private static final String SERVER_PROPERTY = "carousel.ipc.server";
 
+    private static final String NO_NATIVE_SERVICES =
+            "the bundle carousel.native is not running or cannot load JNA's native library.";
+    private static final long NATIVE_START_TIMEOUT_SECONDS = 20;
+
     /** The size of the three ring buffers that Corosync's libraries request for one connection. */
     private static final int CONNECTION_BYTES = 3 << 20;
 
-    /** Called by DS. */
     @Activate
     public IpcRequirements(BundleContext bundle, @Reference Node node) {
-        if (isServerEnabled(bundle)
-                && (bundle.getServiceReference(SharedMemory.class) == null
-                        || bundle.getServiceReference(LocalSockets.class) == null)) {
-            failStart(node, "the bundle carousel.native is not running or cannot load JNA's native library.");
+        if (!isServerEnabled(bundle) || hasNativeServices(bundle)) {
+            return;
         }
+        if (isNativeBundleAboutToStart(bundle)) {
+            node.startsWith(awaitNativeServices(bundle));
+        } else {
+            failStart(node, NO_NATIVE_SERVICES);
+        }
+    }
+
+    private static boolean hasNativeServices(BundleContext bundle) {
+        return bundle.getServiceReference(SharedMemory.class) != null
+                && bundle.getServiceReference(LocalSockets.class) != null;
+    }
+
+    /** A refresh, for example after an update of the API bundle, restarts bundles in any order. */
+    private static boolean isNativeBundleAboutToStart(BundleContext bundle) {
+        return Arrays.stream(bundle.getBundles())
+                .anyMatch(other -> "carousel.native".equals(other.getSymbolicName())
+                        && other.getState() != Bundle.ACTIVE
+                        && other.adapt(BundleStartLevel.class).isPersistentlyStarted());
+    }
+
+    private static CompletableFuture<Boolean> awaitNativeServices(BundleContext bundle) {
+        CompletableFuture<Boolean> available = new CompletableFuture<>();
+        Runnable check = () -> {
+            if (!available.isDone() && hasNativeServices(bundle)) {
+                available.complete(true);
+            }
+        };
+        bundle.addServiceListener(event -> check.run()); // The framework removes it when this bundle stops.
+        check.run();
+        return available
+                .orTimeout(NATIVE_START_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .exceptionallyCompose(timeout -> CompletableFuture.failedFuture(failure(NO_NATIVE_SERVICES)));
     }
 
     static boolean isServerEnabled(BundleContext bundle) {
