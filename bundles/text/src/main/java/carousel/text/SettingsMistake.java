@@ -9,10 +9,11 @@ enum SettingsMistake {
     // Only a warning, because "carousel check" does not run in the environment of the node.
     UNSET_VARIABLE(
             false,
-            "has a ${env:...} whose variable is not set, and is used as written;"
+            "has a ${env:...} whose variable is not set, and is read as empty;"
                     + " set the variable, or give a default with ${env:NAME:-DEFAULT}"),
     TOO_LONG(true, "expands to more than " + ValueExpansion.MAX_VALUE_CHARS + " characters, and is used as written"),
     FINAL_BACKSLASH(false, "ends with a backslash that no line continues, which is kept; write \\\\ for a backslash"),
+    NEEDLESS_ESCAPE(false, "has a backslash before punctuation, which is dropped; write \\\\ for a backslash"),
     UNKNOWN_ESCAPE(false, "has a backslash that starts no escape, which is kept; write \\\\ for a backslash"),
     CONTROL_ESCAPE(
             false,

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Replaces the escapes and references in one value. Whatever cannot be replaced stays as it was written and is reported. */
+/** Replaces the escapes and references in one value. Whatever cannot be replaced is reported. */
 final class ValueExpansion {
     /** Limits the memory that values can take which refer to each other repeatedly. */
     static final int MAX_VALUE_CHARS = 1 << 20;
@@ -90,6 +90,10 @@ final class ValueExpansion {
             value.append(CONTROL_CHARACTERS.charAt(CONTROL_LETTERS.indexOf(next)));
         } else if (ESCAPED.indexOf(next) >= 0) {
             value.append(next);
+        } else if (!Character.isLetterOrDigit(next)) {
+            // Files of earlier versions may escape any punctuation, as java.util.Properties allows.
+            mistakes.accept(SettingsMistake.NEEDLESS_ESCAPE);
+            value.append(next);
         } else {
             mistakes.accept(SettingsMistake.UNKNOWN_ESCAPE);
             value.append('\\').append(next);
@@ -122,11 +126,12 @@ final class ValueExpansion {
         }
         String name = expand(reference, nesting + 1);
         String value = name.isEmpty() ? null : references.apply(name);
+        if (value == null && name.startsWith(SettingsFile.ENVIRONMENT)) {
+            mistakes.accept(SettingsMistake.UNSET_VARIABLE);
+            return "";
+        }
         if (value == null) {
-            mistakes.accept(
-                    name.startsWith(SettingsFile.ENVIRONMENT)
-                            ? SettingsMistake.UNSET_VARIABLE
-                            : SettingsMistake.UNDEFINED_REFERENCE);
+            mistakes.accept(SettingsMistake.UNDEFINED_REFERENCE);
             return "${" + reference + "}";
         }
         return value;

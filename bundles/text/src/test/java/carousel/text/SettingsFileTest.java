@@ -116,7 +116,8 @@ class SettingsFileTest {
         return Stream.of(
                 arguments("a=hush${hush}", "hush${hush}", true, "undefined"),
                 arguments("a=hush${a}", "hush${a}", true, "refers to itself"),
-                arguments("a=${env:hush_unset}", "${env:hush_unset}", false, "not set"),
+                arguments("a=${env:hush_unset}", "", false, "not set"),
+                arguments("a=https\\:\\/\\/hush\\@host", "https://hush@host", false, "before punctuation"),
                 arguments("a=hush\\q\\user", "hush\\q\\user", false, "starts no escape"),
                 arguments("a=hush\\", "hush\\", false, "no line continues"),
                 arguments("a=hush\\\n\nb=2", "hush\\", false, "no line continues"),
