@@ -68,12 +68,15 @@ public final class SettingsCheck {
         if (nodeName != null) {
             properties.put("carousel.node", nodeName);
         }
+        // As in the launcher, a value in one of the two files cannot refer to a key of the other.
+        Map<String, String> frameworkProperties = new HashMap<>();
         for (Path directory : List.of(directories.home().resolve("defaults"), directories.etc())) {
             SettingsFile framework = read(directory.resolve(FRAMEWORK));
             if (framework != null) {
-                framework.values().forEach((key, value) -> properties.put(key, value.toString()));
+                framework.values().forEach((key, value) -> frameworkProperties.put(key, value.toString()));
             }
         }
+        properties.putAll(frameworkProperties);
     }
 
     private String jvmOptions() {
