@@ -72,7 +72,13 @@ final class StateMigration {
             return;
         }
         Path target = to.resolve(name);
-        if (Long.compareUnsigned(number(old), number(read(target, lengthBytes))) > 0) {
+        long current = number(read(target, lengthBytes));
+        // The administrator may have lowered the expected votes under a later version. A daemon creates the file with
+        // 0.
+        boolean isSuperseded = name.equals(EXPECTED_VOTES)
+                && current > 0
+                && Files.getLastModifiedTime(target).compareTo(Files.getLastModifiedTime(source)) > 0;
+        if (!isSuperseded && Long.compareUnsigned(number(old), current) > 0) {
             write(target, old);
             LOG.info("Migrated {} with the value {} to {}", source, Long.toUnsignedString(number(old)), target);
         }

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,8 +44,8 @@ class StateMigrationTest {
 
     @Test
     void keepsTheHigherNumberAndLeavesTheOldDirectory() throws IOException {
-        writeVotes(from, 5);
         writeVotes(to, 3);
+        writeVotes(from, 5);
         writeRingId(from.resolve("ringid_1"), 0x100);
         writeRingId(to.resolve("ringid_1"), 0x2000);
         writeRingId(from.resolve("ringid_2"), 0x1_0000_0004L);
@@ -72,6 +73,15 @@ class StateMigrationTest {
         writeVotes(from, 7);
         StateMigration.migrate(from, to);
         assertEquals(7, read(to.resolve("ev_tracking")).getInt());
+    }
+
+    @Test
+    void keepsExpectedVotesThatALaterVersionHasStored() throws IOException {
+        writeVotes(from, 5);
+        Files.setLastModifiedTime(from.resolve("ev_tracking"), FileTime.fromMillis(0));
+        writeVotes(to, 2);
+        StateMigration.migrate(from, to);
+        assertEquals(2, read(to.resolve("ev_tracking")).getInt());
     }
 
     @Test
