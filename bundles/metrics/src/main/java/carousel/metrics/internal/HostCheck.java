@@ -32,6 +32,7 @@ final class HostCheck extends Authenticator {
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Set<String> names = new HashSet<>();
+    private final String shortMachineName;
     private final boolean isStrict;
 
     // Guarded by this.
@@ -41,7 +42,8 @@ final class HostCheck extends Authenticator {
     HostCheck(String listenAddress, List<String> configuredNames) {
         isStrict = !configuredNames.isEmpty();
         String machine = machineName();
-        names.addAll(List.of("localhost", normalize(listenAddress), machine, machine.replaceFirst("\\..*", "")));
+        shortMachineName = machine.replaceFirst("\\..*", "");
+        names.addAll(List.of("localhost", normalize(listenAddress), machine, shortMachineName));
         configuredNames.forEach(name -> names.add(normalize(name)));
     }
 
@@ -76,6 +78,9 @@ final class HostCheck extends Authenticator {
         }
         if (isStrict || isFromBrowser(headers)) {
             return false;
+        }
+        if (normalize(host).startsWith(shortMachineName + ".")) {
+            return true; // Debian resolves the machine's qualified name to a loopback address.
         }
         // Prometheus and other scrapers written in Go send exactly this. Browsers never do, and scripts cannot set the
         // header.

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.Headers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +50,13 @@ class HostCheckTest {
         assertTrue(check.allows(request("alias.example", "User-Agent", "curl/8"), false));
         assertTrue(check.allows(new Headers(), true), "HTTP/1.0");
         assertFalse(check.allows(request("alias.example", "User-Agent", "Prometheus/3"), true), "a script can set it");
+    }
+
+    @Test
+    void localScriptMayUseTheQualifiedMachineName() throws IOException {
+        String name = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip() + ".example.org";
+        assertTrue(check.allows(request(name, "User-Agent", "curl/8"), true));
+        assertFalse(check.allows(browser(name), true));
     }
 
     @Test
