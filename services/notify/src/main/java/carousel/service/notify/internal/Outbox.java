@@ -49,6 +49,7 @@ final class Outbox implements AutoCloseable {
     // Guarded by this.
     private final Backlog backlog = new Backlog();
     private final FeedbackGuard feedback = new FeedbackGuard();
+    private final FloodGuard flood = new FloodGuard();
     private long overflowCount;
     private final Set<String> loggedFailures = new HashSet<>();
     private boolean isFeedbackLogged;
@@ -82,12 +83,33 @@ final class Outbox implements AutoCloseable {
                 skipFeedback(application.program());
                 return;
             }
+            if (isFlooding(application.program(), nowNanos)) {
+                return;
+            }
         }
         Notification notification = new Notification(event, time, nowNanos, sequence.getAsLong());
         if (backlog.add(new Entry(notification, mayBeFeedback)) && overflowCount++ == 0) {
             log.warn("{} has a backlog of {} events, so the oldest are being dropped.", name, Backlog.MAX_EVENTS);
         }
         notifyAll();
+    }
+
+    private boolean isFlooding(String program, long nowNanos) {
+        if (flood.isMuted(program, nowNanos)) {
+            return true;
+        }
+        if (!flood.mutesAfter(program, nowNanos)) {
+            return false;
+        }
+        backlog.removeIf(entry -> entry.notification.event() instanceof ClusterEvent.Application queued
+                && queued.program().equals(program));
+        log.warn(
+                "{} connects faster than {} accepts the events, perhaps because the receiver runs it. Its events are"
+                        + " dropped for {} s. Leave \"application\" out of the receiver's events if it does not need them.",
+                program,
+                name,
+                FloodGuard.MUTE_SECONDS);
+        return true;
     }
 
     private void skipFeedback(String program) {
@@ -185,6 +207,7 @@ final class Outbox implements AutoCloseable {
 
     private synchronized Result accepted(Entry entry) {
         feedback.deliveryEnded(System.nanoTime(), true);
+        flood.accepted(entry.notification.event(), System.nanoTime());
         backlog.accepted(entry);
         if (!loggedFailures.isEmpty()) {
             loggedFailures.clear();
