@@ -1,11 +1,11 @@
 package carousel.api.config;
 
 /**
- * One link as {@code totem.interface} configures it, with the defaults filled in.
+ * The settings of one link from {@code totem.interface}, with defaults applied.
  *
  * @param linkNumber 0 to 7
- * @param port the transport's port on both ends ({@code mcastport}, default 5405 + link number)
- * @param transport {@code knet_transport}: the name of a {@code TransportProvider}
+ * @param port {@code mcastport}, the port on both ends of the link; the default is 5405 plus the link number
+ * @param transport {@code knet_transport}, the name of a {@code TransportProvider}
  * @param priority {@code knet_link_priority}
  * @param pingIntervalMillis {@code knet_ping_interval}
  * @param pingTimeoutMillis {@code knet_ping_timeout}
@@ -22,7 +22,7 @@ public record InterfaceConfiguration(
         int pingPrecision,
         int pongCount) {
 
-    /** The same on another port. */
+    /** Returns a copy with a different port. */
     public InterfaceConfiguration withPort(int newPort) {
         return new InterfaceConfiguration(
                 linkNumber,
