@@ -1,23 +1,27 @@
 package carousel.service.cpg.internal;
 
-/** Whether a node's senders are so brisk that the loop had better look for their messages now and then than be woken for each. */
+/**
+ * Decides whether local senders are busy enough that the loop should poll (linger) instead of being woken for each
+ * message.
+ */
 final class Briskness {
-    /** From one look to the next: less than a rotation of the token, which the messages wait for anyway. */
+    /** The polling interval. It is shorter than a token rotation, which the messages must wait for anyway. */
     static final long LINGER_NANOS = 100_000;
 
-    /** Messages that wait at once only when their sender does not wait for each. */
+    /** This many messages are queued together only if the sender does not wait for each result. */
     static final int MANY_MESSAGES = 4;
 
     /**
-     * Wake-ups close behind each other after which lingering is tried. A loop that takes the processor from the sender at each message never finds
-     * many. A sender that waits for each result loses one pause in so many messages.
+     * The number of closely spaced wake-ups after which the loop tries lingering. A loop that preempts the sender at
+     * every message would otherwise never find many messages queued. A sender that waits for each result loses one
+     * polling interval per this many messages.
      */
     static final int CLOSE_WAKE_UPS = 32;
 
     private long lastNanos;
     private int closeWakeUps;
 
-    /** Notes how many messages the loop has found, and answers whether it is to linger. */
+    /** Records how many messages the loop found, and returns whether it should linger. */
     boolean found(int messages, long nowNanos) {
         if (messages == 0) {
             return false;

@@ -37,7 +37,10 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The cpg bundle's face: the {@link Cpg} service for applications and the whiteboard for listeners; hands service 2 to the engine. */
+/**
+ * Publishes the {@link Cpg} service, joins whiteboard listeners to their groups, and registers cluster service 2 with
+ * the engine.
+ */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = Cpg.class, immediate = true)
 @Capability(namespace = ClusterService.NAMESPACE, attribute = "name=cpg")
 @Capability(namespace = "osgi.service", attribute = "objectClass:List<String>=\"carousel.api.cpg.GroupRelay\"")
@@ -45,24 +48,23 @@ public final class CpgComponent implements Cpg {
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
 
     private final ExecutorService pool = Executors.newCachedThreadPool(threads());
-    /** Results on the common pool: it makes up for threads that wait for other results. */
+    /** Results complete on the common pool, which compensates for threads that block on other results. */
     private final CpgService service = new CpgService(
             ForkJoinPool.commonPool(), new Backlog(Runtime.getRuntime().maxMemory()));
 
     private final ServiceRegistration<ClusterService> registration;
     private final ServiceRegistration<GroupRelay> relay;
 
-    /** Guarded by itself: sessions of listeners found on the whiteboard, by service id. */
+    /** The sessions of whiteboard listeners, by service id. Guarded by itself. */
     private final Map<Object, Session> whiteboard = new HashMap<>();
 
-    /** Called by DS. */
     @Activate
     public CpgComponent(BundleContext bundle) {
         registration = bundle.registerService(ClusterService.class, service, null);
         relay = bundle.registerService(GroupRelay.class, service.relay(), null);
     }
 
-    /** Called by DS: the service leaves the node, and every session ends. */
+    /** Removes the service from the node and ends every session. */
     @Deactivate
     void deactivate() {
         relay.unregister();
@@ -93,7 +95,7 @@ public final class CpgComponent implements Cpg {
         return executor == null ? pool : executor;
     }
 
-    /** Runs what comes from the loop there and then, and takes all else there. */
+    /** Returns an executor that runs a task inline when called on the loop, and otherwise submits it to the loop. */
     static Executor inLine(EventLoop loop) {
         return task -> {
             if (loop.inEventLoop()) {
@@ -142,7 +144,7 @@ public final class CpgComponent implements Cpg {
         }
     }
 
-    /** The listener's properties were changed: with another group it changes over, with the same it notices nothing. */
+    /** Moves the listener to another group if its group property changed. Other property changes have no effect. */
     void updatedListener(GroupListener listener, Map<String, Object> properties) {
         Session session;
         synchronized (whiteboard) {
@@ -162,7 +164,7 @@ public final class CpgComponent implements Cpg {
             session = whiteboard.remove(serviceId(properties));
         }
         if (session != null) {
-            session.mailbox.clear(); // its bundle may be gone
+            session.mailbox.clear(); // the listener's bundle may have stopped
             session.close();
         }
     }

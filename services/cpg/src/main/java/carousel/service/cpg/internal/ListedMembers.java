@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Who is in one group by the lists of a synchronisation. A number each, since every satellite keeps those of all others meanwhile. */
+/**
+ * The members of one group according to the join lists of a synchronisation. Each is stored as a {@code long} to save
+ * memory, because every satellite holds the members of all other satellites during synchronisation.
+ */
 final class ListedMembers {
     private long[] numbers = new long[4];
     private int count;
@@ -25,7 +28,7 @@ final class ListedMembers {
         return Arrays.binarySearch(numbers, 0, count, MemberNumbers.of(member)) >= 0;
     }
 
-    /** Ascending, each once. */
+    /** Returns the members in ascending order, without duplicates. */
     List<GroupMember> list() {
         sort();
         List<GroupMember> members = new ArrayList<>(count);

@@ -10,16 +10,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries what the loop has to say to one listener over to the listener's executor: in order, one call at a time, whatever the
- * executor. Knows how many bytes wait, so that a slow listener slows the node's own senders.
+ * Queues callbacks from the loop for one listener. They run on the listener's executor, in order and one at a time,
+ * whatever the executor. The mailbox counts its queued bytes so that a slow listener throttles local senders.
  */
 final class Mailbox {
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
 
-    /** What a letter costs besides its bytes (objects, views, the queue's slot): many short messages fill a heap too. */
+    /** The heap overhead of a letter (objects, buffer views, queue slot), so that many short messages count too. */
     static final int LETTER_BYTES = 256;
 
-    /** Some calls of the listener, by their numbers from 0. */
+    /** A batch of listener calls, numbered from 0. */
     private record Letter(long sizeBytes, int calls, IntConsumer call) {}
 
     private final Executor executor;
@@ -30,7 +30,7 @@ final class Mailbox {
     /** Guarded by this. */
     private final Queue<Letter> letters = new ArrayDeque<>();
 
-    /** Guarded by this: bytes of letters that the listener has not finished. */
+    /** The size of the letters that the listener has not finished. Guarded by this. */
     private long waitingBytes;
 
     /** Guarded by this. */
@@ -39,14 +39,16 @@ final class Mailbox {
     /** Guarded by this. */
     private boolean closed;
 
-    /** Written with the lock: the letter whose calls are being made, null when the rest of them is forgotten. */
+    /** The letter being delivered, or null if its remaining calls are discarded. Written with the lock held. */
     private volatile @Nullable Letter current;
 
     /**
+     * Creates an empty mailbox.
+     *
      * @param executor runs the calls
-     * @param backlog counts what waits in all mailboxes
-     * @param drained told, by any thread, when the mailbox has become empty
-     * @param refused told, by the posting thread, when the executor takes no work; the mailbox is closed then
+     * @param backlog counts the queued bytes of all mailboxes
+     * @param drained called on any thread when the mailbox has become empty
+     * @param refused called on the posting thread when the executor rejects work; the mailbox is then closed
      */
     Mailbox(Executor executor, Backlog backlog, Runnable drained, Runnable refused) {
         this.executor = executor;
@@ -55,17 +57,17 @@ final class Mailbox {
         this.refused = refused;
     }
 
-    /** Adds a call; a closed mailbox forgets it. Answers the bytes that waited before. */
+    /** Queues a call, or discards it if the mailbox is closed. Returns the number of bytes queued before it. */
     long post(int sizeBytes, Runnable call) {
         return post(sizeBytes, 1, unused -> call.run());
     }
 
-    /** The same for several calls, by their numbers from 0. */
+    /** Queues several calls, numbered from 0. Returns the number of bytes queued before them. */
     long post(long sizeBytes, int calls, IntConsumer call) {
         return post(new Letter(sizeBytes + LETTER_BYTES, calls, call), false);
     }
 
-    /** Adds a last call and takes no more. */
+    /** Queues a final call and closes the mailbox. */
     void postLast(Runnable call) {
         post(new Letter(LETTER_BYTES, 1, unused -> call.run()), true);
     }
@@ -99,8 +101,8 @@ final class Mailbox {
     }
 
     /**
-     * Begins a call that is not put into the mailbox first; what is posted meanwhile waits for {@link #leave}. False when that would break
-     * the order, or the mailbox is closed.
+     * Begins a direct call that bypasses the queue. Calls posted meanwhile wait for {@link #leave}. Returns false if a
+     * direct call would break the order or the mailbox is closed.
      */
     synchronized boolean enter() {
         if (closed || running) {
@@ -122,24 +124,24 @@ final class Mailbox {
         }
     }
 
-    /** Called with the lock. */
+    /** The caller must hold the lock. */
     private void count(long bytes) {
         waitingBytes += bytes;
         backlog.add(bytes);
     }
 
-    /** Takes no more; what waits is still said. */
+    /** Closes the mailbox. Queued calls are still delivered. */
     synchronized void close() {
         closed = true;
     }
 
-    /** Takes no more and forgets what waits. */
+    /** Closes the mailbox and discards the queued calls. */
     synchronized void clear() {
         closed = true;
         forgetWaiting();
     }
 
-    /** Forgets what waits, says this instead, and takes no more. */
+    /** Replaces the queued calls with this one and closes the mailbox. */
     void replaceBy(Runnable call) {
         synchronized (this) {
             forgetWaiting();
@@ -178,7 +180,7 @@ final class Mailbox {
         return letter;
     }
 
-    @SuppressWarnings("CatchingUnchecked") // whatever a listener throws, it is told what comes next
+    @SuppressWarnings("CatchingUnchecked") // a listener that throws still gets the next calls
     private static void call(Letter letter, int number) {
         try {
             letter.call().accept(number);

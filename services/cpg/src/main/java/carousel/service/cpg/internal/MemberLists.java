@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is in a group, as a parent tells its satellites: eight bytes a member, where the ring has a message of 168 for each node. It is a join list of node 0,
- * which there is not, and never goes into a ring.
+ * Encodes the member lists that a parent sends to its satellites. A member takes 8 bytes, whereas the ring needs a
+ * 168-byte message for each node. A list is sent as a join list of the nonexistent node 0 and never enters a ring.
  *
  * <pre>
  * name @16, then entries of 8 from @152: u32 node @0, u32 pid @4
@@ -29,7 +29,7 @@ final class MemberLists {
         return function == CpgMessages.JOINLIST && senderNodeId == SENDER;
     }
 
-    /** As many as it takes to keep each short; satellites add them up. */
+    /** Splits the members into as many lists as needed to keep each short. Satellites merge the lists. */
     static List<ByteBuffer> of(GroupName group, List<GroupMember> members) {
         List<ByteBuffer> lists = new ArrayList<>();
         for (int from = 0; from < members.size(); from += MOST_ENTRIES) {
@@ -45,7 +45,7 @@ final class MemberLists {
         return lists;
     }
 
-    /** What is wrong with one, or null. */
+    /** Returns why the list is invalid, or null if it is valid. */
     static @Nullable String validate(ByteBuffer list) {
         int entryBytes = list.remaining() - ENTRIES;
         return entryBytes < 0 || entryBytes % ENTRY_BYTES != 0

@@ -2,7 +2,7 @@ package carousel.service.cpg.internal;
 
 import carousel.api.cpg.GroupMember;
 
-/** A member as one number, which has the member's order: every satellite keeps thousands of them. */
+/** Packs a group member into a {@code long} that sorts like the member. Every satellite stores thousands of members. */
 final class MemberNumbers {
     private MemberNumbers() {}
 
@@ -10,7 +10,7 @@ final class MemberNumbers {
         return of(member.nodeId(), member.processId());
     }
 
-    /** With the highest bit turned, signed numbers have the order of the unsigned ids. */
+    /** Flips the highest bit so that signed comparison gives the order of the unsigned ids. */
     static long of(int nodeId, int processId) {
         return (((long) nodeId << Integer.SIZE) | Integer.toUnsignedLong(processId)) ^ Long.MIN_VALUE;
     }

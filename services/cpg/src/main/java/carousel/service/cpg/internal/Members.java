@@ -9,22 +9,22 @@ import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a group in ascending order. Listeners are told all of them with each change, and may keep the list: so they stand on pages, which lists
- * share, and who joins or leaves costs a copy of one page.
+ * The members of a group in ascending order. Listeners receive the full list with each change and may keep it. Members
+ * are therefore stored in immutable pages that the lists share, and a join or leave copies only one page.
  */
 final class Members {
     private static final int MOST_ON_A_PAGE = 64;
     private static final long[][] NOBODY = {};
 
-    /** Of {@link MemberNumbers}. None is empty; neither they nor this array are ever changed. */
+    /** Pages of {@link MemberNumbers}. No page is empty. Neither the pages nor this array are ever modified. */
     private long[][] pages = NOBODY;
 
     private int size;
 
-    /** A node that is known to have one, 0 for none: each message asks for its sender's, mostly the same. */
+    /** Caches a node that has a member, or 0. Every message checks its sender's node, which is usually the same one. */
     private int presentNodeId;
 
-    /** All of them now; later changes do not show in it. */
+    /** Returns a snapshot that does not reflect later changes. */
     List<GroupMember> list() {
         return new Snapshot(pages, size);
     }
@@ -55,7 +55,7 @@ final class Members {
         return next < page.length && MemberNumbers.nodeId(page[next]) == nodeId;
     }
 
-    /** False when it is one already. */
+    /** Adds a member. Returns false if it is already present. */
     boolean add(GroupMember member) {
         long number = MemberNumbers.of(member);
         if (isEmpty()) {
@@ -75,7 +75,7 @@ final class Members {
         return true;
     }
 
-    /** Adds some that are no members yet, with one copy for all. */
+    /** Adds members with a single copy. None of them may be present already. */
     void addAll(List<GroupMember> newcomers) {
         long[] all = new long[size + newcomers.size()];
         int count = 0;
@@ -90,7 +90,7 @@ final class Members {
         fill(all);
     }
 
-    /** False when it is none. */
+    /** Removes a member. Returns false if it is not present. */
     boolean remove(GroupMember member) {
         if (isEmpty()) {
             return false;
@@ -115,7 +115,7 @@ final class Members {
         presentNodeId = 0;
     }
 
-    /** The first page that reaches up to a number, else the last. */
+    /** Returns the first page whose last entry is at least {@code number}, or else the last page. */
     private int pageOf(long number) {
         int low = 0;
         int high = pages.length - 1;
@@ -146,7 +146,7 @@ final class Members {
         pages = next;
     }
 
-    /** The fewest pages, evenly filled. */
+    /** Distributes the numbers evenly over as few pages as possible. */
     private static long[][] paginate(long[] numbers) {
         long[][] made = new long[(numbers.length + MOST_ON_A_PAGE - 1) / MOST_ON_A_PAGE][];
         int from = 0;
@@ -158,12 +158,12 @@ final class Members {
         return made;
     }
 
-    /** For any thread. */
+    /** An immutable, thread-safe view of the pages. */
     private static final class Snapshot extends AbstractList<GroupMember> implements RandomAccess {
         private final long[][] pages;
         private final int size;
 
-        /** The index of each page's first member; worked out for those who look. */
+        /** The index of each page's first member, computed on first access. */
         private volatile int @Nullable [] starts;
 
         Snapshot(long[][] pages, int size) {

@@ -4,9 +4,12 @@ import carousel.api.cpg.GroupMember;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Messages in a row for listeners on other threads, which are woken once for all of them. Filled on the loop, and not changed after it was posted. */
+/**
+ * A batch of consecutive messages, so that listeners on other threads are woken once per batch. It is filled on the
+ * loop and not modified after it is posted.
+ */
 final class Parcel {
-    /** About a frame of the ring. */
+    /** About the size of one ring frame. */
     private static final int FULL_BYTES = 64 << 10;
 
     private GroupMember[] senders = new GroupMember[4];
@@ -20,7 +23,7 @@ final class Parcel {
         return parcel;
     }
 
-    /** The bytes are the listeners' from now on. */
+    /** Adds a message. The listeners take ownership of the array. */
     void add(GroupMember sender, byte[] message) {
         if (count == senders.length) {
             senders = Arrays.copyOf(senders, 4 * count);
@@ -35,7 +38,7 @@ final class Parcel {
         return sizeBytes >= FULL_BYTES;
     }
 
-    /** Answers the bytes that waited for the session before. */
+    /** Posts the batch and returns the number of bytes already queued for the session. */
     long postTo(Session session) {
         return session.mailbox.post(
                 sizeBytes,

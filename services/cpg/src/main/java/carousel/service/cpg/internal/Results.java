@@ -6,15 +6,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells many senders that the ring has their messages, by one task for all. What follows from one result may wait for another: so a further task stands ready
- * as long as any is untold.
+ * Completes the send results of many messages in one task. A callback of one result may block on another result, so a
+ * further task stays submitted while any result is incomplete.
  */
 final class Results implements Runnable {
     private final List<? extends Runnable> results;
     private final Executor executor;
     private final AtomicInteger next = new AtomicInteger();
 
-    /** The thread that asks for the further task just now. */
+    /** The thread that is submitting the further task. */
     private volatile @Nullable Thread asking;
 
     Results(List<? extends Runnable> results, Executor executor) {
@@ -25,7 +25,7 @@ final class Results implements Runnable {
     @Override
     public void run() {
         if (Thread.currentThread().equals(asking)) {
-            return; // the executor runs tasks at once, and has no thread to spare
+            return; // the executor runs tasks inline, so there is no other thread
         }
         int mine = next.getAndIncrement();
         if (mine + 1 < results.size()) {

@@ -8,7 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Somebody outside of all groups who follows the ring. */
+/** A listener that watches ring changes without joining a group. */
 final class RingFollower {
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
 
@@ -20,7 +20,7 @@ final class RingFollower {
         this.listener = listener;
     }
 
-    @SuppressWarnings("CatchingUnchecked") // whatever a listener throws, the others are told
+    @SuppressWarnings("CatchingUnchecked") // a listener that throws must not affect the others
     void tell(RingId ring, List<Integer> members) {
         try {
             executor.execute(() -> listener.ringChanged(ring, members));

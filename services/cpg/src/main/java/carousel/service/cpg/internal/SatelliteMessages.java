@@ -5,14 +5,14 @@ import carousel.api.CorosyncStatus;
 import carousel.api.service.RequestHeader;
 import java.nio.ByteBuffer;
 
-/** What a satellite's cpg service may say to the ring: its own word, and nothing else. */
+/** Validates the CPG messages that a satellite sends to the ring. Only joins, leaves and multicasts are allowed. */
 final class SatelliteMessages {
     private SatelliteMessages() {}
 
     /**
-     * The function of a message.
+     * Returns the function number of a message.
      *
-     * @throws CorosyncException MESSAGE_ERROR when satellites do not send such
+     * @throws CorosyncException MESSAGE_ERROR if the message is malformed or not allowed for satellites
      */
     static int function(ByteBuffer message) {
         if (message.remaining() < RequestHeader.LENGTH) {

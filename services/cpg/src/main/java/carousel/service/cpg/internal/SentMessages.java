@@ -5,7 +5,10 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.zip.CRC32C;
 
-/** What this node has sent in a satellite's name, and has yet to be delivered, by checksums. Another parent may speak in the same name for a moment. */
+/**
+ * Checksums of the messages that this node has sent for a satellite and that are not yet delivered. They identify this
+ * node's messages, because another parent may briefly send for the same satellite.
+ */
 final class SentMessages {
     private final Queue<Long> checksums = new ArrayDeque<>();
     private final CRC32C crc = new CRC32C();
@@ -14,7 +17,7 @@ final class SentMessages {
         checksums.add(checksum(message));
     }
 
-    /** Whether a message that was delivered is the next of them; then it is not any more. */
+    /** Removes the oldest checksum and returns true if it matches the delivered message. */
     boolean take(ByteBuffer message) {
         Long next = checksums.peek();
         if (next == null || next != checksum(message)) {
