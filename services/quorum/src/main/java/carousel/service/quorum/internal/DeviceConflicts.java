@@ -5,8 +5,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the quorum device of a file does not go together with, in Corosync's order and words (config reference 4.5). A start refuses
- * such a file, so that it is only found at a reload, which switches the device off.
+ * Finds settings that conflict with the quorum device, with Corosync's order and messages (config reference 4.5). A
+ * node does not start with such a file, so conflicts arise only on reload, where they disable the device.
  */
 final class DeviceConflicts {
     private final QuorumConfiguration quorum;
@@ -20,12 +20,14 @@ final class DeviceConflicts {
         device = quorum.device();
     }
 
-    /** Whether the device is switched off. */
+    /** Returns whether a conflict disables the device. */
     boolean any() {
         return any;
     }
 
-    /** Whether {@code two_node} is off beside the device: a registered device stays, else {@code two_node} does. */
+    /**
+     * Returns whether the device overrides {@code two_node}. A registered device wins; otherwise {@code two_node} wins.
+     */
     boolean twoNodeGivesWay(boolean deviceRegistered) {
         if (device == null || !quorum.twoNode()) {
             return false;
@@ -41,9 +43,9 @@ final class DeviceConflicts {
     }
 
     /**
-     * Checks the device against everything but {@code two_node}.
+     * Checks the device against all settings except {@code two_node}.
      *
-     * @param breaksTies the tie breaker is on
+     * @param breaksTies whether the tie breaker is enabled
      */
     void check(StartRules start, boolean breaksTies) {
         if (device == null) {

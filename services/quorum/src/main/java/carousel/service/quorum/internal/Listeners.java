@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Listeners, each called in order and one call at a time, never on the caller's thread. May be used from any thread. */
+/** A thread-safe set of listeners. Each is called in order, one call at a time, and never on the caller's thread. */
 final class Listeners<L> {
     private static final Logger LOG = LoggerFactory.getLogger("QUORUM");
 
@@ -18,11 +18,11 @@ final class Listeners<L> {
         this.threads = threads;
     }
 
-    /** The calls that wait for one listener. */
+    /** The queue of calls for one listener. */
     private final class Line {
         private final L listener;
         private volatile boolean closed;
-        /** It has been told how things stand; guarded by the listeners. */
+        /** Whether the call with the initial state has been queued. Guarded by the enclosing instance. */
         private boolean begun;
 
         private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
@@ -47,13 +47,13 @@ final class Listeners<L> {
         }
     }
 
-    /** Adds a listener; the first call tells it how things stand. */
+    /** Adds a listener. The call {@code first} gives it the current state. */
     synchronized void add(L listener, Consumer<? super L> first) {
         expect(listener);
         begin(listener, first);
     }
 
-    /** A listener is to be added as soon as it is known how things stand; it may be removed before that. */
+    /** Registers a listener that gets no calls until {@link #begin}. It may be removed before then. */
     synchronized void expect(L listener) {
         Line line = new Line(listener);
         Line before = lines.put(listener, line);
@@ -62,7 +62,7 @@ final class Listeners<L> {
         }
     }
 
-    /** Tells an expected listener how things stand; from now on it is told what changes. Without effect when it was removed. */
+    /** Gives an expected listener the current state and subscribes it to changes. Does nothing if it was removed. */
     synchronized void begin(L listener, Consumer<? super L> first) {
         Line line = lines.get(listener);
         if (line != null && !line.begun) {

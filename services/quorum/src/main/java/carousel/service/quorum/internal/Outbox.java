@@ -6,21 +6,21 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** Messages that the ring has not taken yet. On the loop only. */
+/** Queues messages that the ring has not accepted yet. Use only on the loop. */
 final class Outbox {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-    /** Requests of programs beyond this many are refused. */
+    /** Client requests are rejected once this many messages are queued. */
     private static final int MOST_WAITING = 64;
 
     private final Queue<ByteBuffer> waiting = new ArrayDeque<>();
 
-    /** Whether a program should wait before it asks for more. */
+    /** Returns whether clients should wait before making more requests. */
     boolean isFull() {
         return waiting.size() >= MOST_WAITING;
     }
 
-    /** Sends a message as soon as the ring takes it, behind those before. */
+    /** Sends a message, after all earlier ones, as soon as the ring accepts it. */
     void say(ServiceContext ring, ByteBuffer message) {
         waiting.add(message);
         sendWaiting(ring);
@@ -35,7 +35,7 @@ final class Outbox {
         }
     }
 
-    /** Sends a message in a synchronisation; false when the ring does not take it. */
+    /** Sends a message during synchronisation. Returns false if the ring does not accept it. */
     static boolean sayNow(ServiceContext ring, ByteBuffer message) {
         return ring.multicast(message, NOTHING);
     }

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The members of this ring and of the ring before, and the lowest and highest node when this side was last quorate. */
+/**
+ * Tracks the members of the current and previous rings, and the lowest and highest node of the last quorate partition.
+ */
 final class Partition {
     private static final int NONE = 0;
 
@@ -15,9 +17,9 @@ final class Partition {
     private int highestOfQuorate = NONE;
 
     /**
-     * A ring was formed.
+     * Records a new ring.
      *
-     * @return members of the ring before that are not in it
+     * @return the members of the previous ring that have left
      */
     Set<Integer> formed(List<Integer> newMembers) {
         previous = members;
@@ -39,23 +41,23 @@ final class Partition {
         return previous.contains(nodeId);
     }
 
-    /** How many fewer there are than in the ring before; negative when there are more. */
+    /** Returns how many fewer members this ring has than the previous one; negative if it has grown. */
     int shrunkBy() {
         return previous.size() - members.size();
     }
 
-    /** This side may go on: an even split is measured by who is here now, and has told its votes. */
+    /** Records the members with known votes while this partition is quorate. They decide a later even split. */
     void quorate(Collection<Integer> counted) {
         lowestOfQuorate = counted.stream().mapToInt(Integer::intValue).min().orElse(NONE);
         highestOfQuorate = counted.stream().mapToInt(Integer::intValue).max().orElse(NONE);
     }
 
-    /** 0 before this side could go on for the first time. */
+    /** Returns 0 if this node has never been quorate. */
     int lowestOfQuorate() {
         return lowestOfQuorate;
     }
 
-    /** 0 before this side could go on for the first time. */
+    /** Returns 0 if this node has never been quorate. */
     int highestOfQuorate() {
         return highestOfQuorate;
     }

@@ -18,21 +18,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Service 3: tells applications who is here and whether they may go on. It decides nothing: that does the provider, and without one
- * everybody may go on (services reference 3). It sends no messages but those of {@link Ykd}.
+ * Service 3: notifies applications of membership and quorum changes. The quorum provider makes the decision; without a
+ * provider every partition is quorate (services reference 3). The only messages sent are those of {@link Ykd}.
  */
 final class QuorumService implements GroupService {
     private static final Logger LOG = LoggerFactory.getLogger("QUORUM");
     private static final int SERVICE_ID = 3;
 
-    /** Also the lock under which {@link #state} and {@link #membership} change, so that a new listener misses nothing. */
+    /** Also guards changes of {@link #state} and {@link #membership}, so that a new listener misses no change. */
     private final Listeners<QuorumListener> listeners;
 
     private volatile QuorumState state = QuorumState.UNDECIDED;
     private MembershipChange membership = new MembershipChange(RingId.NONE, List.of(), List.of(), List.of());
     private boolean provided = true;
     private @Nullable Sender group;
-    /** Null with another provider. */
+    /** Null unless the provider is {@code corosync_ykd}. */
     private @Nullable Ykd ykd;
 
     QuorumService(Executor threads) {
@@ -64,7 +64,7 @@ final class QuorumService implements GroupService {
 
     // ---- on the loop
 
-    /** The provider decided for a ring. */
+    /** Publishes the provider's quorum decision for a ring. */
     void decided(boolean quorate, RingId ring, List<Integer> members) {
         if (quorate && !state.quorate()) {
             LOG.info(Priority.NOTICE, "This node is within the primary component and will provide service.");
@@ -190,7 +190,7 @@ final class QuorumService implements GroupService {
 
     @Override
     public void syncAbort() {
-        // what was told of the membership holds until the next ring
+        // the reported membership remains valid until the next ring
     }
 
     @Override

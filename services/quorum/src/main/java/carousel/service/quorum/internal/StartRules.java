@@ -6,16 +6,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is read when a node starts and holds until it ends, whatever its file says later (votequorum(5), "VARIOUS NOTES"). Only the
- * last man standing ends earlier: for good, when a node has more than one vote.
+ * The quorum settings that are read at startup and not affected by reloads (votequorum(5), "VARIOUS NOTES"). The only
+ * later change is that last man standing is disabled permanently when a node has more than one vote.
  *
- * @param waitForAll {@code wait_for_all}, null when it follows {@code two_node}, also at each reload
- * @param hasTieBreakerKey {@code auto_tie_breaker} is set, be its node usable or not
- * @param tieBreaker null when an even split has no winner
+ * @param waitForAll {@code wait_for_all}, or null if it follows {@code two_node}, also on each reload
+ * @param hasTieBreakerKey whether {@code auto_tie_breaker} is set, even if its node setting is invalid
+ * @param tieBreaker null if neither half wins an even split
  * @param lastManStanding {@code last_man_standing}
- * @param lastManStandingWindowMillis how long the rest has to last before it counts for all
- * @param allowDownscale nodes that leave in order take their votes with them
- * @param tracking the highest expected votes outlive the node
+ * @param lastManStandingWindowMillis how long the remaining members must be stable before expected votes are lowered
+ * @param allowDownscale whether a node that leaves cleanly lowers the expected votes
+ * @param tracking whether the highest expected votes persist across restarts
  */
 record StartRules(
         @Nullable Boolean waitForAll,

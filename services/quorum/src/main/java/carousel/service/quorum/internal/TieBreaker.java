@@ -5,16 +5,16 @@ import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Whether this half of an even split is the one that goes on (services reference 4.4). */
+/** Decides whether this half of an even split stays quorate (services reference 4.4). */
 final class TieBreaker {
     private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
 
     private TieBreaker() {}
 
     /**
-     * Whether the node that decides is on this side.
+     * Returns whether the tie-breaker node is in this partition.
      *
-     * @param isCounted whether a node is a member that has told its votes
+     * @param isCounted tests whether a node is a member that has reported its votes
      */
     static boolean isHere(TieBreakerNode node, Partition partition, IntPredicate isCounted) {
         return switch (node.choice()) {

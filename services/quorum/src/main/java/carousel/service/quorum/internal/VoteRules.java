@@ -6,15 +6,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How votes are counted: what follows from the file as it is now and from what the node started with (config reference 4.4 and 4.5,
- * services reference 4.1 and 4.4). It is worked out anew each time the file is read, in a daemon's order.
+ * The rules for counting votes, derived from the current configuration and the startup settings (config reference 4.4
+ * and 4.5, services reference 4.1 and 4.4). They are recomputed on each reload, in the same order as in Corosync.
  *
- * @param start what holds until the node ends
- * @param votes null when a reload leaves them all as they are: what the node started with does not go together with its file
+ * @param start the settings that are fixed at startup
+ * @param votes null if a reload leaves all votes unchanged because the file conflicts with the startup settings
  * @param twoNode {@code two_node}
- * @param waitForAll {@code wait_for_all}, or what follows from {@code two_node}
- * @param tieBreaker null when an even split has no winner
- * @param device what holds for the quorum device
+ * @param waitForAll {@code wait_for_all}, or the default implied by {@code two_node}
+ * @param tieBreaker null if neither half wins an even split
+ * @param device the quorum device settings
  */
 record VoteRules(
         StartRules start,
@@ -25,39 +25,40 @@ record VoteRules(
         Device device) {
 
     /**
-     * Votes by the file.
+     * The configured votes.
      *
-     * @param own of this node
-     * @param expected of the cluster
-     * @param device of the quorum device, 0 without one; null when they do not follow from the file, and stay
+     * @param own this node's votes
+     * @param expected the cluster's expected votes
+     * @param device the quorum device's votes; 0 without a device; null if the file does not determine them and they
+     *     stay unchanged
      */
     record Votes(long own, long expected, @Nullable Long device) {}
 
     /**
-     * What holds for a quorum device, also for one that registers without being configured.
+     * The quorum device settings. They also apply to a device that registers without being configured.
      *
-     * @param timeoutMillis within which it must ask again
-     * @param syncTimeoutMillis how long synchronisation waits for it
-     * @param wasConfigured the file has one, or had one since the start
-     * @param disabled none may register or vote: the last file that had one does not go together with it
+     * @param timeoutMillis the time within which the device must poll again
+     * @param syncTimeoutMillis how long synchronisation waits for the device
+     * @param wasConfigured whether the file has had a device at any time since startup
+     * @param disabled whether devices may not register or vote, because the last file with a device had a conflict
      */
     record Device(long timeoutMillis, long syncTimeoutMillis, boolean wasConfigured, boolean disabled) {
         private static final Device UNCONFIGURED = new Device(10_000, 30_000, false, false);
     }
 
     /**
-     * The rules that a node starts with. What does not go together and is no reason to refuse the start is switched off.
+     * Returns the rules at startup. Disables conflicting settings that do not prevent the start.
      *
-     * @param warnings is told in Corosync's words what was switched off
+     * @param warnings receives Corosync's message for each disabled setting
      */
     static VoteRules of(QuorumConfiguration quorum, int nodeId, Consumer<String> warnings) {
         return of(StartRules.of(quorum, warnings), Device.UNCONFIGURED, quorum, nodeId, false, warnings);
     }
 
     /**
-     * The rules after a reload. What does not go together is said, and switched off.
+     * Returns the rules after a reload. Reports and disables conflicting settings.
      *
-     * @param problems is told in Corosync's words what does not go together
+     * @param problems receives Corosync's message for each conflict
      */
     VoteRules reloaded(QuorumConfiguration quorum, int nodeId, boolean deviceRegistered, Consumer<String> problems) {
         return of(start, device, quorum, nodeId, deviceRegistered, problems);
@@ -81,7 +82,7 @@ record VoteRules(
         if (twoNode && tieBreaker != null) {
             problems.accept("two_node and auto_tie_breaker are both specified but are not compatible.");
             problems.accept("two_node has been disabled, please fix your corosync.conf");
-            twoNode = false; // all the same it has asked to wait for all
+            twoNode = false; // wait_for_all, which two_node implied, stays on
         }
         if (tieBreaker != null && !waitForAll && sum(quorum) % 2 != 0) {
             if (start.lastManStanding()) {
@@ -118,7 +119,7 @@ record VoteRules(
         Long explicit = quorum.expectedVotes();
         QuorumConfiguration.Device device = quorum.device();
         if (device == null || device.votes() != null) {
-            // A device with votes of its own is expected from when they are first told.
+            // Explicit device votes are added to the expected votes when they are first reported.
             return new Votes(
                     own, explicit == null ? capped(sum) : explicit, device == null ? Long.valueOf(0) : device.votes());
         }
@@ -129,12 +130,12 @@ record VoteRules(
         return new Votes(own, capped(2 * sum - 1), sum - 1);
     }
 
-    /** The sum of the nodelist's votes. */
+    /** Returns the sum of the votes in the nodelist. */
     static long sum(QuorumConfiguration quorum) {
         return quorum.nodeVotes().values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** Numbers of votes travel in 32 bits. */
+    /** Caps votes at the 32 bits that they have on the wire. */
     private static long capped(long votes) {
         return Math.min(votes, 0xffff_ffffL);
     }

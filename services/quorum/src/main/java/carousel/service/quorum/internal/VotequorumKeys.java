@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The keys {@code runtime.votequorum.*} (services reference 5.4). The map may come and go, on any thread. */
+/**
+ * Publishes the keys {@code runtime.votequorum.*} (services reference 5.4). The map may be bound and unbound on any
+ * thread.
+ */
 final class VotequorumKeys {
     private static final String PREFIX = "runtime.votequorum.";
 
@@ -31,14 +34,14 @@ final class VotequorumKeys {
         }
     }
 
-    /** The file was read again: from now on even no tie breaker is shown. */
+    /** Records a reload. From then on {@code atb_type} is published even without a tie breaker. */
     void reloaded() {
         reloaded = true;
     }
 
     /**
-     * Shows what is counted. As with a daemon, keys of what is not configured are missing, and lowest and highest node are there
-     * once this side could go on.
+     * Publishes the vote state. As in Corosync, keys of unconfigured features are absent, and the lowest and highest
+     * node ids appear once this node has been quorate.
      */
     void show(VoteCount count) {
         VoteRules rules = count.rules();
@@ -102,7 +105,7 @@ final class VotequorumKeys {
         shown = next;
     }
 
-    /** Votes are not counted any more. */
+    /** Deletes the keys when votequorum stops. */
     synchronized void hide() {
         reloaded = false;
         shown = Map.of();

@@ -2,29 +2,29 @@ package carousel.service.quorum.internal;
 
 import carousel.api.quorum.NodeVotes.DeviceFlags;
 
-/** What a node says of itself in its {@link VoteMessages#nodeInfo} (services reference 4.1). */
+/** The flags that a node reports about itself in {@link VoteMessages#nodeInfo} (services reference 4.1). */
 final class VoterFlags {
-    /** Its side may go on. */
+    /** The node's partition is quorate. */
     static final int QUORATE = 1;
-    /** It leaves in order, and its votes with it. */
+    /** The node is leaving cleanly and takes its votes with it. */
     static final int LEAVING = 2;
-    /** It waits for all nodes. */
+    /** The node is waiting for all nodes to join. */
     static final int WAIT_FOR_ALL_STATUS = 4;
-    /** It has not been in a ring with others. */
+    /** The node has not yet been in a ring with other nodes. */
     static final int FIRST = 8;
-    /** A device is registered with it. */
+    /** A quorum device is registered with the node. */
     static final int DEVICE_REGISTERED = 16;
-    /** The device asked in time. */
+    /** The device has polled within its timeout. */
     static final int DEVICE_ALIVE = 32;
-    /** The device votes for it. */
+    /** The device votes for the node. */
     static final int DEVICE_CASTS_VOTE = 64;
     /** The device's vote alone decides. */
     static final int DEVICE_MASTER_WINS = 128;
 
-    /** It has told extra information. */
+    /** The node has sent extra information. */
     static final int EXTRA_INFORMATION = 256;
 
-    /** All that is said of the device. */
+    /** All device flags. */
     static final int DEVICE = DEVICE_REGISTERED | DEVICE_ALIVE | DEVICE_CASTS_VOTE | DEVICE_MASTER_WINS;
 
     private VoterFlags() {}

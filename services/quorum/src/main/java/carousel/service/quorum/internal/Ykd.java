@@ -20,14 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The provider {@code corosync_ykd}: dynamic voting after Yeger-Lotem, Keidar and Dolev ("Dynamic Voting for Consistent Primary
- * Components", 1997). In a new ring every member tells what it knows; when that allows it, all try to form the next primary
- * component; when all have tried, it is formed. No member goes on without the attempts of all others.
+ * The provider {@code corosync_ykd}: dynamic voting by Yeger-Lotem, Keidar and Dolev ("Dynamic Voting for Consistent
+ * Primary Components", 1997). In a new ring every member sends its state. If the states allow it, every member then
+ * sends an attempt to form the next primary component. A member becomes quorate only when it has all attempts.
  */
 final class Ykd {
     private static final Logger LOG = LoggerFactory.getLogger("YKD");
 
-    /** Sends to the group {@code ykd}; false when there is no room. */
+    /** Sends to the group {@code ykd}. Returns false if the send queue is full. */
     interface Sender {
         boolean multicast(ByteBuffer message);
     }
@@ -53,7 +53,7 @@ final class Ykd {
         this.decision = decision;
     }
 
-    /** Nobody goes on in a new ring before its members have agreed. */
+    /** Starts a new vote. The ring is not quorate until its members have agreed. */
     void ringFormed(List<Integer> newMembers, RingId newRing) {
         members = new TreeSet<>(newMembers);
         ring = newRing;
@@ -70,7 +70,7 @@ final class Ykd {
         unsent.add(YkdMessages.state(own));
     }
 
-    /** Sends what waits; false when something still does. */
+    /** Sends queued messages. Returns false if some remain. */
     boolean send() {
         while (!unsent.isEmpty() && sender.multicast(unsent.element())) {
             unsent.remove();
@@ -104,7 +104,7 @@ final class Ykd {
     private void judge(Collection<YkdState> all) {
         int last =
                 all.stream().mapToInt(state -> state.lastPrimary().id()).max().orElseThrow();
-        // of two that were formed at once, by the halves of an even split, both must agree
+        // Both halves of an even split may have formed a component with the same id. Both must allow the new one.
         boolean mayForm = Stream.concat(
                         all.stream().map(YkdState::lastPrimary).filter(session -> session.id() == last),
                         all.stream()
@@ -121,7 +121,7 @@ final class Ykd {
         List<Session> ambiguous = new ArrayList<>(own.ambiguous());
         ambiguous.removeIf(session -> session.id() <= last);
         if (ambiguous.size() == YkdMessages.MOST) {
-            ambiguous.remove(0); // a message holds no more; the newest are the strictest
+            ambiguous.remove(0); // the message is full; the newest sessions are the strictest
         }
         ambiguous.add(new Session(members, next));
         own = new YkdState(own.lastPrimary(), ambiguous, next);

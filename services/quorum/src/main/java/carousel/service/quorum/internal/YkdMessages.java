@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class YkdMessages {
-    /** Members of a session, and sessions of a list. */
+    /** The maximum number of members in a session, and of sessions in a list. */
     static final int MOST = 32;
 
     static final int STATE = 0;
@@ -38,7 +38,7 @@ final class YkdMessages {
 
     private YkdMessages() {}
 
-    /** What was formed with whom is left empty: it would only settle ambiguous sessions earlier. */
+    /** Encodes a state. Leaves {@code last_formed} empty: it would only resolve ambiguous sessions earlier. */
     static ByteBuffer state(YkdState state) {
         ByteBuffer message = ByteBuffer.allocate(STATE_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
         put(message, LAST_PRIMARY_OFFSET, state.lastPrimary());
@@ -67,7 +67,7 @@ final class YkdMessages {
         message.putInt(offset + ENTRIES_OFFSET, session.members().size()).putInt(offset + ID_OFFSET, session.id());
     }
 
-    /** What is wrong with a message, or null. */
+    /** Returns why the message is invalid, or null if it is valid. */
     static @Nullable String validate(ByteBuffer message) {
         if (message.remaining() < ATTEMPT_LENGTH) {
             return message.remaining() + " bytes";

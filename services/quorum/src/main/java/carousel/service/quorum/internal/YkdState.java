@@ -4,20 +4,20 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a node knows of primary components, as it tells the others (totem-wire 12.7).
+ * A node's history of primary components, which it sends to the other members (totem-wire 12.7).
  *
- * @param lastPrimary the last primary component that this node was in; of no members before the first
- * @param ambiguous components that were tried since, and of which this node does not know whether they came to be
- * @param sessionId highest number of a component that this node took part in
+ * @param lastPrimary the last primary component that this node was in; initially without members
+ * @param ambiguous the components attempted since then whose outcome this node does not know
+ * @param sessionId the highest id of any component that this node took part in
  */
 record YkdState(Session lastPrimary, List<Session> ambiguous, int sessionId) {
     static final YkdState INITIAL = new YkdState(new Session(Set.of(), 0), List.of(), 0);
 
-    /** A component that was tried; a higher id is a later one. */
+    /** An attempted component. Later attempts have higher ids. */
     record Session(Set<Integer> members, int id) {
         /**
-         * Whether these nodes may follow it: at least half of its members are there. Half is enough for Corosync, too, so that
-         * both halves of an even split may go on.
+         * Returns whether the nodes may form the next component, which requires at least half of this one's members. As
+         * in Corosync, exactly half is enough, so both halves of an even split can be quorate.
          */
         boolean mayBeFollowedBy(Set<Integer> nodes) {
             long present = members.stream().filter(nodes::contains).count();

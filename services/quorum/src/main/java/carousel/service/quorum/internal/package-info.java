@@ -1,4 +1,4 @@
-/** Services 3 and 5: who may go on, and the votes that decide it. */
+/** Service 3 (quorum) and service 5 (votequorum): count votes and report whether the partition is quorate. */
 @NullMarked
 package carousel.service.quorum.internal;
 
