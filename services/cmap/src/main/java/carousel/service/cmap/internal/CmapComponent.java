@@ -29,11 +29,11 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** The cmap bundle's face: the {@link Cmap} service, service 0 for the engine, and what the trigger keys do. */
+/** Publishes the {@link Cmap} service, registers cluster service 0 with the engine, and handles the trigger keys. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = Cmap.class, immediate = true)
 @Capability(namespace = ClusterService.NAMESPACE, attribute = "name=cmap")
 public final class CmapComponent implements Cmap {
-    /** How often counters are looked at for those who follow them (services reference 5.3). */
+    /** The polling interval for tracked statistics (services reference 5.3). */
     private static final long LOOK_MILLIS = 1500;
 
     private static final Set<CmapEvent.Kind> WRITTEN = Set.of(CmapEvent.Kind.ADD, CmapEvent.Kind.MODIFY);
@@ -52,7 +52,6 @@ public final class CmapComponent implements Cmap {
             cardinality = ReferenceCardinality.OPTIONAL)
     volatile @Nullable Runnable stateDump;
 
-    /** Called by DS. */
     @Activate
     public CmapComponent(BundleContext bundle, @Reference KeyStore store) {
         NodeSources.of(node).forEach(sources::add);
@@ -64,7 +63,6 @@ public final class CmapComponent implements Cmap {
         registration = bundle.registerService(ClusterService.class, new CmapService(node, new NodeKeys(store)), null);
     }
 
-    /** Called by DS. */
     @Deactivate
     void deactivate() {
         registration.unregister();
@@ -114,7 +112,7 @@ public final class CmapComponent implements Cmap {
         }
     }
 
-    /** The first value is the node's own. */
+    /** Ignores the initial value "no", which the node writes itself. */
     private static boolean isSetByProgram(CmapEvent event) {
         return !CmapValue.of("no").equals(event.newValue());
     }

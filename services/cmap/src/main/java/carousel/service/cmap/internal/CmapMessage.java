@@ -6,15 +6,17 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one executive message of service 0, little endian, behind the request header of 16 bytes (totem-wire 12.5).
+ * The only executive message of service 0. It is little endian and follows the 16-byte request header (totem-wire
+ * 12.5).
  *
  * <pre>
  *  16 u8  reason: 0 synchronisation, 1 a new version
  *  24 u8  items, at most 32
- *  48     items, each: u16 length of the key @0, key[256] @8, u8 type @264, u64 length of the value @272, value @280, to 8 bytes
+ *  48     items, each: u16 key length @0, key[256] @8, u8 type @264, u64 value length @272,
+ *         value @280, padded to 8 bytes
  * </pre>
  *
- * The only item ever sent is the configuration's version: type 8 (u64), or type 0 without a value when it is not set.
+ * <p>The only item ever sent is the configuration version: type 8 (u64), or type 0 without a value if it is not set.
  */
 final class CmapMessage {
     static final int SERVICE_ID = 0;
@@ -36,9 +38,9 @@ final class CmapMessage {
     private CmapMessage() {}
 
     /**
-     * The message of a synchronisation.
+     * Builds the message that is sent during synchronisation.
      *
-     * @param version unsigned; 0 when the configuration has none
+     * @param version unsigned; 0 if the configuration has none
      */
     static ByteBuffer synchronisation(long version) {
         int length = FIRST_ITEM + VALUE_OFFSET + (version == 0 ? 0 : Long.BYTES);
@@ -53,7 +55,7 @@ final class CmapMessage {
         return message;
     }
 
-    /** What is wrong with a message, or null. */
+    /** Returns why the message is invalid, or null if it is valid. */
     static @Nullable String validate(ByteBuffer message) {
         if (message.remaining() < FIRST_ITEM) {
             return message.remaining() + " bytes instead of at least " + FIRST_ITEM;
@@ -83,12 +85,11 @@ final class CmapMessage {
         return (int) ((length + Long.BYTES - 1) / Long.BYTES * Long.BYTES);
     }
 
-    /** Whether it was sent in a synchronisation. */
     static boolean isOfSynchronisation(ByteBuffer message) {
         return message.get(message.position() + REASON_OFFSET) == REASON_SYNC;
     }
 
-    /** The version in a valid message; 0 when it is not set. */
+    /** Returns the version in a valid message, or 0 if it is not set. */
     static long version(ByteBuffer message) {
         int items = Byte.toUnsignedInt(message.get(message.position() + ITEMS_OFFSET));
         int at = message.position() + FIRST_ITEM;

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Service 0: keeps the node's keys in the map, and exchanges {@code totem.config_version} (config reference 9.5): a node that comes to
- * others with an older configuration than theirs ends, before it does anything by it.
+ * Service 0: maintains the node's keys in the map and exchanges {@code totem.config_version} (config reference 9.5). A
+ * node that joins with an older configuration than the other members shuts down before it acts on that configuration.
  */
 final class CmapService implements ClusterService {
     private static final int FUNCTIONS = 1;
@@ -23,7 +23,7 @@ final class CmapService implements ClusterService {
     private final NodeAccess node;
     private final NodeKeys keys;
     private @Nullable ServiceContext context;
-    /** Whether this node has been in a ring with others: from then on only newcomers are measured. */
+    /** Whether this node has been in a ring with others. The version is checked only in the first such ring. */
     private boolean hasMetOthers;
 
     private int members;
@@ -121,7 +121,7 @@ final class CmapService implements ClusterService {
 
     @Override
     public void syncAbort() {
-        // the next round begins anew
+        // the next synchronisation starts from scratch
     }
 
     @Override
@@ -139,6 +139,6 @@ final class CmapService implements ClusterService {
 
     @Override
     public void sendQueueAvailable() {
-        // nothing waits
+        // this service queues no messages
     }
 }

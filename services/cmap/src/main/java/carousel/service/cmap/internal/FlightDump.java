@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the flight data written when somebody changes {@code runtime.blackbox.dump_flight_data}. A daemon has written them when its
- * answer comes, and {@code corosync-blackbox} reads them right behind it.
+ * Writes the flight data (blackbox) when a client changes {@code runtime.blackbox.dump_flight_data}. Corosync finishes
+ * the file before it responds, and {@code corosync-blackbox} reads the file immediately after the response.
  */
 final class FlightDump {
     private static final Logger LOG = LoggerFactory.getLogger("CMAP");
@@ -26,14 +26,14 @@ final class FlightDump {
         recorder = service;
     }
 
-    /** One that came in its place stays. */
+    /** Unbinds the recorder, unless another one has replaced it. */
     synchronized void unuse(FlightRecorder service) {
         if (service.equals(recorder)) {
             recorder = null;
         }
     }
 
-    /** To be called by whoever changes the key, before it has its answer. */
+    /** Starts the dump. Must be called before the client that changed the key gets its response. */
     void written() {
         FlightRecorder current = recorder;
         if (current == null) {
@@ -51,7 +51,7 @@ final class FlightDump {
         return null;
     }
 
-    /** Complete when the last file is written, or cannot be. */
+    /** Returns a future that completes when the latest dump has finished or failed. */
     CompletableFuture<Void> done() {
         return last;
     }

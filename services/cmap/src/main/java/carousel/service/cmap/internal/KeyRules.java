@@ -6,7 +6,7 @@ import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.Icmap;
 import java.nio.charset.StandardCharsets;
 
-/** What may be a key and a value (services reference 5.1). */
+/** Validates keys and values (services reference 5.1). */
 final class KeyRules {
     private KeyRules() {}
 
@@ -30,7 +30,7 @@ final class KeyRules {
     private static boolean isAllowed(char character) {
         return (character >= 'a' && character <= 'z')
                 || (character >= 'A' && character <= 'Z')
-                || (character >= '0' && character <= ':') // the colon comes behind the digits
+                || (character >= '0' && character <= ':') // ':' follows '9' in ASCII
                 || (character >= '-' && character <= '/') // dash, dot, slash
                 || character == '_';
     }

@@ -19,8 +19,8 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 
 /**
- * The keys that are stored. Keys are ASCII, so the order of characters is that of bytes. Followers are told under the lock: they are told in
- * the order of changes whatever threads make them.
+ * Stores the keys. Keys are ASCII, so character order equals byte order. Events are dispatched with the lock held, so
+ * trackers see changes in order, whichever threads make them.
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
@@ -31,7 +31,6 @@ public final class KeyStore implements Icmap {
 
     private final Trackers trackers = new Trackers();
 
-    /** Called by DS. */
     @Activate
     public KeyStore() {
         // empty
@@ -98,7 +97,7 @@ public final class KeyStore implements Icmap {
     }
 
     /**
-     * Adds to a number; behind the type's last comes its first.
+     * Increments or decrements an integer, wrapping around at the limits of its type.
      *
      * @param step 1 or -1
      */

@@ -10,7 +10,9 @@ import carousel.api.node.NodeStatus;
 import java.util.HashMap;
 import java.util.Map;
 
-/** {@code stats.knet.*}: the link manager's counters under libknet's names, with its values for what has no sample yet. */
+/**
+ * Builds the keys {@code stats.knet.*} from the link counters, with libknet's names and its values for "no sample yet".
+ */
 final class LinkKeys {
     private static final String HANDLE = "stats.knet.handle.";
     private static final long NO_LATENCY = 0xffff_ffffL;
@@ -98,7 +100,7 @@ final class LinkKeys {
         keys.put(prefix + name, CmapValue.unsigned64(number));
     }
 
-    /** Cut to 32 bits, as Corosync's own would wrap. */
+    /** Truncates to 32 bits, where Corosync's counter would wrap. */
     private void narrow(String name, long number) {
         keys.put(prefix + name, CmapValue.unsigned32(number & 0xffff_ffffL));
     }

@@ -22,16 +22,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The maps as programs see them: rights, statuses, and what acts at once. */
+/** Implements client access to the maps: write protection, status codes, and keys that take effect immediately. */
 final class MapAccess implements Cmap {
     private static final Logger LOG = LoggerFactory.getLogger("CMAP");
     private static final String CLEAR = "stats.clear.";
     private static final Set<String> CLEAR_WORDS = Set.of("knet", "ipc", "totem", "schedmiss", "all");
 
-    /** What the node follows when it is set. */
+    /** Prefixes of the keys that change the running configuration when set. */
     private static final List<String> CONFIGURATION = List.of("totem.", "quorum.", "logging.");
 
-    /** A wish that is fulfilled at once, and no setting that the node runs with. */
+    /** A one-time command, not a setting, despite its prefix. */
     private static final String CANCEL_WAIT_FOR_ALL = "quorum.cancel_wait_for_all";
 
     private final KeyStore store;
@@ -41,8 +41,10 @@ final class MapAccess implements Cmap {
     private final Executor pause;
 
     /**
-     * @param threads run the listeners
-     * @param pause runs a task when it is time to look at counters again
+     * Creates the access layer.
+     *
+     * @param threads runs the listeners
+     * @param pause runs a task after the polling interval for counters
      */
     MapAccess(KeyStore store, Sources sources, NodeAccess node, Executor threads, Executor pause) {
         this.store = store;
@@ -52,7 +54,7 @@ final class MapAccess implements Cmap {
         this.pause = pause;
     }
 
-    /** A refusal before anything is done is an answer like any other. */
+    /** Runs a request, and returns an immediate rejection as a failed future instead of throwing it. */
     private <T> CompletableFuture<T> answer(Supplier<CompletableFuture<T>> request) {
         try {
             node.requireNode();
@@ -134,7 +136,7 @@ final class MapAccess implements Cmap {
         return !key.equals(CANCEL_WAIT_FOR_ALL) && CONFIGURATION.stream().anyMatch(key::startsWith);
     }
 
-    /** The store follows when the node has told that it runs with it. */
+    /** Asks the node to change a setting. The store is updated when the node reports the new configuration. */
     private CompletableFuture<Void> change(String key, @Nullable CmapValue value) {
         return node.askLater(control -> control.change(key, value)).handle((plan, failure) -> {
             if (failure instanceof ConfigurationException refusal) {
@@ -162,17 +164,19 @@ final class MapAccess implements Cmap {
                 throw missing(key);
             }
             if (isConfiguration(key)) {
-                // what the node shows but no file could have is gone from the store alone
+                // a key that the node publishes but no file can contain exists only in the store
                 return change(key, null).thenRun(() -> store.delete(key));
             }
             if (!store.delete(key)) {
-                throw missing(key); // another was quicker
+                throw missing(key); // deleted concurrently
             }
             return done();
         });
     }
 
-    /** Only keys that clear something may be written, and only that (ipc-wire 7). */
+    /**
+     * Returns the error for a statistics key. Only {@code stats.clear.*} can be changed, and only by set (ipc-wire 7).
+     */
     private static CorosyncException writeOnly(String key, String what) {
         return new CorosyncException(
                 key.startsWith(CLEAR) ? CorosyncStatus.NOT_SUPPORTED : CorosyncStatus.ACCESS,
@@ -208,7 +212,7 @@ final class MapAccess implements Cmap {
         }));
     }
 
-    /** Any name may be followed, as with a daemon: one that no key can have is never told of. */
+    /** Accepts any name, as Corosync does. A name that is not a valid key never produces an event. */
     @Override
     public CmapTrack track(CmapMap map, String key, Set<CmapEvent.Kind> kinds, CmapListener listener) {
         node.requireNode();

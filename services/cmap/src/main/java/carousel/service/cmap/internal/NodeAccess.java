@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The way of other threads to the node that the service is attached to. */
+/** Gives other threads access to the node that the service is attached to. */
 final class NodeAccess {
-    /** Runs what waits for results, so that none of it runs on the loop. */
+    /** Completes the futures, so that their callbacks do not run on the loop. */
     private final Executor results;
 
     private volatile @Nullable ServiceContext context;
@@ -30,25 +30,25 @@ final class NodeAccess {
         context = null;
     }
 
-    /** The node, null when there is none. */
+    /** Returns the node's context, or null while detached. */
     @Nullable
     ServiceContext context() {
         return context;
     }
 
-    /** Throws when there is no node. */
+    /** Throws if the service is not attached to a node. */
     void requireNode() {
         if (context == null) {
             throw notRunning();
         }
     }
 
-    /** Asks the node on its loop. */
+    /** Runs a query on the node's loop. */
     <T> CompletableFuture<T> ask(Function<NodeControl, T> question) {
         return askLater(control -> CompletableFuture.completedFuture(question.apply(control)));
     }
 
-    /** Tells the node to do something; without a node nothing happens. */
+    /** Runs a task on the node's loop. Does nothing while detached. */
     void tell(Consumer<NodeControl> task) {
         ServiceContext node = context;
         if (node != null) {
@@ -60,7 +60,7 @@ final class NodeAccess {
         }
     }
 
-    /** Asks the node, on its loop, for something that takes time. */
+    /** Starts an asynchronous operation on the node's loop. */
     <T> CompletableFuture<T> askLater(Function<NodeControl, CompletableFuture<T>> question) {
         ServiceContext node = context;
         CompletableFuture<T> answer = new CompletableFuture<>();

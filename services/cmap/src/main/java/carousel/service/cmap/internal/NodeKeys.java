@@ -16,7 +16,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The keys that a running node has: its configuration, the ring's members, its services (services reference 5.4). To be used on the loop. */
+/**
+ * Maintains the keys of a running node: its configuration, the ring members and its services (services reference 5.4).
+ * Use only on the loop.
+ */
 final class NodeKeys {
     static final String DUMP_STATE = "runtime.blackbox.dump_state";
     static final String DUMP_FLIGHT_DATA = "runtime.blackbox.dump_flight_data";
@@ -28,7 +31,7 @@ final class NodeKeys {
 
     private final Icmap map;
 
-    /** What the configuration of the node before wrote. */
+    /** The keys written from the configuration, remembered so that the next attached node can delete stale ones. */
     private final Set<String> configurationKeys = new HashSet<>();
 
     private final Map<Integer, String> addresses = new HashMap<>();
@@ -39,7 +42,7 @@ final class NodeKeys {
         this.map = map;
     }
 
-    /** There is a node; what another before it left behind is void. */
+    /** Writes the keys of a newly attached node and deletes those that the previous node left. */
     void attached(NodeControl node) {
         ClusterConfiguration configuration = node.configuration();
         configurationKeys.stream()
@@ -67,12 +70,12 @@ final class NodeKeys {
                             .append(link)
                             .append(") ip(")
                             .append(AddressText.of(address))
-                            .append(") ")); // the blank at the end is Corosync's
+                            .append(") ")); // Corosync also has the trailing space
             addresses.put(node.nodeId(), text.toString());
         }
     }
 
-    /** The node runs with something else. */
+    /** Applies a configuration change to the keys. */
     void configurationChanged(ReloadPlan change) {
         change.keys().forEach((key, values) -> {
             CmapValue after = values.after();
@@ -93,9 +96,9 @@ final class NodeKeys {
     }
 
     /**
-     * A ring was formed.
+     * Updates the member keys for a new ring.
      *
-     * @param transitional who came along from the one before
+     * @param transitional the members that came from the same previous ring as this node
      */
     void ringFormed(List<Integer> members, List<Integer> transitional) {
         Set<Integer> stayed = new HashSet<>(transitional);
@@ -117,12 +120,12 @@ final class NodeKeys {
         }
     }
 
-    /** A member has told the version of its configuration. */
+    /** Records the configuration version that a member reported. */
     void version(int member, long version) {
         map.set(MEMBERS + id(member) + ".config_version", CmapValue.unsigned64(version));
     }
 
-    /** The services that are attached, by id. */
+    /** Publishes the attached services, given by id. */
     void services(SortedMap<Integer, String> services) {
         Map<String, CmapValue> values = new TreeMap<>();
         services.forEach((id, name) -> {

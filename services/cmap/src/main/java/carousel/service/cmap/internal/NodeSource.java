@@ -10,14 +10,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Counters of the node itself.
+ * A source of the node's own counters.
  *
- * @param node asked on its loop
- * @param map which map has them
- * @param prefix of their keys
- * @param clearWord empty when they cannot be cleared
- * @param reading on the loop
- * @param clearing on the loop
+ * @param node gives access to the node's loop
+ * @param map the map in which the counters appear
+ * @param prefix the prefix of their keys
+ * @param clearWord the name under {@code stats.clear.}; empty if they cannot be cleared
+ * @param reading reads the counters, on the loop
+ * @param clearing clears the counters, on the loop
  */
 record NodeSource(
         NodeAccess node,

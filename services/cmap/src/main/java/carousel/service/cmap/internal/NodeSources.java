@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The counters of ring, links, scheduling and services by their keys (services reference 5.4, 5.5). */
+/** Maps the ring, link, scheduling and service counters to their keys (services reference 5.4, 5.5). */
 final class NodeSources {
     private static final String SRP = "stats.srp.";
     private static final String PG = "stats.pg.";
@@ -38,7 +38,7 @@ final class NodeSources {
                         PG,
                         "",
                         control -> ring(control, PG, RingCounter.Group.PG),
-                        control -> {}), // nothing that is counted
+                        control -> {}), // these are gauges, so there is nothing to clear
                 new NodeSource(
                         node,
                         CmapMap.STATS,

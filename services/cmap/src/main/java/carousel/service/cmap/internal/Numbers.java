@@ -5,14 +5,14 @@ import carousel.api.CorosyncStatus;
 import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
 
-/** Counting with the types of the map. */
+/** Integer arithmetic on map values. */
 final class Numbers {
     private Numbers() {}
 
     /**
-     * A number and one more or less; behind the type's last comes its first.
+     * Returns the value plus {@code step}, wrapping around at the limits of its type.
      *
-     * @param key for the sentence when it is no whole number
+     * @param key named in the error message if the value is not an integer
      */
     static CmapValue adjusted(String key, CmapValue value, int step) {
         if (!(value instanceof CmapValue.IntegerValue number)) {

@@ -5,7 +5,7 @@ import carousel.api.CorosyncStatus;
 import java.util.List;
 import java.util.Set;
 
-/** Keys that programs may not write (services reference 5.2). */
+/** The keys that clients may not write (services reference 5.2). */
 final class ReadOnlyKeys {
     private static final List<String> PREFIXES = List.of(
             "internal_configuration.",
@@ -42,7 +42,7 @@ final class ReadOnlyKeys {
             "quorum.expected_votes_tracking",
             "quorum.auto_tie_breaker",
             "quorum.auto_tie_breaker_node",
-            // run as root: those who may write keys need not be root
+            // the hook runs as root, but clients that may write keys need not be root
             "maglev.hook");
 
     private ReadOnlyKeys() {}

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at counters again and again and tells what is different; nobody tells when they change. The event carries the new value as the
- * old one too, as of a real daemon.
+ * Polls counters and reports the differences, because their sources do not announce changes. As in Corosync, a
+ * modification event carries the new value as its old value too.
  */
 final class SourceWatch implements CmapTrack {
     private static final Logger LOG = LoggerFactory.getLogger("CMAP");
@@ -32,15 +32,15 @@ final class SourceWatch implements CmapTrack {
     private final Executor pause;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** Of the last look; only one look runs at a time. */
+    /** The result of the previous poll. Only one poll runs at a time. */
     private NavigableMap<String, CmapValue> last = new TreeMap<>();
 
     /**
-     * A watch that is not looking yet.
+     * Creates a watch that is not polling yet.
      *
-     * @param what the key or prefix, for sentences
-     * @param kinds what is told
-     * @param pause runs a task when it is time to look again
+     * @param what the key or prefix, for messages
+     * @param kinds the kinds of event to report
+     * @param pause runs a task after the polling interval
      */
     SourceWatch(
             String what,
@@ -55,7 +55,7 @@ final class SourceWatch implements CmapTrack {
         this.pause = pause;
     }
 
-    /** The first look tells nothing; it is what later ones are compared with. */
+    /** Starts polling. The first poll sets the baseline and reports nothing. */
     SourceWatch start() {
         look(true);
         return this;
@@ -116,7 +116,7 @@ final class SourceWatch implements CmapTrack {
         }
     }
 
-    /** A pause of real time, on the JVM's common pool. */
+    /** Returns an executor that runs tasks on the common pool after a real-time delay. */
     static Executor pauseOf(long millis) {
         return CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS);
     }

@@ -17,13 +17,13 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Who counts what shows in the maps. May be used from any thread. */
+/** The thread-safe registry of the statistics sources whose counters appear in the maps. */
 final class Sources {
     private static final Logger LOG = LoggerFactory.getLogger("CMAP");
 
     private final List<StatisticsSource> sources = new CopyOnWriteArrayList<>();
 
-    /** Those who follow keys that are announced. */
+    /** The subscribers to keys that sources announce. */
     private final List<Follower> followers = new CopyOnWriteArrayList<>();
 
     /** Guarded by itself. */
@@ -41,7 +41,7 @@ final class Sources {
         }
     }
 
-    /** Who announces its keys is followed until it says which ones it still has: these go with it. */
+    /** Removes a source. An announcing source is tracked until its remaining keys are read and reported as deleted. */
     void remove(StatisticsSource source) {
         sources.remove(source);
         CmapTrack track;
@@ -66,9 +66,9 @@ final class Sources {
     }
 
     /**
-     * Follows the keys that sources announce.
+     * Subscribes to the keys that sources announce.
      *
-     * @param listener called by any thread; returns at once
+     * @param listener called on any thread; must not block
      */
     CmapTrack follow(CmapMap map, String prefix, CmapListener listener) {
         Follower follower = new Follower(map, prefix, listener);
@@ -76,12 +76,12 @@ final class Sources {
         return () -> followers.remove(follower);
     }
 
-    /** Whether a key is a source's, if it is there. */
+    /** Returns whether the key falls under a source's prefix. The key need not exist. */
     boolean isLive(CmapMap map, String key) {
         return sources.stream().anyMatch(source -> source.map() == map && key.startsWith(source.prefix()));
     }
 
-    /** Whether a source may have keys that begin so. */
+    /** Returns whether any source may have keys with this prefix. */
     boolean mayHave(CmapMap map, String prefix) {
         return sources.stream().anyMatch(source -> overlaps(source, map, prefix));
     }
@@ -91,12 +91,12 @@ final class Sources {
                 && (prefix.startsWith(source.prefix()) || source.prefix().startsWith(prefix));
     }
 
-    /** Reads the keys that begin with a prefix; a source that fails is left out. */
+    /** Reads the keys with a prefix, skipping sources that fail. */
     CompletableFuture<NavigableMap<String, CmapValue>> read(CmapMap map, String prefix) {
         return read(map, prefix, source -> true);
     }
 
-    /** Reads those of sources that announce nothing. */
+    /** Reads only the sources that do not announce their keys. */
     CompletableFuture<NavigableMap<String, CmapValue>> readUnannounced(CmapMap map, String prefix) {
         return read(map, prefix, source -> !source.announcesKeys());
     }
@@ -132,9 +132,9 @@ final class Sources {
     }
 
     /**
-     * Clears what a word stands for.
+     * Clears the statistics with the given name.
      *
-     * @param word {@code all} clears everything that can be cleared
+     * @param word the name under {@code stats.clear.}; {@code all} clears everything that can be cleared
      */
     CompletableFuture<Void> clear(String word) {
         return CompletableFuture.allOf(sources.stream()

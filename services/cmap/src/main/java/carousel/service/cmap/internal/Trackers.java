@@ -16,13 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who follows which keys. Of one change those of the exact key are told first, then those of longer prefixes before shorter ones
- * (services reference 5.3).
+ * The registry of key trackers. A change goes first to trackers of the exact key, then to prefix trackers from the
+ * longest prefix to the shortest (services reference 5.3).
  */
 final class Trackers {
     private static final Logger LOG = LoggerFactory.getLogger("CMAP");
 
-    /** Guarded by this, in the order in which they are told. */
+    /** In notification order. Guarded by this. */
     private final List<Tracker> trackers = new ArrayList<>();
 
     private final class Tracker implements CmapTrack {
@@ -86,11 +86,11 @@ final class Trackers {
         copy.addAll(kinds);
         Tracker tracker = new Tracker(key, isPrefix, copy, executor, listener);
         trackers.add(tracker);
-        trackers.sort(Tracker.ORDER); // keeps the order of equals
+        trackers.sort(Tracker.ORDER); // a stable sort
         return tracker;
     }
 
-    /** Hands a change over to those who follow its key. */
+    /** Dispatches a change to the trackers of its key. */
     synchronized void tell(CmapEvent event) {
         for (Tracker tracker : trackers) {
             if (tracker.follows(event)) {

@@ -1,4 +1,4 @@
-/** Service 0: the configuration map, the statistics map, and the version of the configuration that nodes tell each other. */
+/** Service 0: the configuration map, the statistics map, and the exchange of configuration versions between nodes. */
 @NullMarked
 package carousel.service.cmap.internal;
 
