@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One vote on a shutdown: over when all who were asked have answered, when the time is over, or when its result is cancelled. */
+/**
+ * One vote on a shutdown. It ends when all listeners have responded, when it times out, or when its result is
+ * cancelled.
+ */
 final class Ballot {
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
 
@@ -25,7 +28,7 @@ final class Ballot {
     private final Map<ShutdownListener, CompletableFuture<Boolean>> answers = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> result = new CompletableFuture<>();
 
-    /** Done when the vote is over; fails when its time is over. */
+    /** Completes when the vote ends, and fails on timeout. */
     private final CompletableFuture<Void> over = new CompletableFuture<>();
 
     private volatile boolean open;
@@ -36,7 +39,10 @@ final class Ballot {
         this.patienceMillis = patienceMillis;
     }
 
-    /** The first who are to be asked are asked; without any that has not answered, it is over at once. */
+    /**
+     * Starts the timeout once the initial listeners have been asked. Ends the vote immediately if no response is
+     * pending.
+     */
     void open() {
         var unused = over.orTimeout(patienceMillis, TimeUnit.MILLISECONDS)
                 .whenCompleteAsync((none, failure) -> close(failure), executor);
@@ -45,7 +51,7 @@ final class Ballot {
         count();
     }
 
-    /** Done when the node may go. */
+    /** Returns a future that completes when the node may shut down. */
     CompletableFuture<Void> result() {
         return result;
     }
@@ -80,18 +86,18 @@ final class Ballot {
         }
     }
 
-    /** Who cannot answer has nothing against it, like a client that crashed. */
+    /** Counts a failed listener as agreeing, like a client that crashed. */
     private static void failed(CompletableFuture<Boolean> answer, @Nullable Throwable failure) {
         if (answer.complete(true)) {
             LOG.error("A shutdown listener failed; that counts as yes", failure);
         }
     }
 
-    /** Its answer, or that there is none yet, counts no more. */
+    /** Removes a listener from the vote, whether or not it has responded. */
     void withdraw(ShutdownListener listener) {
         CompletableFuture<Boolean> answer = answers.remove(listener);
         if (answer != null) {
-            answer.complete(true); // it is told that its answer is not waited for
+            answer.complete(true); // cancels the listener's pending response
             count();
         }
     }

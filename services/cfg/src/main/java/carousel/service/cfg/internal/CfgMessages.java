@@ -23,10 +23,10 @@ final class CfgMessages {
     static final int RELOAD = 3;
     static final int CRYPTO_RECONFIG = 4;
 
-    /** Phase: outgoing packets use the new key. */
+    /** The phase in which outgoing packets start to use the new key. */
     static final int ACTIVATE = 1;
 
-    /** Phase: the old key is forgotten. */
+    /** The phase in which the old key is discarded. */
     static final int CLEAN_UP = 2;
 
     private static final int FIRST_OFFSET = RequestHeader.LENGTH;
@@ -41,7 +41,7 @@ final class CfgMessages {
         return RequestHeader.message(SERVICE_ID, function, LENGTHS[function]);
     }
 
-    /** The reason is at most 255 bytes. */
+    /** Builds a killnode message. The reason must be at most 255 bytes. */
     static ByteBuffer killNode(int nodeId, byte[] reason) {
         ByteBuffer message = message(KILLNODE);
         message.putInt(FIRST_OFFSET, nodeId);
@@ -61,7 +61,7 @@ final class CfgMessages {
         return message(CRYPTO_RECONFIG).putInt(FIRST_OFFSET, phase);
     }
 
-    /** What is wrong with a message, or null. Functions that nobody knows are fine, and ignored. */
+    /** Returns why the message is invalid, or null if it is valid. Unknown functions are valid, and are ignored. */
     static @Nullable String validate(int function, ByteBuffer message) {
         if (function < LENGTHS.length && message.remaining() < LENGTHS[function]) {
             return message.remaining() + " bytes instead of " + LENGTHS[function];
@@ -87,7 +87,7 @@ final class CfgMessages {
         killNode.get(at + REASON_OFFSET, text);
         int length = text.length;
         while (length > 0 && text[length - 1] == 0) {
-            length--; // real daemons count the final zero
+            length--; // Corosync counts the terminating NUL
         }
         return new String(text, 0, length, StandardCharsets.UTF_8);
     }

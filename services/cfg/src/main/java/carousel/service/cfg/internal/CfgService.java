@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Service 1: what one node asks of all, or of one. It has no state that a synchronisation would have to bring. */
+/** Service 1: carries reload, kill and shutdown requests between nodes. It has no state to synchronise. */
 final class CfgService implements ClusterService {
     private static final int FUNCTIONS = 5;
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
@@ -34,19 +34,19 @@ final class CfgService implements ClusterService {
 
     private final LoopCalls calls;
 
-    /** Messages that the ring has not taken yet; the loop's, as all below. */
+    /** Messages that the ring has not accepted yet. This field and those below are confined to the loop. */
     private final Queue<ByteBuffer> waiting = new ArrayDeque<>();
 
-    /** Reloads that were asked for here and have not come round yet. */
+    /** The results of local reload requests that have not completed yet. */
     private final Queue<CompletableFuture<ReloadResult>> reloads = new ArrayDeque<>();
 
-    /** Of the ring, on the loop. */
+    /** The members of the current ring. */
     private List<Integer> members = List.of();
 
-    /** Reloads that came round and are not done, the first first. */
+    /** Delivered reloads that have not started yet, oldest first. */
     private final Queue<Reload> pending = new ArrayDeque<>();
 
-    /** The one under way, null when there is none. */
+    /** The reload in progress, or null. */
     private @Nullable Reload current;
 
     private final CryptoPhases cryptoPhases =
@@ -61,7 +61,7 @@ final class CfgService implements ClusterService {
 
     // ---- from any thread
 
-    /** Runs a request on the loop, with the node; without one the result fails. */
+    /** Runs a request on the loop. The future fails if no node is attached. */
     <T> CompletableFuture<T> request(LoopCalls.Call<T> request) {
         return calls.call(request);
     }
@@ -163,7 +163,7 @@ final class CfgService implements ClusterService {
         calls.attach(newContext);
         cryptoPhases.attach(newContext);
         if (newContext.control().isCryptoChanging()) {
-            cryptoPhases.begin(); // the service was away in the middle of the phases
+            cryptoPhases.begin(); // the service was restarted during a key change
         }
     }
 
@@ -193,7 +193,7 @@ final class CfgService implements ClusterService {
             case CfgMessages.SHUTDOWN -> shutDown(ring, senderNodeId, own);
             case CfgMessages.RELOAD -> reloaded(ring, senderNodeId);
             case CfgMessages.CRYPTO_RECONFIG -> cryptoPhases.received(CfgMessages.phase(message), senderNodeId);
-            default -> {} // ringreenable is without effect in Corosync 3
+            default -> {} // ringreenable has no effect in Corosync 3
         }
     }
 
@@ -208,7 +208,7 @@ final class CfgService implements ClusterService {
         }
     }
 
-    /** Another node's words, without what would write a log line of its own. */
+    /** Replaces control characters, so that text from another node cannot forge a log line. */
     private static String printable(String text) {
         return text.replaceAll("\\p{Cntrl}", "?");
     }
@@ -221,9 +221,10 @@ final class CfgService implements ClusterService {
     }
 
     /**
-     * All members see reloads in the same order and read their files now, so that all follow the same ones, whoever has to wait. They
-     * wait for each other's keys: two changes of the key at once could leave members without a key in common. They do not wait for
-     * each other's name servers.
+     * Queues a delivered reload. All members see reloads in the same order and read their files on delivery, so they
+     * apply the same versions even if some must wait. A reload waits until the previous key change has finished on all
+     * members, because overlapping changes could leave them without a common key. It does not wait for other members'
+     * DNS lookups.
      */
     private void reloaded(ServiceContext ring, int sender) {
         LOG.info(Priority.NOTICE, "Config reload requested by node {}", Integer.toUnsignedString(sender));
@@ -311,12 +312,12 @@ final class CfgService implements ClusterService {
 
     @Override
     public void syncActivate() {
-        // nothing was gathered
+        // no state to synchronise
     }
 
     @Override
     public void syncAbort() {
-        // nothing was gathered
+        // no state to synchronise
     }
 
     @Override

@@ -10,26 +10,31 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The phases of a change of the key: a node that has made the new key ready says "activate", one that uses it says "clean up". A
- * daemon uses the new key when its own first message is back, and forgets the old one when its second is: a member that has not
- * even got the reload by then, because a packet was lost, can read nothing any more and is gone. A message that came back says
- * nothing of the others, but theirs do. So this node waits with each step until all members have said the same; for members that
- * never will, because their file has the same key as before, only for a while.
+ * Coordinates the phases of a key change. A node sends "activate" when it has loaded the new key, and "clean up" when
+ * it uses that key.
  *
- * <p>Everything happens on the loop.
+ * <p>Corosync switches to the new key when its own first message is delivered, and discards the old key when its second
+ * is. A member that has not received the reload by then, because a packet was lost, can no longer decrypt anything and
+ * drops out. Delivery of a node's own message does not show how far the others are, but their messages do. This node
+ * therefore takes each step only after all members have announced the same phase. A timeout covers members that never
+ * will, because the key in their file has not changed.
+ *
+ * <p>Use only on the loop.
  */
 final class CryptoPhases {
-    /** How long others are waited for, in token times-out: a member that is heard of not even once in that time is none. */
+    /**
+     * How long to wait for other members, in token timeouts. A node that is silent for that long is no longer a member.
+     */
     private static final int PATIENCE_TOKENS = 2;
 
     private enum Stage {
-        /** This node changes nothing. */
+        /** No key change is in progress on this node. */
         NONE,
-        /** The new key is ready, and it is not known yet whether this node can follow its file: host names are looked up. */
+        /** The new key is loaded, but the reload may still fail because host names are being resolved. */
         EXPECTED,
-        /** The new key is ready, the old one in use. */
+        /** The new key is loaded, and the old key is in use. */
         PREPARED,
-        /** The new key is in use, the old one still understood. */
+        /** The new key is in use, and the old key is still accepted. */
         ACTIVE
     }
 
@@ -43,8 +48,10 @@ final class CryptoPhases {
     private @Nullable LoopTimer patience;
 
     /**
-     * @param say tells all members a phase
-     * @param idle run when a change is over, everywhere as far as is known here
+     * Creates the coordinator.
+     *
+     * @param say multicasts a phase to all members
+     * @param idle called when a change has finished on all members, as far as this node knows
      */
     CryptoPhases(IntConsumer say, Runnable idle) {
         this.say = say;
@@ -65,14 +72,14 @@ final class CryptoPhases {
         cleaned.clear();
     }
 
-    /** The new key of this node is ready, and others may be about to use it. */
+    /** Records that the new key is loaded, before the reload has succeeded. Other members may start to use it. */
     void expect() {
         if (stage == Stage.NONE) {
             stage = Stage.EXPECTED;
         }
     }
 
-    /** The new key of this node is ready. */
+    /** Announces that this node has loaded the new key. */
     void begin() {
         if (stage == Stage.NONE || stage == Stage.EXPECTED) {
             stage = Stage.PREPARED;
@@ -80,7 +87,9 @@ final class CryptoPhases {
         }
     }
 
-    /** This node does not follow its file. Answers whether it may forget the key: not when the ring uses it. */
+    /**
+     * Abandons the change after a failed reload. Returns whether the new key may be discarded: not if the ring uses it.
+     */
     boolean withdraw() {
         if (stage != Stage.EXPECTED) {
             return false;
@@ -89,12 +98,12 @@ final class CryptoPhases {
         return true;
     }
 
-    /** Whether a change is under way here or, as far as is known here, at another member. */
+    /** Returns whether a change is in progress on this node or, as far as this node knows, on another member. */
     boolean isBusy() {
         return stage != Stage.NONE || !cleaned.containsAll(activated);
     }
 
-    /** A ring of these members was formed; nobody else is waited for. */
+    /** Sets the members of a new ring and stops waiting for nodes that left. */
     void members(List<Integer> newMembers) {
         members.clear();
         members.addAll(newMembers);
@@ -103,7 +112,7 @@ final class CryptoPhases {
         advance();
     }
 
-    /** A member has told its phase. */
+    /** Handles the phase that a member announced. */
     void received(int phase, int sender) {
         boolean own = ring != null && sender == ring.nodeId();
         switch (phase) {
@@ -111,13 +120,13 @@ final class CryptoPhases {
                 activated.add(sender);
                 cleaned.remove(sender);
                 if (stage == Stage.EXPECTED) {
-                    begin(); // the file is good, says a member that read it
+                    begin(); // another member has accepted the file
                 }
             }
             case CfgMessages.CLEAN_UP -> {
                 cleaned.add(sender);
                 if ((stage == Stage.PREPARED || stage == Stage.EXPECTED) && !own) {
-                    activate(); // the sender may be a daemon, and is about to forget the old key
+                    activate(); // the sender may be a Corosync node, which is about to discard the old key
                 }
             }
             default -> {

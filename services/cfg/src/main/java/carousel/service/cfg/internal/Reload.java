@@ -6,7 +6,7 @@ import carousel.api.service.NodeControl;
 import carousel.api.service.PendingReload;
 import java.util.concurrent.CompletableFuture;
 
-/** A reload that came round, with the file as it was then. */
+/** A delivered reload request, with the file as it was at delivery. */
 final class Reload {
     private final int sender;
     private final PendingReload file;
@@ -24,7 +24,7 @@ final class Reload {
         }
     }
 
-    /** Who asked for it. */
+    /** Returns the id of the node that requested the reload. */
     int sender() {
         return sender;
     }

@@ -7,7 +7,9 @@ import carousel.api.config.ConfigurationProblem;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Tells by keys of the configuration map whether a reload runs and what came of the last one (config reference 9.1). */
+/**
+ * Publishes in the configuration map whether a reload is running and the result of the last one (config reference 9.1).
+ */
 final class ReloadKeys {
     private static final String IN_PROGRESS = "config.reload_in_progress";
     private static final String TOTEM_IN_PROGRESS = "config.totemconfig_reload_in_progress";
@@ -21,7 +23,7 @@ final class ReloadKeys {
     private boolean running;
     private @Nullable ReloadResult last;
 
-    /** There is a map: what is known so far is written. */
+    /** Binds a map and writes the current state to it. */
     synchronized void bind(Icmap newMap) {
         map = newMap;
         if (last != null) {
@@ -45,7 +47,7 @@ final class ReloadKeys {
         }
     }
 
-    /** Whoever waits for the end of the reload finds its result there. */
+    /** Writes the result before clearing the progress keys, so that a client waiting for the end finds the result. */
     synchronized void end(ReloadResult result) {
         running = false;
         last = result;

@@ -11,7 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Asks everybody who registered whether the node may go (services reference 7, ipc-wire 8). Used by any thread. */
+/** Asks all registered listeners whether the node may shut down (services reference 7, ipc-wire 8). Thread-safe. */
 final class ShutdownVote {
     private final Executor executor;
     private final LongSupplier patience;
@@ -19,19 +19,21 @@ final class ShutdownVote {
     /** Guarded by this, as is the ballot. */
     private final Set<ShutdownListener> listeners = new LinkedHashSet<>();
 
-    /** The one under way. */
+    /** The vote in progress, or null. */
     private @Nullable Ballot ballot;
 
     /**
-     * @param executor where listeners are asked and results are told
-     * @param patience how many milliseconds an answer may take ({@code cfg.shutdown_timeout})
+     * Creates a vote without listeners.
+     *
+     * @param executor calls the listeners and completes the results
+     * @param patience supplies the response timeout in milliseconds ({@code cfg.shutdown_timeout})
      */
     ShutdownVote(Executor executor, LongSupplier patience) {
         this.executor = executor;
         this.patience = patience;
     }
 
-    /** One that comes while a vote is under way is asked, too. */
+    /** Adds a listener. It also takes part in a vote that is in progress. */
     synchronized void add(ShutdownListener listener) {
         listeners.add(listener);
         if (ballot != null) {
@@ -39,12 +41,12 @@ final class ShutdownVote {
         }
     }
 
-    /** What it has said holds in the vote that is under way. */
+    /** Excludes a listener from future votes. Its response still counts in the current vote. */
     synchronized void askNoMore(ShutdownListener listener) {
         listeners.remove(listener);
     }
 
-    /** One that goes has nothing against it, whatever it said before. */
+    /** Removes a listener and withdraws any veto of it from the current vote. */
     void remove(ShutdownListener listener) {
         Ballot underWay;
         synchronized (this) {
@@ -57,11 +59,12 @@ final class ShutdownVote {
     }
 
     /**
-     * Done when the node may go; fails with BUSY when it may not, with EXIST when a vote is under way. Who cancels it ends the vote.
+     * Starts a vote. The future completes if the node may shut down. It fails with BUSY on a veto or timeout, and with
+     * EXIST if another vote is in progress. Cancelling the future ends the vote.
      */
     CompletableFuture<Void> ask(ShutdownMode mode) {
         if (mode == ShutdownMode.IMMEDIATE) {
-            return CompletableFuture.completedFuture(null); // nobody is asked, whatever others are asked (ipc-wire 8)
+            return CompletableFuture.completedFuture(null); // skips the vote, even if one is in progress (ipc-wire 8)
         }
         Ballot own = new Ballot(executor, mode, patience.getAsLong());
         synchronized (this) {
