@@ -2,11 +2,10 @@ package carousel.service.sam.internal;
 
 import carousel.sam.protocol.Frame;
 
-/** An instance of an application that speaks with its supervisor. */
+/** The supervisor's connection to one instance of an application. */
 interface Child {
-    /** Sends without waiting. */
+    /** Sends a frame without blocking. */
     void send(Frame frame);
 
-    /** Ends the connection. */
     void close();
 }

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The socket of one instance of an application. To be used on the supervisor's loop. */
+/** The socket connection to one instance of an application. Use only on the supervisor's loop. */
 final class ChildConnection implements Child {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
-    /** One that reads its answers never has more than a few. */
+    /** An application that reads its responses never has more than a few queued. */
     private static final int MOST_UNSENT = 1000;
 
     private final SocketChannel channel;
@@ -26,7 +26,7 @@ final class ChildConnection implements Child {
     private final Queue<ByteBuffer> unsent = new ArrayDeque<>();
     private final SelectionKey key;
 
-    /** Whom it speaks for; null until it has said so. */
+    /** Null until the instance has identified itself. */
     private @Nullable ChildListener listener;
 
     ChildConnection(SocketChannel channel, SupervisorLoop loop, Children children) throws IOException {
@@ -36,7 +36,7 @@ final class ChildConnection implements Child {
         this.key = loop.watch(channel, SelectionKey.OP_READ, this::ready);
     }
 
-    /** Reads once only: one that never stops speaking does not keep the others waiting. */
+    /** Reads only once per call, so that an application that sends continuously cannot starve the others. */
     private void ready() throws IOException {
         if (key.isWritable()) {
             flush();

@@ -2,7 +2,7 @@ package carousel.service.sam.internal;
 
 import carousel.sam.protocol.Frame;
 
-/** Hears what an instance says. */
+/** Receives the frames that an instance sends. */
 interface ChildListener {
     void received(Child child, Frame frame);
 }

@@ -2,12 +2,12 @@ package carousel.service.sam.internal;
 
 import java.io.IOException;
 
-/** Knows the applications that may connect. */
+/** Matches incoming connections to supervised applications. */
 interface Children {
     /**
-     * An instance has said who it is.
+     * Returns the listener for an instance that has identified itself.
      *
-     * @throws IOException when there is no such instance
+     * @throws IOException if there is no such instance
      */
     ChildListener connected(String name, int instance, Child child) throws IOException;
 }

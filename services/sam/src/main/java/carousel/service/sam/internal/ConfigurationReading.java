@@ -7,7 +7,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the configuration of a node again when it has changed: once for all changes that come together. To be used on the supervisor's loop. */
+/**
+ * Rereads the node's configuration after a change, once for each burst of changes. Use only on the supervisor's loop.
+ */
 final class ConfigurationReading {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 

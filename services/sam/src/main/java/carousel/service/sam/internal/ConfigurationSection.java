@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Reads the section {@code sam}: its applications are numbered in the order of the file, as nodes are. */
+/** Parses the {@code sam} section. Its applications are numbered in file order, like nodes. */
 final class ConfigurationSection {
     private static final String PREFIX = "sam.application.";
 
@@ -24,7 +24,7 @@ final class ConfigurationSection {
         return read(configuration.keys(), hasQuorum, java);
     }
 
-    /** @param hasQuorum whether anybody decides on quorum */
+    /** Parses the keys. {@code hasQuorum} is whether a quorum provider is configured. */
     static SamConfiguration read(SortedMap<String, String> all, boolean hasQuorum, JavaCommand java) {
         List<Application> applications = new ArrayList<>();
         SortedMap<String, String> refused = new TreeMap<>();

@@ -8,18 +8,21 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 
-/** Applications between two supervisors: a map that belongs to the framework itself, and so outlives this bundle. */
+/**
+ * Hands applications over from one supervisor to the next. The map is registered by the system bundle, so it outlives
+ * this bundle.
+ */
 final class Estate {
     private static final String MARK = "carousel.sam.estate";
 
     private Estate() {}
 
-    /** Keeps what a supervisor leaves; objects of the JDK only. */
+    /** Stores the state of a stopping supervisor. It must contain only JDK classes. */
     static void leave(BundleContext system, Map<String, Map<String, Object>> applications) {
         map(system).putAll(applications);
     }
 
-    /** What the supervisor before has left, by the names of applications; only once. */
+    /** Removes and returns the previous supervisor's state, by application name. */
     static Map<String, Map<String, Object>> take(BundleContext system) {
         Map<String, Map<String, Object>> left = map(system);
         Map<String, Map<String, Object>> taken = new HashMap<>(left);
@@ -27,7 +30,7 @@ final class Estate {
         return taken;
     }
 
-    @SuppressWarnings({"unchecked", "rawtypes"}) // the same map each time
+    @SuppressWarnings({"unchecked", "rawtypes"}) // only this class registers the map
     private static Map<String, Map<String, Object>> map(BundleContext system) {
         try {
             for (ServiceReference<Map> reference : system.getServiceReferences(Map.class, "(" + MARK + "=true)")) {

@@ -2,12 +2,12 @@ package carousel.service.sam.internal;
 
 import carousel.api.sam.RestartRules;
 
-/** Counts the instances that failed one after another, and says when the next one may come. */
+/** Counts consecutive instance failures and computes the restart delay. */
 final class Failures {
     private final RestartRules rules;
     private int count;
 
-    /** @param count what the supervisor before this one has counted */
+    /** Starts from the {@code count} of the previous supervisor. */
     Failures(RestartRules rules, int count) {
         this.rules = rules;
         this.count = count;
@@ -17,7 +17,7 @@ final class Failures {
         return count;
     }
 
-    /** An instance has failed. */
+    /** Records a failure. The count restarts at 1 if the instance ran for at least the settling time. */
     void add(long ranMillis) {
         count = ranMillis >= rules.settlingMillis() ? 1 : count + 1;
     }
@@ -26,12 +26,12 @@ final class Failures {
         count = 0;
     }
 
-    /** Whether there were so many that no other instance may be started. */
+    /** Returns whether the restart limit is exceeded. */
     boolean isOverLimit() {
         return rules.limit() > 0 && count > rules.limit();
     }
 
-    /** The pause before the next instance: none, the shortest, twice that and so on. */
+    /** Returns the restart delay: 0 after the first failure, then the configured delay, doubling up to the maximum. */
     long pauseMillis() {
         if (count < 2) {
             return 0;

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The small process beside each application ({@code guard.sh}): it sends signals, ends the application when the node is gone, and its id stands in the keys
- * {@code resources.process.PID} while instances come and go.
+ * Controls the small process ({@code guard.sh}) that runs next to each application. The guard sends signals and
+ * terminates the application if the node dies. Its pid names the keys {@code resources.process.PID} across restarts.
  */
 record Guard(Process process) {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
@@ -17,32 +17,32 @@ record Guard(Process process) {
         return process.pid();
     }
 
-    /** Sends a signal to an instance and all that it has started. */
+    /** Sends a signal to the process group of an instance. */
     void signal(String signal, Process instance) {
         write(signal + " " + instance.pid());
     }
 
-    /** The application has another instance. */
+    /** Makes the guard responsible for a new instance. */
     void guard(Process instance) {
         write("group " + instance.pid());
     }
 
-    /** An instance has ended; what it has started and left behind goes, too. */
+    /** Kills the processes that remain in the group of an instance that has exited. */
     void left(Process instance) {
         write("left " + instance.pid());
     }
 
-    /** The supervisor goes; the application ends unless another takes over. */
+    /** Makes the guard terminate the application unless another supervisor takes over within {@code seconds}. */
     void leave(int seconds) {
         write("leave " + seconds);
     }
 
-    /** Another supervisor is here. */
+    /** Notifies the guard that another supervisor has taken over. */
     void stay() {
         write("stay");
     }
 
-    /** There is nothing left to guard. */
+    /** Makes the guard exit. */
     void end() {
         write("end");
         try {
@@ -58,7 +58,7 @@ record Guard(Process process) {
             commands.write((line + "\n").getBytes(StandardCharsets.UTF_8));
             commands.flush();
         } catch (IOException e) {
-            LOG.debug("A guard has ended", e); // its end is noticed by itself
+            LOG.debug("A guard has ended", e); // the guard's exit is detected separately
         }
     }
 }

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Has a guard beside an application for as long as there is something to guard. To be used on the supervisor's loop. */
+/** Keeps a guard process running for as long as an application needs one. Use only on the supervisor's loop. */
 final class GuardPost {
-    /** The node may be without a supervisor for so long. */
+    /** How long an application keeps running without a supervisor. */
     private static final int SUCCESSION_SECONDS = 30;
 
     private final String name;
@@ -16,8 +16,10 @@ final class GuardPost {
     private @Nullable CompletableFuture<Process> end;
 
     /**
-     * @param name the application's
-     * @param lost told when somebody has ended the guard: without it the application could outlive the node
+     * Creates a post without starting a guard.
+     *
+     * @param name the application's name
+     * @param lost called if the guard exits unexpectedly; without a guard the application could outlive the node
      */
     GuardPost(String name, Surroundings surroundings, Runnable lost) {
         this.name = name;
@@ -25,19 +27,19 @@ final class GuardPost {
         this.lost = lost;
     }
 
-    /** 0 while there is no guard. */
+    /** Returns the guard's pid, or 0 if there is no guard. */
     long pid() {
         Guard present = guard;
         return present == null ? 0 : present.pid();
     }
 
-    /** The guard, a new one if there was none. */
+    /** Returns the guard, starting one if necessary. */
     Guard call() throws IOException {
         Guard present = guard;
         return present == null ? watch(surroundings.host().startGuard(name)) : present;
     }
 
-    /** The supervisor before has left this one. */
+    /** Takes over the guard of the previous supervisor. */
     Guard resume(Process process) {
         Guard present = watch(process);
         present.stay();
@@ -60,7 +62,7 @@ final class GuardPost {
         }
     }
 
-    /** An instance has ended. */
+    /** Notifies the guard that an instance has exited. */
     void left(Process instance) {
         Guard present = guard;
         if (present != null) {
@@ -68,7 +70,7 @@ final class GuardPost {
         }
     }
 
-    /** Nothing of the application is left. */
+    /** Stops the guard after all processes of the application have exited. */
     void dismiss() {
         Guard present = guard;
         if (present != null) {
@@ -77,7 +79,7 @@ final class GuardPost {
         }
     }
 
-    /** Leaves the guard, if there is one, to the next supervisor. */
+    /** Releases the guard for the next supervisor. Returns its process, or null if there is no guard. */
     @Nullable
     Process leave() {
         Guard present = guard;
@@ -89,7 +91,7 @@ final class GuardPost {
         return present.process();
     }
 
-    /** Nothing of this bundle hangs on the process from now on. */
+    /** Drops the exit callback, so that the process holds no reference to this bundle. */
     private void forget() {
         guard = null;
         CompletableFuture<Process> exit = end;

@@ -6,40 +6,47 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What the supervisor has of its machine: processes and their output. To be used on its loop. Reasons are sentences without a stop. */
+/**
+ * The supervisor's access to processes and their output. Use only on the supervisor's loop. Error reasons have no final
+ * period.
+ */
 interface Host {
-    /** Why an application cannot be started here; null when it can. */
+    /** Returns why the application cannot be started on this host, or null if it can. */
     @Nullable
     String problem(Application application);
 
     /**
-     * Starts an instance, in a process group of its own. One of an application with a spare waits for a line on its standard input.
+     * Starts an instance in its own process group. If the application has a spare, the instance waits for a line on its
+     * standard input.
      *
-     * @param guardId the process that ends whatever the instance starts
-     * @throws IOException with a reason when it cannot
+     * @param guardId the pid of the guard, which terminates any processes that the instance starts
+     * @throws IOException with the reason if the instance cannot be started
      */
     Process start(Application application, int instance, long guardId) throws IOException;
 
     /** Starts the process that guards an application and outlives its instances; it reads what {@link Guard} writes. */
     Process startGuard(String name) throws IOException;
 
-    /** An instance begins: what the application writes from now on is the instance's. */
+    /** Marks the position in the application's output at which a new instance begins. */
     void beginOutput(String name);
 
     /**
-     * Kills what an application has left behind outside of its process group.
+     * Kills the processes that an application has left outside its process group.
      *
-     * @param spareId the process that takes its place and stays, 0 for none
-     * @return how many processes
+     * @param spareId the pid of the spare, which is not killed; 0 for none
+     * @return the number of processes killed
      */
     int endLeftovers(String name, long spareId);
 
-    /** Kills what a node before this one has left behind, when it was killed together with its guards; not what belongs to these applications. */
+    /**
+     * Kills processes left by an earlier node that was killed together with its guards, except those of the named
+     * applications.
+     */
     void endStrangers(Set<String> names);
 
-    /** Keeps what the application writes within bounds. */
+    /** Limits the size of the application's output file. */
     void trimOutput(String name);
 
-    /** The last lines that the last instance has written. */
+    /** Returns the last lines of output of the latest instance. */
     List<String> lastLines(String name);
 }

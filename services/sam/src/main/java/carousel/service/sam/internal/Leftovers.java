@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds processes by the environment that they were started with, wherever they have gone since. */
+/** Finds processes by their initial environment, even if they have left their process group. */
 final class Leftovers {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final Path PROC = Path.of("/proc");
@@ -19,12 +19,12 @@ final class Leftovers {
     private Leftovers() {}
 
     /**
-     * Kills all that have a variable.
+     * Kills all processes that have a matching environment variable.
      *
-     * @param variable its name
-     * @param sparedId a process that stays, 0 for none
-     * @param isMeant whether its value is one of those that are looked for
-     * @return how many
+     * @param variable the name of the variable
+     * @param sparedId the pid of a process to keep; 0 for none
+     * @param isMeant tests the value of the variable
+     * @return the number of processes killed
      */
     static int kill(String variable, long sparedId, Predicate<String> isMeant) {
         int count = 0;
@@ -50,7 +50,7 @@ final class Leftovers {
         try {
             environment = "\0" + new String(Files.readAllBytes(process.resolve("environ")), StandardCharsets.UTF_8);
         } catch (IOException e) {
-            return null; // it has ended, or is somebody else's
+            return null; // the process has exited or belongs to another user
         }
         int at = environment.indexOf("\0" + start);
         if (at < 0) {

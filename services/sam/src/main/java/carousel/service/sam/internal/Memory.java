@@ -7,17 +7,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an application keeps when its supervisor is replaced, or its settings.
+ * The state that an application keeps when its supervisor or its settings are replaced.
  *
- * @param stateAfter what becomes of it when the instance that is told to end has ended; null when none is
- * @param shownId the process id in its keys, 0 for none
- * @param number of the last instance
- * @param data what it has stored
- * @param process the instance that runs
- * @param guard the process beside it
- * @param isWatched whether the instance is at work
- * @param failures instances that failed one after another
- * @param restarts how often it was started again
+ * @param stateAfter the state to enter when the stopping instance has exited; null if no instance is stopping
+ * @param shownId the pid in the application's cmap keys; 0 for none
+ * @param number the number of the latest instance
+ * @param data the data that the application has stored
+ * @param process the running instance
+ * @param guard the guard process
+ * @param isWatched whether the instance has started its work and is being monitored
+ * @param failures the number of consecutive failed instances
+ * @param restarts the number of restarts
  */
 record Memory(
         State state,
@@ -34,7 +34,9 @@ record Memory(
     static final Memory NONE =
             new Memory(State.STOPPED, null, 0, 0, ByteBuffer.allocate(0), null, null, false, 0, 0, "");
 
-    /** Nothing but classes of the JDK, so that the next version of this bundle can read it and this one is free to go. */
+    /**
+     * Converts to JDK classes only, so that the next version of this bundle can read it and this one can be unloaded.
+     */
     Map<String, Object> plain() {
         Map<String, Object> plain = new HashMap<>(Map.of(
                 "state", state.name(),
@@ -57,7 +59,7 @@ record Memory(
         return plain;
     }
 
-    /** What another version has written; what it has not is as at the beginning. */
+    /** Reads the state that any version of this bundle wrote. Missing entries get their initial values. */
     static Memory of(Map<String, Object> plain) {
         State state = state(plain.get("state"));
         return new Memory(

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What an application writes to standard output and standard error: a file, so that nobody has to read it for the application to go on. Behind the largest
- * size its end is kept as {@code .1}, and it begins anew.
+ * The file that receives an application's standard output and error. Unlike a pipe, it needs no reader for the
+ * application to keep running. When it exceeds the size limit, its tail is copied to {@code .1} and it is truncated.
  */
 record OutputFile(Path path) {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
@@ -21,12 +21,12 @@ record OutputFile(Path path) {
     private static final int LAST_BYTES = 4096;
     private static final int LAST_LINES = 10;
 
-    /** 0 while there is none. */
+    /** Returns 0 if the file does not exist. */
     long sizeBytes() {
         return path.toFile().length();
     }
 
-    /** The last lines behind a place, few enough for a log. */
+    /** Returns the last few lines after the given offset, for the log. */
     List<String> lastLines(long beginBytes) {
         try {
             // A truncated first line could begin within a secret, which would then not be recognised and masked.
@@ -55,9 +55,9 @@ record OutputFile(Path path) {
     }
 
     /**
-     * Begins anew if it is too large. The application appends, so that its next line is the first one.
+     * Rotates the file if it is too large. The application writes in append mode, so it continues at the start.
      *
-     * @return whether it has begun anew
+     * @return whether the file was truncated
      */
     boolean trim() {
         try {

@@ -3,12 +3,12 @@ package carousel.service.sam.internal;
 import carousel.api.sam.Application;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks programs that know nothing of their supervisor whether they work. */
+/** Runs health checks for applications that do not talk to the supervisor. */
 interface Probes {
     /**
-     * True when it does; completed on any thread.
+     * Runs a check. The future completes on any thread, with true if the application is healthy.
      *
-     * @param guardId the process that ends also what asks
+     * @param guardId the pid of the guard, which also terminates the check's process
      */
     CompletableFuture<Boolean> ask(Application application, long guardId);
 }

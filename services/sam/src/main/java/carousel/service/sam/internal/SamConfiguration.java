@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * The section {@code sam} of corosync.conf.
+ * The {@code sam} section of corosync.conf.
  *
- * @param applications those that make sense, in the order of the file
- * @param refused for each other one, by its name, a sentence that says why
+ * @param applications the valid applications, in file order
+ * @param refused the error message for each invalid application, by name
  */
 record SamConfiguration(List<Application> applications, SortedMap<String, String> refused) {}

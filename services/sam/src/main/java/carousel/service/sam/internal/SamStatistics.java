@@ -35,7 +35,7 @@ final class SamStatistics implements StatisticsSource {
         Map<String, CmapValue> values = new HashMap<>();
         for (ApplicationStatus application : applications) {
             if (!ApplicationKeys.isName(application.name())) {
-                continue; // refused for that, and no key could have it
+                continue; // the name was rejected and is not valid in a key
             }
             String prefix = PREFIX + application.name() + ".";
             values.put(prefix + "state", CmapValue.of(application.state().name().toLowerCase(Locale.ROOT)));
@@ -45,7 +45,7 @@ final class SamStatistics implements StatisticsSource {
         return values;
     }
 
-    /** Nothing that could be counted anew: instances go on. */
+    /** Does nothing: instance numbers and restart counts cannot be reset. */
     @Override
     public CompletionStage<Void> clear() {
         return CompletableFuture.completedFuture(null);

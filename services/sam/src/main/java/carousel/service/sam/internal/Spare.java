@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The process of an application's next instance. With a spare it is there before it is needed, and begins when it reads a line from its standard input. To be
- * used on the supervisor's loop.
+ * Provides the process for an application's next instance. With a spare, the process is started in advance and begins
+ * its work when it reads a line from standard input. Use only on the supervisor's loop.
  */
 final class Spare {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
@@ -23,13 +23,13 @@ final class Spare {
         this.host = host;
     }
 
-    /** 0 while nobody waits. */
+    /** Returns the pid of the waiting spare, or 0. */
     long pid() {
         Process process = waiting;
         return process == null ? 0 : process.pid();
     }
 
-    /** Starts the process that waits, unless there is one. */
+    /** Starts the spare process unless it is running. */
     void prepare(int number, long guardId) {
         Process process = waiting;
         if (process != null && process.isAlive()) {
@@ -43,7 +43,7 @@ final class Spare {
         }
     }
 
-    /** An instance begins: the process that waits, or a new one. */
+    /** Begins an instance, using the waiting spare or else a new process. */
     Process begin(int number, long guardId) throws IOException {
         Process process = waiting;
         waiting = null;
@@ -62,11 +62,11 @@ final class Spare {
             input.write('\n');
             input.flush();
         } catch (IOException e) {
-            LOG.debug("A process has ended before it began", e); // its end is noticed by itself
+            LOG.debug("A process has ended before it began", e); // the exit is detected separately
         }
     }
 
-    /** Nobody is to take the application's place. */
+    /** Kills the waiting spare, if any. */
     void end() {
         Process process = waiting;
         waiting = null;

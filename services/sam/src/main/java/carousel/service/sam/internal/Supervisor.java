@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All applications, those of corosync.conf and those of programs. To be used on its loop. */
+/** Manages all supervised applications, whether from corosync.conf or added by clients. Use only on its loop. */
 final class Supervisor implements Children {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
-    /** Output is looked after so often. */
+    /** The interval at which output files are checked for size. */
     private static final long OUTPUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Surroundings surroundings;
@@ -34,13 +34,13 @@ final class Supervisor implements Children {
     private final LoopTimer output;
     private final SortedMap<String, SupervisedApplication> applications = new TreeMap<>();
 
-    /** What takes the places of those that are ending, if anything does. */
+    /** For each application that is stopping, its replacement, or empty if it is being removed. */
     private final Map<String, Optional<Application>> successors = new HashMap<>();
 
-    /** Which of them are in corosync.conf. */
+    /** The names of the applications that come from corosync.conf. */
     private final Set<String> configured = new HashSet<>();
 
-    /** Why sections of corosync.conf are not run, by name. */
+    /** The error message for each rejected application in corosync.conf, by name. */
     private SortedMap<String, String> refused = new TreeMap<>();
 
     Supervisor(Surroundings surroundings, ApplicationKeys.JavaCommand java) {
@@ -59,8 +59,8 @@ final class Supervisor implements Children {
     // ---- corosync.conf
 
     /**
-     * Follows corosync.conf: what is new is started, what is gone is stopped, what is different is started again, and all others go on. One that is refused goes on
-     * as before, if it was there.
+     * Applies corosync.conf: starts new applications, stops removed ones and restarts changed ones. A running
+     * application whose new settings are rejected continues with its old settings.
      */
     void configure(SamConfiguration configuration) {
         SortedMap<String, String> refusals = new TreeMap<>(configuration.refused());
@@ -87,7 +87,7 @@ final class Supervisor implements Children {
         }
     }
 
-    /** Answers why it does not run so, null when it does or will. */
+    /** Applies one application's settings. Returns why they are rejected, or null. */
     private @Nullable String follow(Application application) {
         String name = application.name();
         SupervisedApplication running = applications.get(name);
@@ -113,7 +113,10 @@ final class Supervisor implements Children {
         return null;
     }
 
-    /** Ends an application and has another, or none, take its place. Asked again before the end, the last word holds. */
+    /**
+     * Stops an application, then starts its successor, if any. If called again before it has stopped, the last call
+     * wins.
+     */
     private void succeed(String name, Optional<Application> successor) {
         SupervisedApplication running = applications.get(name);
         boolean isEnding = successors.put(name, successor) != null;
@@ -137,7 +140,7 @@ final class Supervisor implements Children {
         output.start(OUTPUT_NANOS);
     }
 
-    // ---- what programs and people ask for
+    // ---- requests from clients and commands
 
     void add(Application application) {
         String name = application.name();
@@ -220,7 +223,7 @@ final class Supervisor implements Children {
         return List.copyOf(all.values());
     }
 
-    // ---- what happens around it
+    // ---- external events
 
     void quorumChanged(boolean isQuorate) {
         List.copyOf(applications.values()).forEach(application -> application.quorumChanged(isQuorate));
@@ -241,7 +244,7 @@ final class Supervisor implements Children {
         return speaker.conversation();
     }
 
-    /** Ends all; done when no process is left. */
+    /** Stops all applications. The future completes when all their processes have exited. */
     CompletableFuture<Void> stopAll(long patienceMillis) {
         successors.replaceAll((name, next) -> Optional.empty());
         List<CompletableFuture<Void>> ends = new ArrayList<>();
@@ -249,13 +252,13 @@ final class Supervisor implements Children {
         return CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Leaves all applications to the next supervisor, with nothing but classes of the JDK. */
+    /** Releases all applications for the next supervisor. The returned state contains only JDK classes. */
     Map<String, Map<String, Object>> leave() {
         Map<String, Map<String, Object>> estate = new HashMap<>();
         applications.forEach((name, application) -> {
             Map<String, Object> plain = application.leave().plain();
             plain.put("settings", ApplicationKeys.of(application.settings()));
-            // one that is being replaced or removed is for the next supervisor to decide on, by corosync.conf
+            // if it is being replaced or removed, the next supervisor decides its fate from corosync.conf
             plain.put("isConfigured", configured.contains(name) || successors.containsKey(name));
             estate.put(name, plain);
         });
@@ -264,7 +267,7 @@ final class Supervisor implements Children {
         return estate;
     }
 
-    /** Takes over what the supervisor before has left; with nothing from it, this is the node's first. */
+    /** Takes over the previous supervisor's applications. The map is empty for the node's first supervisor. */
     void resume(Map<String, Map<String, Object>> estate) {
         estate.forEach((name, plain) -> {
             try {

@@ -7,15 +7,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all applications share.
+ * The context that all supervised applications share.
  *
- * @param loop the supervisor's
- * @param map null while there is none
- * @param isQuorate whether the node may go on
+ * @param loop the supervisor's loop
+ * @param map supplies the configuration map, or null while it is unavailable
+ * @param isQuorate supplies whether the node is quorate
  */
 record Surroundings(
         EventLoop loop, Host host, Probes probes, Supplier<@Nullable Icmap> map, BooleanSupplier isQuorate) {
-    /** For what other threads find out. */
+    /** Passes a task from another thread to the loop. Drops it if the loop has stopped. */
     void onLoop(Runnable task) {
         var unused = loop.tryExecute(task);
     }
