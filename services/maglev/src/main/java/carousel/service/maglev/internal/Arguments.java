@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the command is asked for.
+ * The arguments of {@code carousel:maglev}.
  *
- * @param json for programs
+ * @param json whether {@code --json} was given
  */
 record Arguments(boolean json, List<String> words) {
     static Arguments of(String... arguments) {

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What each backend has to do. */
+/** Formats the flow, packet and byte counts of each backend. */
 record FlowView(ForwardingState state, Map<String, Long> counters) {
     private static final String[] COUNTERS = {"active_flows", "new_flows", "packets", "bytes"};
 

@@ -16,7 +16,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 
-/** {@code carousel:maglev}. */
+/** The shell command {@code carousel:maglev}. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = MaglevCommand.class,
@@ -34,7 +34,6 @@ public final class MaglevCommand {
     private final Installer installer;
     private final MaglevService service;
 
-    /** Called by DS. */
     @Activate
     public MaglevCommand(@Reference MaglevComponent maglev) {
         this(maglev.installer(), maglev.service());
@@ -45,7 +44,7 @@ public final class MaglevCommand {
         this.service = service;
     }
 
-    /** The command; see its usage. */
+    /** Runs the command and returns its output. {@code USAGE} describes the arguments. */
     public String maglev(String[] words) throws IOException, InterruptedException, ExecutionException {
         Arguments arguments = Arguments.of(words);
         String what = arguments.word(0, "state");
@@ -91,7 +90,7 @@ public final class MaglevCommand {
         };
     }
 
-    /** Asks the planes in the order in which packets see them. */
+    /** Queries the data planes in the order in which a packet passes through them. */
     private WayView way(ByteBuffer packet, ForwardingState state) {
         List<DataPlane> planes = installer.planes();
         for (int i = planes.size() - 1; i >= 0 && !state.addresses().isEmpty(); i--) {

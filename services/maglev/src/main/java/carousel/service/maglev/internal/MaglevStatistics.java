@@ -17,7 +17,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 
-/** The balancer's counters in the statistics map. */
+/** Publishes the load balancer's counters in the statistics map. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class MaglevStatistics implements StatisticsSource {
     private static final String PREFIX = "stats.maglev.";
@@ -25,7 +25,6 @@ public final class MaglevStatistics implements StatisticsSource {
     private final Installer installer;
     private final MaglevService service;
 
-    /** Called by DS. */
     @Activate
     public MaglevStatistics(@Reference MaglevComponent maglev) {
         this(maglev.installer(), maglev.service());
@@ -41,7 +40,7 @@ public final class MaglevStatistics implements StatisticsSource {
         return PREFIX;
     }
 
-    /** None before the first address: a node that does not balance has nothing to show. */
+    /** Returns no keys on a node that has no virtual address. */
     @Override
     public CompletionStage<Map<String, CmapValue>> read() {
         ForwardingState state = installer.current();
@@ -83,7 +82,7 @@ public final class MaglevStatistics implements StatisticsSource {
         values.put(prefix + "digest", CmapValue.of(pool.digest()));
     }
 
-    /** Data planes count from their beginning, and are not set back. */
+    /** Does nothing: the counters of a data plane cannot be reset. */
     @Override
     public CompletionStage<Void> clear() {
         return CompletableFuture.completedFuture(null);

@@ -7,13 +7,16 @@ import java.nio.ByteBuffer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A packet that somebody asks about: {@code 10.9.1.5:51000 192.0.2.10:80 tcp}, IPv6 addresses in brackets. */
+/**
+ * The flow that {@code carousel:maglev way} looks up, such as {@code 10.9.1.5:51000 192.0.2.10:80 tcp}. IPv6 addresses
+ * are in brackets.
+ */
 record Question(InetAddress source, int sourcePort, InetAddress destination, int port, int protocol) {
     private static final Pattern ENDPOINT = Pattern.compile("(?:([0-9.]+)|\\[([0-9a-fA-F:.]+)\\]):([0-9]{1,5})");
     private static final int TCP = 6;
     private static final int UDP = 17;
 
-    /** @throws IllegalArgumentException with what is wrong */
+    /** Parses the arguments, and throws {@link IllegalArgumentException} if they are invalid. */
     static Question parse(String source, String destination, String protocol) {
         if (!protocol.equals("tcp") && !protocol.equals("udp")) {
             throw new IllegalArgumentException("The protocol is \"" + protocol + "\", expected tcp or udp.");
@@ -49,7 +52,7 @@ record Question(InetAddress source, int sourcePort, InetAddress destination, int
         return port;
     }
 
-    /** A packet as it comes in the middle of such a flow. */
+    /** Builds a packet from the middle of this flow. */
     ByteBuffer packet() {
         return MadePacket.of(source, sourcePort, destination, port, protocol);
     }

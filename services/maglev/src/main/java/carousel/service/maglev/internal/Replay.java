@@ -13,15 +13,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.stream.Collectors;
 
-/** Forwards the packets of a capture into another one. What is at its place stays as it is until all are through. */
+/** Forwards the packets of a capture file into another capture file. The output file is replaced only on success. */
 final class Replay {
     private Replay() {}
 
     /**
-     * Does it.
+     * Replays the file {@code from} into the file {@code to}.
      *
-     * @return what was counted, a line each
-     * @throws IOException with a sentence
+     * @return the nonzero counters, one per line
+     * @throws IOException with a message for the user
      */
     static String run(String from, String to, ForwardingState state) throws IOException {
         CapturePlane plane = new CapturePlane();
@@ -49,7 +49,7 @@ final class Replay {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** The node's own folder means nothing to who asks. */
+    /** Requires an absolute path, because the user does not know the node's working directory. */
     private static Path path(String text) throws IOException {
         try {
             Path path = Path.of(text);

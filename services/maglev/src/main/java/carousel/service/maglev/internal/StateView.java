@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What is forwarded where, and what is wrong. */
+/** Formats the virtual addresses, the backends and any problems. */
 record StateView(ForwardingState state, Report report, Map<String, String> problems, Map<String, Long> counters) {
     String text() {
         StringBuilder text = new StringBuilder("epoch " + state.epoch() + "\n");

@@ -4,7 +4,7 @@ import carousel.service.maglev.internal.control.PoolReport;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The lookup tables: equal digests on two nodes mean equal tables. */
+/** Formats a summary of the lookup tables. Equal digests on two nodes mean equal tables. */
 final class TableView {
     private static final int DIGEST_LETTERS = 16;
 

@@ -3,7 +3,7 @@ package carousel.service.maglev.internal;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lines in columns; numbers stand at the right. */
+/** Formats rows in aligned columns. Numeric columns are right-aligned. */
 final class TextTable {
     private final List<List<String>> rows = new ArrayList<>();
 

@@ -7,9 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Where a packet would go.
+ * Formats the result of a flow lookup: where a packet would go, and why.
  *
- * @param plane who decided
+ * @param plane the name of the data plane that decided
  */
 record WayView(Verdict verdict, String plane, ForwardingState state) {
     String text() {

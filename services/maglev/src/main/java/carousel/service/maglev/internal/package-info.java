@@ -1,4 +1,4 @@
-/** The balancer's components, and what it shows of itself. */
+/** The load balancer's components, shell command and statistics. */
 @NullMarked
 package carousel.service.maglev.internal;
 

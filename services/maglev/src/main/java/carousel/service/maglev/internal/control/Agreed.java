@@ -7,14 +7,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What the balancing nodes of a part of the ring have agreed on.
+ * The state that the balancers in one partition have agreed on.
  *
- * @param epoch rises with each event that they have applied
- * @param version epoch of the last change of the keys; 1 while they are those of a file, 0 when there was no quorum for that either
- * @param keys of the configuration, without the prefix {@code maglev.}
- * @param steps backends that have come and get less than their share yet, with the step they are at
- * @param dead what a majority of the members finds dead, by {@link Probe#name}
- * @param nodes that have the service, ascending
+ * @param epoch increases with each event applied
+ * @param version the epoch of the last change of the keys; 1 if they were adopted from a file; 0 if there has been no
+ *     quorum to adopt them
+ * @param keys the configuration keys, without the prefix {@code maglev.}
+ * @param steps the current step of each backend that is in slow start
+ * @param dead the probes that a majority of the members finds dead, by {@link Probe#name}
+ * @param nodes the nodes that run the service
  */
 record Agreed(
         long epoch,
@@ -23,7 +24,6 @@ record Agreed(
         SortedMap<String, Integer> steps,
         Set<String> dead,
         Set<Integer> nodes) {
-    /** Keeps copies. */
     Agreed {
         keys = Collections.unmodifiableSortedMap(new TreeMap<>(keys));
         steps = Collections.unmodifiableSortedMap(new TreeMap<>(steps));
@@ -35,7 +35,7 @@ record Agreed(
         return new Agreed(newEpoch, version, keys, steps, dead, nodes);
     }
 
-    /** The keys of a node's file are those of the cluster now. */
+    /** Returns the state in which the keys from a node's file have become the cluster's keys. */
     Agreed adopted() {
         return new Agreed(epoch + 1, 1, keys, steps, dead, nodes);
     }
@@ -44,7 +44,7 @@ record Agreed(
         return new Agreed(epoch + 1, epoch + 1, newKeys, steps, dead, nodes);
     }
 
-    /** Of the same event. */
+    /** Replaces the steps without advancing the epoch, as part of the same event. */
     Agreed withStepsOf(SortedMap<String, Integer> newSteps) {
         return new Agreed(epoch, version, keys, newSteps, dead, nodes);
     }

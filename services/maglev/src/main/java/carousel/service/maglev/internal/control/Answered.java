@@ -1,11 +1,11 @@
 package carousel.service.maglev.internal.control;
 
 /**
- * How a backend has answered a check of this node.
+ * This node's health check statistics for one backend.
  *
- * @param good answers
- * @param bad ones, and none
- * @param lastMicros how long the last good one took; 0 before the first
+ * @param good the number of successful checks
+ * @param bad the number of checks that failed or timed out
+ * @param lastMicros the duration of the last successful check; 0 before the first
  */
 public record Answered(long good, long bad, long lastMicros) {
     static final Answered NEVER = new Answered(0, 0, 0);

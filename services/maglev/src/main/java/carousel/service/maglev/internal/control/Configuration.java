@@ -12,11 +12,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the keys {@code maglev.} say, checked as a whole.
+ * The validated {@code maglev.*} keys.
  *
- * @param tunnels4 by node id
- * @param tunnels6 by node id
- * @param tracer a client that is told where its packets go; null for nobody
+ * @param tunnels4 the IPv4 tunnel addresses by node id
+ * @param tunnels6 the IPv6 tunnel addresses by node id
+ * @param tracer a client that receives reports of where its packets go; null for none
  */
 record Configuration(
         HashKey hashKey,
@@ -34,12 +34,12 @@ record Configuration(
         Map<String, PoolPlan> pools) {
 
     /**
-     * A pool as it is wished for.
+     * A configured pool.
      *
      * @param backends sorted by the bytes of their names
-     * @param check null when nobody asks whether backends live
-     * @param slowStartMillis how long one that comes gets less than its share; 0 for none
-     * @param lastResort the pool that gets new flows while nobody of this one can; null for none
+     * @param check null if the backends have no health check
+     * @param slowStartMillis how long a new or recovered backend gets less than its full share; 0 disables slow start
+     * @param lastResort the fallback pool, which gets new flows while no backend of this pool can; null for none
      */
     record PoolPlan(
             String name,
@@ -49,25 +49,25 @@ record Configuration(
             int slowStartMillis,
             @Nullable String lastResort) {}
 
-    /** What the administrator wants of a backend. */
+    /** The administrative state of a backend. */
     enum Wish {
         UP,
         DRAINING,
         DISABLED
     }
 
-    /** A backend as it is wished for. */
+    /** A configured backend. */
     record BackendPlan(String name, InetAddress address, int weight, Wish wish, Encapsulation encapsulation) {}
 
-    /** How backends are asked whether they live. */
+    /** The kinds of health check. */
     enum CheckType {
-        /** A connection can be made. */
+        /** Succeeds if a TCP connection can be established. */
         TCP,
-        /** A GET is answered with a status of 200 to 399. */
+        /** Succeeds if a GET returns a status from 200 to 399. */
         HTTP,
-        /** A datagram is answered. */
+        /** Succeeds if a datagram gets a response. */
         UDP,
-        /** A ping is answered. */
+        /** Succeeds if a ping gets a response. */
         ICMP
     }
 
@@ -75,9 +75,9 @@ record Configuration(
      * A health check.
      *
      * @param port 0 for ICMP
-     * @param path of HTTP
-     * @param rise good answers after which a backend lives again
-     * @param fall bad ones after which it does not
+     * @param path the request path for HTTP
+     * @param rise the number of consecutive successes after which a backend counts as alive
+     * @param fall the number of consecutive failures after which it counts as dead
      */
     record Check(
             String name,

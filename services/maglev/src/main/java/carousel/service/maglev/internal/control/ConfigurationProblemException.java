@@ -1,6 +1,6 @@
 package carousel.service.maglev.internal.control;
 
-/** The keys do not go together; one sentence says which and why. */
+/** Thrown if the {@code maglev.*} keys are invalid. The message names the key and the reason. */
 final class ConfigurationProblemException extends Exception {
     private static final long serialVersionUID = 1L;
 

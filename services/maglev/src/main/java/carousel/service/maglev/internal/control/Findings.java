@@ -3,16 +3,16 @@ package carousel.service.maglev.internal.control;
 import java.util.Set;
 
 /**
- * What a node has found out about backends.
+ * One node's health check results.
  *
- * @param dead names of {@link Probe}s
- * @param isComplete whether it has asked all backends since it began; if not, nothing is said about those that are not dead
+ * @param dead the names of the {@link Probe}s that are dead
+ * @param isComplete whether the node has checked every backend since it started; if not, probes missing from {@code
+ *     dead} are unknown rather than alive
  */
 record Findings(Set<String> dead, boolean isComplete) {
-    /** Of a node that has just begun to ask. */
+    /** The results of a node that has not checked anything yet. */
     static final Findings NOTHING = new Findings(Set.of(), false);
 
-    /** Keeps a copy. */
     Findings {
         dead = Set.copyOf(dead);
     }

@@ -6,11 +6,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the data planes follow what is agreed on. Persistent ones have gone on while the node was away, by something that may be newer than its file: they are
- * left alone until there is quorum, or nobody comes. To be used on the loop.
+ * Passes the agreed state to the data planes. Persistent planes keep forwarding while the node is down, possibly with a
+ * newer state than the node's file. They are therefore left unchanged until there is quorum or a timeout expires. Use
+ * only on the loop.
  */
 final class Handover {
-    /** Said while planes are left alone. */
+    /** The problem reported while the planes are left unchanged. */
     static final String WAITING =
             "There is no quorum yet, so data planes go on with what they had before this node started, for ten seconds at most.";
 
@@ -23,7 +24,7 @@ final class Handover {
     private final LoopTimer patience;
     private boolean hasBegun;
 
-    /** What is kept back; null for nothing. */
+    /** The state that is held back, or null. */
     private @Nullable State waiting;
 
     Handover(int nodeId, EventLoop loop, Installer installer) {

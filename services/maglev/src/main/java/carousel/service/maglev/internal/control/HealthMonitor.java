@@ -16,11 +16,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks backends in turn, each address once however many pools have it, and tells what it finds. To be used on the loop. */
+/**
+ * Runs the periodic health checks and reports the results. Pools with the same check share one probe per address. Use
+ * only on the loop.
+ */
 final class HealthMonitor {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
-    /** Backends may die by the thousand, when a cable is pulled: what is found within this time is told at once. */
+    /** Results within this time are reported together, because a pulled cable can take down thousands of backends. */
     private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final EventLoop loop;
@@ -28,16 +31,16 @@ final class HealthMonitor {
     private final Consumer<Findings> changed;
     private final LoopTimer telling;
 
-    /** What is watched; null before the first. */
+    /** The configuration being monitored; null before the first one. */
     private @Nullable Configuration followed;
 
-    /** By the names of their probes. */
+    /** By probe name. */
     private Map<String, Watch> watches = new HashMap<>();
 
     private Findings told = Findings.NOTHING;
     private Map<String, Long> signals = Map.of();
 
-    /** @param changed told what is found, when it is something else than before */
+    /** Creates a monitor that calls {@code changed} whenever the results differ from the previous ones. */
     HealthMonitor(EventLoop loop, Prober prober, Consumer<Findings> changed) {
         this.loop = loop;
         this.prober = prober;
@@ -45,20 +48,20 @@ final class HealthMonitor {
         telling = loop.newTimer(this::tell);
     }
 
-    /** One address under one check. */
+    /** The health state of one address under one check. */
     private final class Watch {
         final Probe probe;
         final LoopTimer timer = loop.newTimer(this::ask);
         boolean isDead;
         Answered answers = Answered.NEVER;
 
-        /** Answers in a row that speak against what is believed. */
+        /** The number of consecutive results that contradict the current state. */
         private int against;
 
         private boolean isAsking;
         private long askedNanos;
 
-        /** @param before under the same name, with other settings */
+        /** Inherits the state of {@code before}, the watch with the same name but different settings, if any. */
         Watch(Probe probe, @Nullable Watch before) {
             this.probe = probe;
             if (before != null) {
@@ -80,11 +83,11 @@ final class HealthMonitor {
             }
         }
 
-        /** The first answer counts at once: what was never asked is not known to live. */
+        /** Records a result. The first result applies immediately, because there is no known state to protect. */
         private void answered(boolean lives) {
             isAsking = false;
             if (!equals(watches.get(probe.name()))) {
-                return; // nobody wants to know any more
+                return; // the watch was removed or replaced
             }
             boolean isFirst = !isKnown();
             answers = answers.and(lives, TimeUnit.NANOSECONDS.toMicros(loop.nanoTime() - askedNanos));
@@ -105,7 +108,7 @@ final class HealthMonitor {
         }
     }
 
-    /** Watches the backends of a configuration, and no others. */
+    /** Monitors exactly the backends of this configuration. */
     void follow(Configuration configuration) {
         if (configuration.equals(followed)) {
             return;
@@ -140,7 +143,10 @@ final class HealthMonitor {
         tell();
     }
 
-    /** Asks those at once that routers have called unreachable since the last time, by the counters of the data planes. */
+    /**
+     * Immediately checks each backend that a router has reported unreachable since the last call, according to the
+     * counters of the data planes.
+     */
     void hear(Map<String, Long> counters) {
         Map<String, Long> before = signals;
         signals = counters;
@@ -159,7 +165,10 @@ final class HealthMonitor {
         }
     }
 
-    /** A backend that is new takes nobody's opinion of the others away: who was complete stays so. */
+    /**
+     * Reports changed results. Once complete they stay complete, so a new backend does not void this node's other
+     * votes.
+     */
     private void tell() {
         Set<String> dead = new HashSet<>();
         boolean isComplete = true;
@@ -176,7 +185,7 @@ final class HealthMonitor {
         }
     }
 
-    /** By the names of probes. */
+    /** Returns the check statistics by probe name. */
     Map<String, Answered> answers() {
         Map<String, Answered> answers = new TreeMap<>();
         watches.forEach((name, watch) -> answers.put(name, watch.answers));

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One question to a backend over a connection or by a datagram. For one thread. */
+/** One TCP, HTTP or UDP health check attempt. Not thread-safe. */
 final class Inquiry {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
-    /** Version and status: {@code HTTP/1.1 200}. */
+    /** The length of the version and status, as in {@code HTTP/1.1 200}. */
     private static final int STATUS_BYTES = 12;
 
     private final Probe probe;
@@ -32,19 +32,19 @@ final class Inquiry {
     private @Nullable SelectableChannel channel;
     private boolean isOver;
 
-    /** @param answer told once, unless it is {@link #abandon abandoned} */
+    /** Creates an attempt that calls {@code answer} once, unless it is {@link #abandon abandoned}. */
     Inquiry(Probe probe, long nowNanos, Consumer<Boolean> answer) {
         this.probe = probe;
         this.answer = answer;
         deadlineNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(probe.check().timeoutMillis());
     }
 
-    /** How long the backend still has. */
+    /** Returns the time left until the timeout. */
     long leftNanos(long nowNanos) {
         return deadlineNanos - nowNanos;
     }
 
-    /** Says something to the backend; its answer makes the selector's key ready. */
+    /** Starts to connect or sends the datagram, and registers with the selector for the response. */
     void begin(Selector selector) throws IOException {
         InetSocketAddress address =
                 new InetSocketAddress(probe.address(), probe.check().port());
@@ -67,7 +67,7 @@ final class Inquiry {
         }
     }
 
-    /** Goes on where the key is ready. */
+    /** Continues the check when its key is ready. */
     void advance(SelectionKey key) throws IOException {
         if (key.channel() instanceof DatagramChannel datagrams) {
             datagrams.read(received);
@@ -105,7 +105,7 @@ final class Inquiry {
         }
     }
 
-    /** The first end counts. */
+    /** Reports the result. Only the first call has an effect. */
     void end(boolean lives) {
         if (!isOver) {
             abandon();
@@ -113,7 +113,7 @@ final class Inquiry {
         }
     }
 
-    /** Ends without an answer. */
+    /** Closes the channel without reporting a result. */
     void abandon() {
         isOver = true;
         SelectableChannel open = channel;

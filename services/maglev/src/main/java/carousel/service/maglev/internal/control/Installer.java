@@ -24,22 +24,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fills tables and hands states to the data planes, beside the loop: the newest, when several came meanwhile. Planes are told in the order of their
- * ranking, the lowest first.
+ * Builds the lookup tables and installs forwarding states in the data planes, off the loop. If several states queue up,
+ * only the newest is installed. Planes are updated in order of ranking, lowest first.
  */
 public final class Installer {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
-    /** How long routers have to forget an address before packets for it are dropped. */
+    /** The time that routers get to withdraw a route before packets for its address are dropped. */
     private static final long WITHDRAWAL_MILLIS = 2000;
 
-    /** How long a program may take that is to tell them. */
+    /** The timeout for the hook program that withdraws the addresses. */
     private static final long PATIENCE_SECONDS = 10;
 
-    /** What is to be installed. */
+    /** A state to install. */
     private record Order(int nodeId, Agreed agreed, Configuration configuration) {}
 
-    /** A data plane with its place among the others. */
+    /** The sort key of a data plane. */
     private record Place(int ranking, long serviceId) implements Comparable<Place> {
         @Override
         public int compareTo(Place other) {
@@ -53,12 +53,12 @@ public final class Installer {
     private final Announcer announcer;
     private final AtomicReference<@Nullable Order> next = new AtomicReference<>();
 
-    /** Guarded by itself; the thread alone changes what is installed. */
+    /** Guarded by itself. Only the installer thread installs states in the planes. */
     private final TreeMap<Place, DataPlane> planes = new TreeMap<>();
 
     private final Map<String, String> problems = new ConcurrentSkipListMap<>();
 
-    // The thread's.
+    // Written only by the installer thread.
 
     private @Nullable StateFactory factory;
     private int factoryNode;
@@ -66,8 +66,10 @@ public final class Installer {
     private volatile Map<String, PoolReport> pools = Map.of();
 
     /**
-     * @param thread runs one task after another; what it is given may block
-     * @param announcer told which addresses are served
+     * Creates an installer without planes.
+     *
+     * @param thread runs tasks one at a time; the tasks may block
+     * @param announcer is notified of the addresses that are served
      */
     public Installer(Executor thread, Announcer announcer) {
         this.thread = thread;
@@ -78,7 +80,7 @@ public final class Installer {
         return announcer;
     }
 
-    /** Has the planes follow what is agreed on; returns at once. */
+    /** Schedules the installation of the agreed state. Does not block. */
     void install(int nodeId, Agreed agreed, Configuration configuration) {
         if (next.getAndSet(new Order(nodeId, agreed, configuration)) == null) {
             execute(this::installNext);
@@ -111,7 +113,7 @@ public final class Installer {
         announce(state);
     }
 
-    /** The planes, the lowest first. */
+    /** Returns the planes, lowest ranking first. */
     public List<DataPlane> planes() {
         synchronized (planes) {
             return List.copyOf(planes.values());
@@ -130,7 +132,7 @@ public final class Installer {
         }
     }
 
-    /** Has planes try again that did not follow: somebody may have mended what was missing. */
+    /** Retries the planes whose last installation failed, because the cause may have been fixed. */
     void retry() {
         execute(() -> {
             ForwardingState state = current;
@@ -143,7 +145,7 @@ public final class Installer {
         });
     }
 
-    /** An address is served when packets for it have a way to some backend. */
+    /** Announces the addresses whose packets can be forwarded to at least one backend. */
     private void announce(ForwardingState state) {
         Set<InetAddress> served = new HashSet<>();
         if (planes().stream().anyMatch(plane -> !problems.containsKey(plane.name()) && plane.isForwarding())) {
@@ -164,7 +166,7 @@ public final class Installer {
         return pool != null && pool.table().size() > 0;
     }
 
-    /** A data plane has come: it gets the state that the others have. */
+    /** Adds a data plane and installs the current state in it. */
     public void add(DataPlane plane, int ranking, long serviceId) {
         synchronized (planes) {
             planes.put(new Place(ranking, serviceId), plane);
@@ -178,7 +180,7 @@ public final class Installer {
         });
     }
 
-    /** A data plane goes; the others go on. */
+    /** Removes a data plane. The others continue. */
     public void remove(DataPlane plane) {
         synchronized (planes) {
             planes.values().removeIf(plane::equals);
@@ -192,34 +194,37 @@ public final class Installer {
         });
     }
 
-    /** What planes work by; null before the first state. */
+    /** Returns the installed state, or null before the first one. */
     public @Nullable ForwardingState current() {
         return current;
     }
 
-    /** The tables of the current state by their pools. */
+    /** Returns a summary of each lookup table of the current state, by pool name. */
     public Map<String, PoolReport> pools() {
         return pools;
     }
 
-    /** Why planes do not follow, by their names. */
+    /** Returns the error of each plane whose last installation failed, by plane name. */
     public Map<String, String> problems() {
         return problems;
     }
 
-    /** Reads all planes' counters beside the loop. */
+    /** Reads the counters of all planes on the installer thread and passes them to {@code reader}. */
     void count(Consumer<Map<String, Long>> reader) {
         execute(() -> reader.accept(counters()));
     }
 
-    /** The sums of all planes. */
+    /** Returns the counters, summed over all planes. */
     public Map<String, Long> counters() {
         Map<String, Long> sums = new TreeMap<>();
         planes().forEach(plane -> plane.counters().forEach((name, count) -> sums.merge(name, count, Long::sum)));
         return sums;
     }
 
-    /** The last task. Unless planes are to go on without the node, addresses are withdrawn first, and packets dropped when routers have had time to hear of it. */
+    /**
+     * Schedules the final task. Unless the planes are persistent, it withdraws the addresses, gives routers time to
+     * react, and then stops forwarding.
+     */
     public void stop() {
         execute(() -> {
             ForwardingState state = current;

@@ -17,7 +17,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks over the network. One thread has all connections; pings, for which Java has no such way, take one each of a few. */
+/**
+ * Runs health checks over the network. One selector thread handles all sockets. Java has no non-blocking ping, so each
+ * ping occupies a thread of a small pool.
+ */
 final class NetworkProber implements Prober, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
     private static final int PINGS_AT_ONCE = 32;
@@ -29,7 +32,7 @@ final class NetworkProber implements Prober, AutoCloseable {
             Executors.newFixedThreadPool(PINGS_AT_ONCE, task -> background(task, "maglev-ping"));
     private volatile boolean closed;
 
-    /** @param loop runs answers */
+    /** Starts the selector thread. Results are delivered on {@code loop}. */
     NetworkProber(Executor loop) throws IOException {
         this.loop = loop;
         selector = Selector.open();
@@ -89,12 +92,15 @@ final class NetworkProber implements Prober, AutoCloseable {
         }
     }
 
-    /** A part of an inquiry. */
+    /** One I/O step of a check. */
     private interface Step {
         void run() throws IOException;
     }
 
-    /** A backend that cannot be asked, for want of a route or of its address family, is dead to this node; others are asked all the same. */
+    /**
+     * Runs a step. If it fails, for example without a route or support for the address family, this node counts the
+     * check as failed. Other checks continue.
+     */
     private static void take(Inquiry inquiry, Step step) {
         try {
             step.run();
@@ -114,7 +120,7 @@ final class NetworkProber implements Prober, AutoCloseable {
         return open;
     }
 
-    /** Until the first one has no more time; 0, which is for ever, when nobody is waited for. */
+    /** Returns the time until the next check times out, or 0 (wait indefinitely) if no check is pending. */
     private long millisToWait() {
         long now = System.nanoTime();
         return open().stream()

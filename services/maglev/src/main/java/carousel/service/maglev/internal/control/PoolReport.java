@@ -1,14 +1,14 @@
 package carousel.service.maglev.internal.control;
 
 /**
- * The table of a pool.
+ * A summary of a pool's lookup table.
  *
- * @param size slots
- * @param fewest slots of a backend that has any
- * @param most slots of a backend
- * @param changed slots that lead elsewhere since the table before, in the last fill
- * @param fills how often it was filled
- * @param fillMicros how long the last fill took
- * @param digest equal on all nodes that are at the same epoch: SHA-256 over the slots
+ * @param size the number of slots
+ * @param fewest the smallest slot count among the backends that have slots
+ * @param most the largest slot count of a backend
+ * @param changed the number of slots whose backend changed in the last rebuild
+ * @param fills the number of times that the table was built
+ * @param fillMicros the duration of the last rebuild
+ * @param digest the SHA-256 of the slots; equal on all nodes at the same epoch
  */
 public record PoolReport(int size, int fewest, int most, int changed, long fills, long fillMicros, String digest) {}

@@ -3,9 +3,9 @@ package carousel.service.maglev.internal.control;
 import carousel.service.maglev.internal.control.Configuration.Check;
 import java.net.InetAddress;
 
-/** An address that is asked by a check, however many backends have it. */
+/** A health check of one address, shared by all backends with that check and address. */
 record Probe(Check check, InetAddress address) {
-    /** As members report it to each other. */
+    /** Returns the name by which members report this probe to each other. */
     String name() {
         return check.name() + " " + address.getHostAddress();
     }

@@ -2,13 +2,13 @@ package carousel.service.maglev.internal.control;
 
 import java.util.function.Consumer;
 
-/** Asks a backend whether it lives. */
+/** Runs health checks. */
 @FunctionalInterface
 interface Prober {
     /**
-     * Asks once.
+     * Runs one check.
      *
-     * @param answer told on the loop, within the check's timeout and at most once
+     * @param answer called at most once, on the loop, within the check's timeout
      */
     void ask(Probe probe, Consumer<Boolean> answer);
 }

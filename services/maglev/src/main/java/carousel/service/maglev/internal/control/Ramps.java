@@ -11,13 +11,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Says when backends that have come are due for their next step, again and again until they have taken it: who was to propose the step may be gone. To be
- * used on the loop.
+ * Signals when backends in slow start are due for their next step. The signal repeats until the step is agreed, because
+ * the node that should propose it may have left. Use only on the loop.
  */
 final class Ramps {
     private static final long SHORTEST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** Backends that came together are due together. */
+    /** Steps that fall due within this time are reported together. */
     private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final EventLoop loop;
@@ -26,14 +26,14 @@ final class Ramps {
     private final LoopTimer telling;
     private SortedMap<String, Integer> steps = new TreeMap<>();
 
-    /** @param due told backends and their next steps */
+    /** Creates timers that pass the due backends and their next steps to {@code due}. */
     Ramps(EventLoop loop, Consumer<SortedMap<String, Integer>> due) {
         this.loop = loop;
         this.due = due;
         telling = loop.newTimer(this::tell);
     }
 
-    /** A backend at one step. */
+    /** The timer of one backend's current step. */
     private final class Ramp {
         final int step;
         final LoopTimer timer = loop.newTimer(this::expired);
@@ -62,7 +62,7 @@ final class Ramps {
         due.accept(all);
     }
 
-    /** Follows what is agreed on. */
+    /** Adjusts the timers to the agreed steps. */
     void follow(Agreed agreed, Configuration configuration) {
         ramps.entrySet().removeIf(entry -> {
             boolean isOver = !Integer.valueOf(entry.getValue().step)

@@ -11,19 +11,19 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Finds backends that have come, so that they get their share in steps. Decided by what is agreed on alone. */
+/** Determines which backends are in slow start, during which their share rises in steps. Uses only the agreed state. */
 final class SlowStart {
     private SlowStart() {}
 
-    /** Names a backend over all pools. */
+    /** Returns a name for the backend that is unique across pools. */
     static String name(PoolPlan pool, BackendPlan backend) {
         return pool.name() + "/" + backend.name();
     }
 
     /**
-     * The steps after an event: of backends that are new, wished for again, or alive again, the first one.
+     * Returns the steps after an event. A backend that is new, re-enabled or alive again starts at step 1.
      *
-     * @param steps before
+     * @param steps the steps before the event
      */
     static SortedMap<String, Integer> next(
             Map<String, Integer> steps,

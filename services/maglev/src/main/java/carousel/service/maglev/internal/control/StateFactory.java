@@ -30,13 +30,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes forwarding states of what is agreed on: the same on all nodes, but for their own tunnel addresses. Keeps the tables of the state before, and fills
- * only those that have changed. For one thread.
+ * Builds forwarding states from the agreed state. They are identical on all nodes except for the local tunnel
+ * addresses. Only lookup tables whose inputs have changed are rebuilt. Not thread-safe.
  */
 final class StateFactory {
     private static final String BALANCERS = "balancers";
 
-    /** What a table was filled from. */
+    /** The inputs from which a table was built. */
     private record Shares(int size, List<String> names, List<Integer> weights) {}
 
     private record Filled(Shares shares, LookupTable table, PoolReport report) {}
@@ -48,7 +48,7 @@ final class StateFactory {
         this.nodeId = nodeId;
     }
 
-    /** Without addresses when this node has no tunnel address: it is no balancer. */
+    /** Builds a state. It has no virtual addresses if this node has no tunnel address and so is not a balancer. */
     ForwardingState build(Agreed agreed, Configuration configuration) {
         Map<String, Filled> kept = new HashMap<>();
         Map<String, Pool> pools = new HashMap<>();
@@ -150,7 +150,7 @@ final class StateFactory {
         }
     }
 
-    /** The tables of the last state by the names of their pools. */
+    /** Returns a summary of each table of the last state, by pool name. */
     Map<String, PoolReport> reports() {
         Map<String, PoolReport> reports = new TreeMap<>();
         tables.forEach((pool, filled) -> {
@@ -161,7 +161,10 @@ final class StateFactory {
         return reports;
     }
 
-    /** The members of the group that have tunnel addresses; fragments need no other when there is one alone. */
+    /**
+     * Returns the pool of members that have a tunnel address. It is empty for a single balancer, which need not
+     * redirect fragments.
+     */
     private Pool balancers(
             Agreed agreed, Configuration configuration, @Nullable Inet4Address own4, Map<String, Filled> kept) {
         List<Backend> backends = new ArrayList<>();
@@ -179,7 +182,7 @@ final class StateFactory {
         backends.sort(Comparator.comparing(Backend::name));
         List<Integer> weights = Collections.nCopies(backends.size(), 1);
         List<String> names = backends.stream().map(Backend::name).toList();
-        // a pool's name has no blank
+        // the space prevents a collision with a configured pool's name
         return new Pool(
                 BALANCERS,
                 backends,

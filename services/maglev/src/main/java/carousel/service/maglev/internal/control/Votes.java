@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** The members of the group that balance, and what each has found out about backends. */
+/** The balancers in the group and the health check results that each has reported. */
 final class Votes {
     private final TreeMap<GroupMember, Findings> findings = new TreeMap<>();
 
@@ -22,7 +22,7 @@ final class Votes {
         return findings.containsKey(member);
     }
 
-    /** Forgets all others. */
+    /** Removes all members except these. */
     void keep(Collection<GroupMember> members) {
         findings.keySet().retainAll(members);
     }
@@ -31,12 +31,12 @@ final class Votes {
         return findings.keySet().stream().map(GroupMember::nodeId).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Whether the node is the first one. */
+    /** Returns whether the node has the lowest member. */
     boolean isFirst(int nodeId) {
         return !findings.isEmpty() && findings.firstKey().nodeId() == nodeId;
     }
 
-    /** What more than half of those find dead who have an opinion. */
+    /** Returns the probes that a majority of the members with a result for them finds dead. */
     Set<String> dead() {
         Map<String, Integer> counts = new HashMap<>();
         findings.values().forEach(found -> found.dead().forEach(name -> counts.merge(name, 1, Integer::sum)));

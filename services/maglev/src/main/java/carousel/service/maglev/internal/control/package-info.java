@@ -1,4 +1,4 @@
-/** The control side: what is configured, what the nodes agree on, which backends live, and the forwarding state that comes of it. */
+/** The control plane: configuration, agreement between nodes, health checks, and the resulting forwarding state. */
 @NullMarked
 package carousel.service.maglev.internal.control;
 

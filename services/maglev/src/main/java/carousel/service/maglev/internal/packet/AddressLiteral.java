@@ -4,7 +4,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.regex.Pattern;
 
-/** Reads addresses in numbers; names are never looked up. */
+/** Parses numeric IP addresses. Never resolves host names. */
 public final class AddressLiteral {
     private static final String BYTE = "(25[0-5]|2[0-4][0-9]|1?[0-9]{1,2})";
     private static final Pattern V4 = Pattern.compile(BYTE + "(\\." + BYTE + "){3}");
@@ -13,9 +13,9 @@ public final class AddressLiteral {
     private AddressLiteral() {}
 
     /**
-     * The address that the text is.
+     * Parses an IPv4 or IPv6 literal.
      *
-     * @throws IllegalArgumentException for any other text
+     * @throws IllegalArgumentException if the string is anything else
      */
     public static InetAddress parse(String text) {
         try {

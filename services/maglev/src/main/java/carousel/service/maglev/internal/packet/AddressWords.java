@@ -4,7 +4,7 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 
-/** An address as {@link Flow} has it. */
+/** An IP address as two {@code long} values, in the layout of {@link Flow}. */
 record AddressWords(boolean isV6, long high, long low) {
     static AddressWords of(InetAddress address) {
         ByteBuffer bytes = ByteBuffer.wrap(address.getAddress());

@@ -2,7 +2,7 @@ package carousel.service.maglev.internal.packet;
 
 import java.nio.ByteBuffer;
 
-/** ICMP messages to clients in the name of a virtual address. */
+/** Builds the ICMP messages that the balancer sends to clients from a virtual address. */
 final class Answers {
     private static final int TIME_TO_LIVE = 64;
     private static final int ICMP_BYTES = 8;
@@ -16,7 +16,7 @@ final class Answers {
     private final ByteBuffer message = ByteBuffer.allocate(LONGEST_V6);
     private final RateLimit limit = new RateLimit();
 
-    /** Tells the client how long a packet may be, as often as the limit allows. */
+    /** Sends "fragmentation needed" or "packet too big" with the MTU, subject to the rate limit. */
     void tooBig(Passage packet, int mtuBytes, Sender sender) {
         if (!packet.isTrace && !limit.allows(packet.nowNanos)) {
             return;
@@ -34,7 +34,7 @@ final class Answers {
         sender.send(message, 0, end);
     }
 
-    /** A header from the packet's destination to its source. */
+    /** Writes an IP header from the packet's destination to its source. */
     private void header(Flow flow, int end) {
         if (flow.isV6) {
             message.putInt(0, 0x6000_0000);
@@ -50,7 +50,7 @@ final class Answers {
         message.putShort(10, Checksum.of(Checksum.add(0, message, 0, Headers.V4_BYTES)));
     }
 
-    /** Makes an echo request its answer, where it lies, and sends it. */
+    /** Turns an echo request into its reply in place, and sends it. */
     void echo(Passage packet, Sender sender) {
         ByteBuffer bytes = packet.bytes;
         Flow flow = packet.flow;
@@ -71,7 +71,7 @@ final class Answers {
         sender.send(bytes, start, packet.end);
     }
 
-    /** Of ICMP; that of IPv6 covers addresses, length and protocol, too. */
+    /** Writes the ICMP checksum. For IPv6 it also covers the addresses, length and protocol. */
     private static void putChecksum(ByteBuffer bytes, boolean isV6, int ip, int icmp, int end) {
         bytes.putShort(icmp + CHECKSUM, (short) 0);
         long sum = isV6 ? Checksum.add(end - icmp + Protocol.ICMPV6, bytes, ip + 8, ip + Headers.V6_BYTES) : 0;

@@ -3,12 +3,15 @@ package carousel.service.maglev.internal.packet;
 import java.nio.ByteBuffer;
 import java.util.stream.Stream;
 
-/** Packets that were waiting together, one behind the other in memory outside of the heap, each with its room in front. For one thread. */
+/** A batch of received packets, stored consecutively in off-heap memory with headroom before each. Not thread-safe. */
 public final class Batch {
-    /** No IP packet is longer. */
+    /** The maximum length of an IP packet. */
     public static final int LONGEST_PACKET = 65_535 + Headers.V6_BYTES;
 
-    /** Enough for the processor to fetch many flows at once, and few enough to hold up the first one for no more than some microseconds. */
+    /**
+     * Large enough for the CPU to prefetch many flows together, and small enough to delay the first packet by only a
+     * few microseconds.
+     */
     private static final int MOST_PACKETS = 32;
 
     private static final int CACHE_LINE_BYTES = 64;
@@ -19,28 +22,28 @@ public final class Batch {
     private int size;
     private int nextStart = Forwarder.HEADROOM;
 
-    /** Where the packets lie. */
+    /** Returns the buffer that holds the packets. */
     public ByteBuffer bytes() {
         return bytes;
     }
 
-    /** Whether another packet fits, however long it is. */
+    /** Returns whether another packet of maximum length fits. */
     public boolean hasRoom() {
         return size < MOST_PACKETS && nextStart + LONGEST_PACKET <= bytes.capacity();
     }
 
-    /** Where the next packet is to be put. */
+    /** Returns the offset at which to write the next packet. */
     public int nextStart() {
         return nextStart;
     }
 
-    /** A packet was put at {@link #nextStart}. */
+    /** Adds the packet that was written at {@link #nextStart}. */
     public void add(int length) {
-        packets[size++].begin(bytes, nextStart, nextStart + length, 0); // its time is that of the whole batch
+        packets[size++].begin(bytes, nextStart, nextStart + length, 0); // the time is set later for the whole batch
         nextStart += (length + Forwarder.HEADROOM + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
     }
 
-    /** How many packets there are. */
+    /** Returns the number of packets. */
     public int size() {
         return size;
     }

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 final class Checksum {
     private Checksum() {}
 
-    /** Adds the words between two positions to a sum; an odd byte at the end counts as if a zero followed. */
+    /** Adds the words between two offsets to a sum. An odd final byte is padded with zero. */
     static long add(long sum, ByteBuffer bytes, int start, int end) {
         long total = sum;
         int at = start;
@@ -20,19 +20,20 @@ final class Checksum {
         return at < end ? total + ((bytes.get(at) & 0xffL) << Byte.SIZE) : total;
     }
 
-    /** A sum as 16 bits; 0xffff over what holds a right checksum. */
+    /** Folds a sum to 16 bits. The result is 0xffff for data that includes a correct checksum. */
     static int fold(long sum) {
-        // A word plus itself turned by half has in its upper half the sum of its halves, with the carry.
+        // Adding a value to itself rotated by half puts the sum of its halves, with end-around carry, in the upper
+        // half.
         int folded = (int) ((sum + Long.rotateLeft(sum, Integer.SIZE)) >>> Integer.SIZE);
         return (folded + Integer.rotateLeft(folded, Short.SIZE)) >>> Short.SIZE;
     }
 
-    /** What to write for a sum that was made with the field at zero. */
+    /** Returns the checksum field for a sum that was computed with that field set to zero. */
     static short of(long sum) {
         return (short) ~fold(sum);
     }
 
-    /** The sum of eight bytes. */
+    /** Returns the sum of the two 32-bit halves. */
     static long halves(long word) {
         return (word >>> Integer.SIZE) + (word & 0xffff_ffffL);
     }

@@ -1,8 +1,8 @@
 package carousel.service.maglev.internal.packet;
 
 /**
- * Which backend a known flow has, by the flow's hash: 16 bytes an entry, four entries side by side. Entries leave by age alone, so that a flood of new flows
- * pushes no old one out.
+ * The connection table, which maps a flow's hash to its backend. An entry has 16 bytes, and a bucket has four entries.
+ * Entries are evicted only by age, so a flood of new flows cannot displace established ones.
  */
 final class Connections {
     static final int NONE = -1;
@@ -14,7 +14,7 @@ final class Connections {
     static final int CLOSING = 3;
     static final int DATAGRAM = 4;
 
-    /** Backends that can be told apart. */
+    /** The number of backend ids that an entry can represent. */
     static final int MAX_TARGETS = 1 << 24;
 
     private static final int WAYS = 4;
@@ -25,16 +25,19 @@ final class Connections {
     private static final int TARGET_SHIFT = 16;
     private static final int[] LIFETIME_SECONDS = {0, 60, 900, 10, 60};
 
-    /** Hash, then from the top: second it was seen last (24 bits), target (24), its generation (8), state (8; 0 in a free entry). */
+    /**
+     * Two words per entry. The first is the hash. The second holds, from the top: the second when last seen (24 bits),
+     * the target (24), its generation (8) and the state (8; 0 in a free entry).
+     */
     private final long[] entries;
 
     private final int bucketMask;
 
-    /** Never read: without it the compiler would leave {@link #fetch} out. */
+    /** Never read. It keeps the compiler from optimising {@link #fetch} away. */
     @SuppressWarnings("UnusedVariable")
     private long fetched;
 
-    /** @param capacity a power of two, at least 4 */
+    /** Creates a table. The capacity must be a power of two and at least 4. */
     Connections(int capacity) {
         entries = new long[capacity * LONGS];
         bucketMask = capacity / WAYS - 1;
@@ -44,7 +47,7 @@ final class Connections {
         return entries.length / LONGS;
     }
 
-    /** Where the flow's entry is, {@link #NONE} when there is none; it may be too old. */
+    /** Returns the index of the flow's entry, or {@link #NONE}. The entry may have expired. */
     int find(long hash) {
         int first = bucket(hash);
         for (int at = first; at < first + WAYS * LONGS; at += LONGS) {
@@ -55,7 +58,10 @@ final class Connections {
         return NONE;
     }
 
-    /** Reads both ends of a flow's bucket, which may lie in two cache lines. Java has no other way to ask for memory ahead of its use. */
+    /**
+     * Prefetches a flow's bucket by reading both ends, which may be in different cache lines. Java has no prefetch
+     * instruction.
+     */
     void fetch(long hash) {
         int first = bucket(hash);
         fetched ^= entries[first] ^ entries[first + WAYS * LONGS - 1];
@@ -87,7 +93,7 @@ final class Connections {
         return age > LIFETIME_SECONDS[(int) value & 0xff];
     }
 
-    /** The flow lives. */
+    /** Updates an entry's last-seen time and state. */
     void refresh(int entry, int nowSeconds, int state) {
         long value = value(nowSeconds, target(entry), generation(entry), state);
         if (entries[entry + 1] != value) {
@@ -95,7 +101,7 @@ final class Connections {
         }
     }
 
-    /** Remembers a flow, in the place of what was known of it; false when all places are taken. */
+    /** Inserts or replaces a flow's entry. Returns false if its bucket is full. */
     boolean put(long hash, int nowSeconds, int target, int generation, int state) {
         int place = find(hash);
         if (place == NONE) {
@@ -126,7 +132,7 @@ final class Connections {
                 | state;
     }
 
-    /** A table of another size with the same flows, as far as there is room. */
+    /** Returns a table of another size with as many of these flows as fit. */
     Connections resized(int capacity) {
         Connections other = new Connections(capacity);
         for (int at = 0; at < entries.length; at += LONGS) {
@@ -141,10 +147,10 @@ final class Connections {
     }
 
     /**
-     * Counts living flows by target, in a part of the table, for it may be large.
+     * Counts the live flows per target in one part of the table, which may be too large to scan in one go.
      *
-     * @param part 0 and up
-     * @param counts has room for every target
+     * @param part the index of the part, from 0
+     * @param counts incremented by target id; must cover every target
      */
     void count(int part, int partEntries, int nowSeconds, int[] counts) {
         int end = Math.min(entries.length, (part + 1) * partEntries * LONGS);

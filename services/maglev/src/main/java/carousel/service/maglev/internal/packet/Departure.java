@@ -4,7 +4,10 @@ import carousel.api.maglev.DropReason;
 import carousel.service.maglev.internal.packet.Passage.Fate;
 import java.nio.ByteBuffer;
 
-/** The last step: wraps a packet for its backend and sends it, in pieces if it has to be, or tells the client that it is too long. */
+/**
+ * The output stage: encapsulates a packet and sends it to its backend. An oversized packet is fragmented, or the client
+ * gets an ICMP error if the packet must not be fragmented.
+ */
 final class Departure {
     private static final int V6_FRAGMENT_BYTES = 8;
     private static final int FRAGMENT_UNIT_MASK = ~7;
@@ -18,7 +21,10 @@ final class Departure {
         this.answers = answers;
     }
 
-    /** Sends the packet to its target; a packet of another balancer's pool is marked so that it is not sent on again. */
+    /**
+     * Sends the packet to its target. A packet redirected to another balancer is marked so that it is not redirected
+     * again.
+     */
     Fate send(Passage packet, Target target, Tables tables, boolean isRedirect, Sender sender) {
         Encapsulation encapsulation = target.encapsulation;
         int mtu = target.mtu(tables.settings().mtuBytes(), packet.nowNanos);
@@ -53,7 +59,10 @@ final class Departure {
         return service != null && service.isElsewhere(target) ? Encapsulation.ELSEWHERE : 0;
     }
 
-    /** Cuts the outer packet: each piece gets its header in front, over the end of the one before, which has gone. */
+    /**
+     * Fragments the outer packet in place. Each fragment's header overwrites the end of the previous, already sent
+     * fragment.
+     */
     private boolean sendPieces(Passage packet, boolean isV6, int mtu, Sender sender) {
         ByteBuffer bytes = packet.bytes;
         int headerBytes = isV6 ? Headers.V6_BYTES : Headers.V4_BYTES;

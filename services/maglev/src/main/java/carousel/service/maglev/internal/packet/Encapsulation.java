@@ -5,15 +5,15 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 
-/** Writes one backend's outer headers before packets. Made once for a backend and the settings. */
+/** Prepends one backend's tunnel headers to packets. Created once for each backend and set of settings. */
 final class Encapsulation {
-    /** Room before a packet for the longest headers, fragment header included. */
+    /** The space needed before a packet for the longest outer headers, including a fragment header. */
     static final int HEADROOM = 64;
 
-    /** Recursion control of fragments that another balancer of the cluster is to decide about. */
+    /** The GRE recursion control value of fragments redirected to another balancer of this cluster. */
     static final int REDIRECTED = 1;
 
-    /** Recursion control of packets to another cluster. Receivers of plain GRE take up to 3. */
+    /** The GRE recursion control value of packets sent to another cluster. Plain GRE receivers accept up to 3. */
     static final int ELSEWHERE = 2;
 
     private static final int TIME_TO_LIVE = 64;
@@ -31,15 +31,15 @@ final class Encapsulation {
     private final AddressWords destination;
     private final int guePort;
 
-    /** Between the outer IP header and the packet. */
+    /** The length of the headers between the outer IP header and the inner packet. */
     private final int innerBytes;
 
     private final int overheadBytes;
 
-    /** Both, as they stand in a header of IPv4. */
+    /** The source and destination addresses as laid out in an IPv4 header. */
     private final long addressesV4;
 
-    /** @param source of the backend's family */
+    /** Precomputes the headers. Both addresses must be of the same family. */
     Encapsulation(Backend.Encapsulation kind, InetAddress source, InetAddress destination, int guePort) {
         this.kind = kind;
         this.isV6 = !(destination instanceof Inet4Address);
@@ -69,10 +69,10 @@ final class Encapsulation {
     }
 
     /**
-     * Wraps the packet where it lies.
+     * Encapsulates the packet in place.
      *
-     * @param identification of an outer IPv4 header that may be cut to pieces
-     * @param recursion 0 for backends
+     * @param identification the id of an outer IPv4 header that may be fragmented
+     * @param recursion the GRE recursion control value; 0 for ordinary backends
      */
     void wrap(Passage packet, int identification, int recursion) {
         ByteBuffer bytes = packet.bytes;
@@ -101,7 +101,7 @@ final class Encapsulation {
         }
         int port = FIRST_DYNAMIC_PORT | ((int) packet.hash & 0x3fff);
         bytes.putInt(at, (port << Short.SIZE) | guePort);
-        bytes.putInt(at + 4, (packet.end - at) << Short.SIZE); // without a checksum (RFC 6935)
+        bytes.putInt(at + 4, (packet.end - at) << Short.SIZE); // no UDP checksum (RFC 6935)
     }
 
     private void outerV4(Passage packet, int payload, int protocol, int identification) {

@@ -1,6 +1,8 @@
 package carousel.service.maglev.internal.packet;
 
-/** Who talks to whom. Reused for each packet. An IPv4 address is the lower half of its low word. */
+/**
+ * A packet's addresses, protocol and ports. Reused for each packet. An IPv4 address is the lower half of the low word.
+ */
 final class Flow {
     boolean isV6;
     long sourceHigh;
@@ -12,7 +14,7 @@ final class Flow {
     int sourcePort;
     int destinationPort;
 
-    /** Answers become questions: what a virtual address sent is looked for as the flow to it. */
+    /** Swaps source and destination, so that a packet from a virtual address can be looked up as the flow to it. */
     void reverse() {
         long high = sourceHigh;
         long low = sourceLow;

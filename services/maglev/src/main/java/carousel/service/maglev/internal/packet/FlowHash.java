@@ -4,8 +4,8 @@ import carousel.api.maglev.HashKey;
 import carousel.api.maglev.VirtualAddress.FlowKey;
 
 /**
- * SipHash-2-4 over the fields of a flow as they are on the wire. Messages of different kinds differ in their length, which is part of the hash.
- * For one thread.
+ * Computes SipHash-2-4 over a flow's fields in wire order. Inputs of different kinds differ in length, which is part of
+ * the hash. Not thread-safe.
  */
 final class FlowHash {
     private static final int LENGTH_SHIFT = 56;
@@ -38,7 +38,7 @@ final class FlowHash {
         return key == FlowKey.SOURCE ? key : FlowKey.THREE_TUPLE;
     }
 
-    /** @param rest what follows the addresses, little endian */
+    /** Hashes both addresses followed by {@code rest}, which is little endian. */
     private long both(Flow flow, long rest, int restBytes) {
         if (!flow.isV6) {
             words[0] = Long.reverseBytes(flow.sourceLow << Integer.SIZE | flow.destinationLow);
@@ -66,7 +66,9 @@ final class FlowHash {
         return hash(3);
     }
 
-    /** Two rounds for each word, and twice two at the end: a loop of a fixed length, which the compiler unrolls. */
+    /**
+     * Runs two rounds per word and four final rounds. The inner loop has a fixed length, so the compiler unrolls it.
+     */
     private long hash(int count) {
         long a = first ^ 0x736f_6d65_7073_6575L;
         long b = second ^ 0x646f_7261_6e64_6f6dL;

@@ -11,11 +11,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides about every packet, by the state it was given and what it remembers of flows. One batch at a time: packets, states and traces wait for
- * each other, so that none is decided by half a state.
+ * Forwards packets according to the installed state and the connection table. Packet batches, state swaps and traces
+ * are serialized, so no packet sees a partially installed state.
  */
 public final class Forwarder {
-    /** Room that a buffer needs before a packet. */
+    /** The free space that a buffer needs before a packet. */
     public static final int HEADROOM = Encapsulation.HEADROOM;
 
     private static final int COUNTED_AT_ONCE = 65_536;
@@ -31,18 +31,18 @@ public final class Forwarder {
     private final Reports reports = new Reports();
     private final Passage single = new Passage();
 
-    /** Null while nothing is forwarded. */
+    /** Null until the first state is installed. */
     private @Nullable Tables tables;
 
-    /** Held by who installs or reports, never while packets wait. */
+    /** Serializes installing and reporting. Packet processing never takes this lock. */
     private final Object book = new Object();
 
-    // Guarded by the book.
+    // Guarded by book.
 
     private Map<String, Integer> flows = Map.of();
     private long flowsNanos;
 
-    /** Forwards nothing before the first state. */
+    /** Creates a forwarder that drops all packets until a state is installed. */
     public Forwarder() {
         selection = new Selection(targets, new Connections(4));
         icmp = new IcmpInput(selection, departure, answers);
@@ -50,9 +50,9 @@ public final class Forwarder {
     }
 
     /**
-     * Takes another state; packets wait for no more than the swap.
+     * Installs a new state. Packets are blocked only during the final swap.
      *
-     * @throws IllegalArgumentException when packets could not be sent by it; the one before stays
+     * @throws IllegalArgumentException if packets could not be sent with this state; the previous state stays installed
      */
     public void install(ForwardingState state) {
         synchronized (book) {
@@ -68,13 +68,13 @@ public final class Forwarder {
     }
 
     /**
-     * Takes a packet to its end.
+     * Processes one packet.
      *
-     * @param bytes has {@link #HEADROOM} bytes before the packet; written to
-     * @param start of the IP header
-     * @param nowNanos only differences mean something
-     * @param sender gets what goes out before this returns
-     * @return why it was dropped; null when it was not
+     * @param bytes must have {@link #HEADROOM} bytes before the packet; is modified
+     * @param start the offset of the IP header
+     * @param nowNanos a monotonic time with an arbitrary origin
+     * @param sender receives the outgoing packets before this method returns
+     * @return the reason if the packet was dropped, otherwise null
      */
     public synchronized @Nullable DropReason accept(
             ByteBuffer bytes, int start, int end, long nowNanos, Sender sender) {
@@ -86,8 +86,8 @@ public final class Forwarder {
     }
 
     /**
-     * Takes packets to their ends as {@link #accept} does one after the other, and empties the batch. With many flows it is twice as quick: the processor
-     * fetches what is remembered of all of them at once.
+     * Processes the packets like repeated calls of {@link #accept}, and empties the batch. With many flows this is
+     * twice as fast, because the CPU prefetches all their connection entries together.
      */
     public synchronized void acceptAll(Batch batch, long nowNanos, Sender sender) {
         selection.tick(nowNanos);
@@ -108,7 +108,7 @@ public final class Forwarder {
         batch.clear();
     }
 
-    /** Does what may run ahead of the packets before. */
+    /** Does the work that does not depend on earlier packets of the batch. */
     private void prepare(Passage packet) {
         Tables now = tables;
         if (now != null) {
@@ -164,12 +164,12 @@ public final class Forwarder {
         return departure.send(packet, target, now, false, sender);
     }
 
-    /** Fragments that have waited too long are dropped; for times without packets. */
+    /** Drops fragments that have waited too long. Call this periodically while no packets arrive. */
     public synchronized void expire(long nowNanos) {
         fragments.expire(nowNanos);
     }
 
-    /** The way of a packet if it came now; see {@link carousel.api.maglev.DataPlane#trace}. */
+    /** Returns what would happen to the packet if it arrived now. See {@link carousel.api.maglev.DataPlane#trace}. */
     public Verdict trace(ByteBuffer traced, long nowNanos) {
         int length = Math.min(traced.remaining(), Batch.LONGEST_PACKET);
         ByteBuffer room = ByteBuffer.allocate(HEADROOM + length);
@@ -205,7 +205,10 @@ public final class Forwarder {
         };
     }
 
-    /** What was counted, by the names of {@link carousel.api.maglev.DataPlane#counters}; known flows as they were within the last seconds. */
+    /**
+     * Returns the counters under the names of {@link carousel.api.maglev.DataPlane#counters}. Active flow counts may be
+     * up to five seconds old.
+     */
     public Map<String, Long> counters(long nowNanos) {
         synchronized (book) {
             Map<String, Long> counters = new TreeMap<>();
@@ -219,7 +222,7 @@ public final class Forwarder {
         }
     }
 
-    /** Flows that are known now, by the names of their pool and backend with a dot between. Packets wait for a part of the table at a time. */
+    /** Counts the active flows by {@code POOL.BACKEND}. Blocks packets only while it scans one part of the table. */
     public Map<String, Integer> flows(long nowNanos) {
         int seconds = (int) (nowNanos / 1_000_000_000);
         Map<String, Integer> flows = new TreeMap<>();

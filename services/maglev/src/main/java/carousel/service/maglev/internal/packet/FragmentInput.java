@@ -11,8 +11,8 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fragments: all of a datagram go to the backend that the first one is sent to. Since routers may spread them over the balancers, they meet at the one that
- * owns the pair of addresses.
+ * Sends all fragments of a datagram to the backend chosen for the first fragment. Routers may spread the fragments over
+ * several balancers, so each is redirected to the balancer that owns its pair of addresses.
  */
 final class FragmentInput {
     static final int MAX_DATAGRAMS = 4096;
@@ -43,7 +43,7 @@ final class FragmentInput {
         }
     }
 
-    /** When a datagram is to be forgotten. */
+    /** A datagram in an expiry queue. */
     private record Deadline(Key key, HeldDatagram datagram) {}
 
     private final Selection selection;
@@ -51,7 +51,7 @@ final class FragmentInput {
     private final Targets targets;
     private final Map<Key, HeldDatagram> datagrams = new HashMap<>();
 
-    /** By time, since all of one kind live equally long. */
+    /** Ordered by expiry, because all datagrams in one queue have the same lifetime. */
     private final Queue<Deadline> held = new ArrayDeque<>();
 
     private final Queue<Deadline> remembered = new ArrayDeque<>();
@@ -65,7 +65,7 @@ final class FragmentInput {
         this.targets = targets;
     }
 
-    /** A fragment to a virtual address. */
+    /** Processes a fragment addressed to a virtual address. */
     Fate accept(Passage packet, Tables tables, Sender sender) {
         Service service = service(packet, tables.services());
         if (service == null) {
@@ -87,7 +87,7 @@ final class FragmentInput {
         return packet.isFirstFragment ? first(packet, service, tables, sender) : later(packet, service, tables, sender);
     }
 
-    /** Pings are for an address, whatever protocols it takes. */
+    /** Finds the fragment's service. ICMP matches by address alone, whatever protocols the service accepts. */
     private static @Nullable Service service(Passage packet, Services services) {
         if (Protocol.isIcmp(packet.fragmentProtocol)) {
             return services.findWithoutPort(packet.flow, 0);
@@ -97,7 +97,7 @@ final class FragmentInput {
                 : services.findWithoutPort(packet.flow, packet.fragmentProtocol);
     }
 
-    /** Another balancer that the datagram belongs to; null when it is this one. */
+    /** Returns the balancer that owns the datagram, or null if it is this one. */
     private static @Nullable Target owner(Passage packet, Tables tables) {
         if (tables.balancers().table().size() == 0) {
             return null;
@@ -166,7 +166,9 @@ final class FragmentInput {
         return Fate.HELD;
     }
 
-    /** Sends a fragment after the first one, unless the backend has gone or is down since. */
+    /**
+     * Sends a later fragment to the first fragment's backend, unless that backend has since been removed or gone down.
+     */
     private Fate follow(Passage packet, Service service, Target first, Tables tables, Sender sender) {
         packet.service = service;
         Target target = targets.get(first.id, first.generation);
@@ -208,7 +210,7 @@ final class FragmentInput {
         datagram.packets.clear();
     }
 
-    /** Forgets datagrams whose time is over; to be called often. */
+    /** Discards expired datagrams. Must be called frequently. */
     void expire(long nowNanos) {
         expire(held, nowNanos);
         expire(remembered, nowNanos);
@@ -232,7 +234,7 @@ final class FragmentInput {
         }
     }
 
-    /** Packets that wait. */
+    /** Returns the number of buffered fragments. */
     int waiting() {
         return datagrams.values().stream()
                 .mapToInt(datagram -> datagram.packets.size())

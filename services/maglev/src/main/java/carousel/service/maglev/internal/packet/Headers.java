@@ -4,7 +4,7 @@ import carousel.api.maglev.DropReason;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads IP headers and as much of the transport as a flow is told by. What follows the packet in the buffer is cut off. */
+/** Parses the IP header and enough of the transport header to identify the flow. Trims any bytes after the packet. */
 final class Headers {
     static final int V4_BYTES = 20;
     static final int V6_BYTES = 40;
@@ -16,7 +16,9 @@ final class Headers {
 
     private Headers() {}
 
-    /** Reads the packet between start and end; null when it is whole and sound, or a fragment of such a one. */
+    /**
+     * Parses the packet between start and end. Returns null for a valid packet or fragment, otherwise the drop reason.
+     */
     static @Nullable DropReason read(Passage packet) {
         if (packet.length() < 1) {
             return DropReason.SHORT;
@@ -106,7 +108,7 @@ final class Headers {
         return readExtensions(packet);
     }
 
-    /** Walks to the transport header, or to the end of what a later fragment tells. */
+    /** Skips IPv6 extension headers up to the transport header, or up to the payload of a non-first fragment. */
     private static @Nullable DropReason readExtensions(Passage packet) {
         ByteBuffer bytes = packet.bytes;
         int fragmentOffset = 0;
@@ -158,7 +160,7 @@ final class Headers {
         };
     }
 
-    /** @param offset in units of 8 bytes */
+    /** Validates a fragment whose offset is given in units of 8 bytes. */
     private static @Nullable DropReason fragment(Passage packet, int offset) {
         packet.isFragment = true;
         packet.isFirstFragment = offset == 0;

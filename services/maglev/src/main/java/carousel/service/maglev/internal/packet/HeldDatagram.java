@@ -4,15 +4,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A datagram of which fragments came: where they go, or those that wait for the first one. */
+/** A fragmented datagram: either its backend, or the fragments that are waiting for the first fragment. */
 final class HeldDatagram {
     final long untilNanos;
     final Service service;
 
-    /** Null while the first fragment has not come. */
+    /** Null until the first fragment has arrived. */
     final @Nullable Target target;
 
-    /** Of the first fragment's flow, which the others do not tell: outer ports and flow labels are made of it. */
+    /**
+     * The first fragment's flow hash, which later fragments cannot supply. Outer ports and flow labels derive from it.
+     */
     long hash;
 
     final List<byte[]> packets = new ArrayList<>();

@@ -6,7 +6,10 @@ import carousel.service.maglev.internal.packet.Passage.Fate;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** ICMP: pings, and errors about packets that a backend sent in the name of a virtual address, or that the balancer sent to a backend. */
+/**
+ * Handles ICMP: pings, errors about packets that a backend sent from a virtual address, and errors about packets that
+ * the balancer sent to a backend.
+ */
 final class IcmpInput {
     private static final int HEADER_BYTES = 8;
     private static final int ECHO_REQUEST_V4 = 8;
@@ -30,7 +33,7 @@ final class IcmpInput {
         this.answers = answers;
     }
 
-    /** A whole ICMP message to a virtual address. */
+    /** Processes an unfragmented ICMP message to a virtual address. */
     Fate toService(Passage packet, Tables tables, Sender sender) {
         Service service = tables.services().findWithoutPort(packet.flow, 0);
         if (service == null) {
@@ -53,7 +56,10 @@ final class IcmpInput {
         return (packet.bytes.get(packet.transport) & 0xff) == (packet.flow.isV6 ? ECHO_REQUEST_V6 : ECHO_REQUEST_V4);
     }
 
-    /** Whether a fragment of a message goes to a backend: those of pings do, also where the balancer answers the ones that come whole. */
+    /**
+     * Returns whether an ICMP fragment is forwarded to a backend. Fragmented pings are, even if the balancer itself
+     * replies to unfragmented ones.
+     */
     static boolean takesPiece(Passage packet, Service service) {
         return service.address().echo() != Echo.DROP
                 && (!packet.isFirstFragment || (packet.transport < packet.end && isPing(packet)));
@@ -82,7 +88,7 @@ final class IcmpInput {
         };
     }
 
-    /** The error goes to the backend that has the flow of the packet it quotes. */
+    /** Forwards an ICMP error to the backend that owns the flow of the quoted packet. */
     private Fate error(Passage packet, Service service, Tables tables, Sender sender) {
         int trafficClass = packet.trafficClass;
         boolean dontFragment = packet.dontFragment;
@@ -122,7 +128,7 @@ final class IcmpInput {
         }
     }
 
-    /** Reads the flow of a quoted packet, of which routers need to send no more than eight bytes behind the header. */
+    /** Parses the flow of a quoted packet. Routers need to quote only eight bytes after its IP header. */
     private static @Nullable DropReason readQuote(Passage packet, int at, boolean isV6) {
         ByteBuffer bytes = packet.bytes;
         Flow flow = packet.flow;
@@ -162,7 +168,10 @@ final class IcmpInput {
         return null;
     }
 
-    /** An ICMP message to the balancer's own tunnel address: routers tell of tunnel packets that did not arrive. */
+    /**
+     * Processes an ICMP message to the balancer's tunnel address, by which a router reports an undeliverable tunnel
+     * packet.
+     */
     Fate toSelf(Passage packet, Tables tables) {
         boolean isV6 = packet.flow.isV6;
         if (packet.end - packet.transport < HEADER_BYTES) {

@@ -4,7 +4,7 @@ import carousel.api.maglev.DropReason;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Counters by name, which outlive the states that packets are counted under. */
+/** The registry of counters by name. Counters persist when a new forwarding state is installed. */
 final class Ledger {
     final Tally<DropReason> drops = new Tally<>(DropReason.class);
 
@@ -12,7 +12,7 @@ final class Ledger {
     private final Map<String, Tally<DropReason>> serviceDrops = new HashMap<>();
     private final Map<String, Tally<TargetCount>> targets = new HashMap<>();
 
-    /** By the beginning of its counters' names. */
+    /** By counter name prefix. */
     private final Map<String, Traffic> traffic = new HashMap<>();
 
     Traffic serviceTraffic(String name) {

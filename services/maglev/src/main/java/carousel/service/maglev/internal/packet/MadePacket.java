@@ -3,7 +3,7 @@ package carousel.service.maglev.internal.packet;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 
-/** A small packet of a flow, for questions about its way. */
+/** Builds a minimal packet of a flow, for looking up where the flow would go. */
 public final class MadePacket {
     private static final int TRANSPORT_BYTES = 20;
     private static final int TIME_TO_LIVE = 64;
@@ -13,9 +13,9 @@ public final class MadePacket {
     private MadePacket() {}
 
     /**
-     * TCP with ACK alone, or a datagram.
+     * Builds a TCP segment with only ACK set, or a datagram.
      *
-     * @param destination of the source's family
+     * @param destination must be of the same family as the source
      */
     public static ByteBuffer of(InetAddress source, int sourcePort, InetAddress destination, int port, int protocol) {
         byte[] from = source.getAddress();

@@ -4,51 +4,53 @@ import carousel.api.maglev.DropReason;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** One packet on its way, with what was found out about it. Reused for each packet. */
+/**
+ * The context of one packet during processing: its buffer, parsed headers and routing decision. Reused for each packet.
+ */
 final class Passage {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-    /** What the headers say that a packet is. */
+    /** The classification of a packet by its headers. */
     enum Kind {
-        /** A whole one, and no ICMP. */
+        /** An unfragmented packet other than ICMP. */
         FLOW,
         FRAGMENT,
         ICMP_TO_SERVICE,
         ICMP_TO_SELF,
-        /** Its reason says why. */
+        /** An invalid packet; {@code reason} holds the cause. */
         REFUSED
     }
 
-    /** How a packet ends. */
+    /** The outcome for a packet. */
     enum Fate {
         FORWARDED,
         ANSWERED,
         HELD,
-        /** It was for the balancer itself. */
+        /** Consumed by the balancer itself. */
         NOTED,
         DROPPED
     }
 
-    /** The packet is between start and end; before it there is room for {@link Encapsulation#HEADROOM} bytes. */
+    /** Holds the packet between start and end, with {@link Encapsulation#HEADROOM} free bytes before it. */
     ByteBuffer bytes = NOTHING;
 
     int start;
     int end;
     long nowNanos;
 
-    /** Its length before anything was taken off or put in front. */
+    /** The length on arrival, before any decapsulation or encapsulation. */
     int arrivedBytes;
 
-    /** Nothing is sent, counted or remembered. */
+    /** Whether this is a dry run, in which nothing is sent, counted or stored. */
     boolean isTrace;
 
-    // What the headers say.
+    // Parsed from the headers.
 
     Kind kind = Kind.REFUSED;
 
     final Flow flow = new Flow();
 
-    /** Where the transport header begins. */
+    /** The offset of the transport header. */
     int transport;
 
     int tcpFlags;
@@ -57,15 +59,15 @@ final class Passage {
     boolean isFragment;
     boolean isFirstFragment;
 
-    /** Of an IPv6 fragment the one its fragment header names, which all fragments have in common. */
+    /** The protocol that all fragments of the datagram share. For IPv6 it is the one in the fragment header. */
     int fragmentProtocol;
 
     int identification;
 
-    /** How often another balancer has sent it here. */
+    /** The GRE recursion control value on arrival; nonzero if another balancer sent the packet here. */
     int recursion;
 
-    // What was decided.
+    // The routing decision.
 
     @Nullable
     Service service;
@@ -76,7 +78,7 @@ final class Passage {
     long hash;
     boolean isKnown;
 
-    /** When {@link Selection#prepare} looked for its flow. */
+    /** The selection's {@code moment} when {@link Selection#prepare} looked up the flow. */
     long moment;
 
     @Nullable

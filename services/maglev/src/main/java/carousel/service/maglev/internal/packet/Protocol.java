@@ -21,7 +21,7 @@ final class Protocol {
 
     private Protocol() {}
 
-    /** Whether the transport header begins with two ports. */
+    /** Returns whether the transport header begins with two ports. */
     static boolean hasPorts(int protocol) {
         return protocol == TCP || protocol == UDP || protocol == SCTP || protocol == UDP_LITE || protocol == DCCP;
     }

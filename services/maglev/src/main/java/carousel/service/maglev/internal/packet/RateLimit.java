@@ -1,6 +1,6 @@
 package carousel.service.maglev.internal.packet;
 
-/** Allows something a hundred times a second: what strangers can make a balancer say. */
+/** Allows 100 events per second. It limits the messages that unauthenticated senders can make the balancer send. */
 final class RateLimit {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
     private static final int MOST_A_SECOND = 100;

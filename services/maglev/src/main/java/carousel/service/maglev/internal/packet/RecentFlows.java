@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was found out about flows a moment ago, so that their next packets need neither the search for a service nor the hash, which is dear. A flow has one
- * place, by a hash that is cheap and no secret: who takes its place from it costs it no more than that work.
+ * A direct-mapped cache of recent flows, which saves the service lookup and the expensive flow hash for their next
+ * packets. The index is a cheap, unkeyed hash. That is safe, because a forced eviction only costs the normal lookup.
  */
 final class RecentFlows {
     private static final int PLACE_BITS = 13;
@@ -22,7 +22,7 @@ final class RecentFlows {
         @Nullable
         Service service;
 
-        /** Null in a free place. */
+        /** Null in an empty slot. */
         @Nullable
         Target target;
     }
@@ -33,7 +33,10 @@ final class RecentFlows {
         Arrays.setAll(places, i -> new Place());
     }
 
-    /** Gives a packet the service, hash and target that were noted for its flow at the same moment; false when there are none. */
+    /**
+     * Sets the packet's service, hash and target from the entry cached at the same {@code moment}. Returns false on a
+     * miss.
+     */
     boolean recall(Passage packet, long moment) {
         Flow flow = packet.flow;
         long rest = rest(flow);
@@ -75,7 +78,7 @@ final class RecentFlows {
         }
     }
 
-    /** All of a flow but its addresses. */
+    /** Packs the flow's family, protocol and ports. */
     private static long rest(Flow flow) {
         long kind = ((long) flow.protocol << 1) | (flow.isV6 ? 1 : 0);
         return (kind << Integer.SIZE) | ((long) flow.sourcePort << Short.SIZE) | flow.destinationPort;

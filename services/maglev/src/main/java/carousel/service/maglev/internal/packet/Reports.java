@@ -7,7 +7,9 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** Tells the client that is traced where its packets go: a datagram for each, whose source is this balancer's tunnel address. */
+/**
+ * Reports to the traced client where its packets go, with one datagram per packet from this balancer's tunnel address.
+ */
 final class Reports {
     private static final int LONGEST = 1280;
     private static final int UDP_BYTES = 8;
@@ -16,7 +18,7 @@ final class Reports {
     private final ByteBuffer message = ByteBuffer.allocate(LONGEST);
     private final RateLimit limit = new RateLimit();
 
-    /** Says nothing where no tunnel address has the client's family. */
+    /** Sends a report, unless the rate limit is reached or there is no tunnel address of the client's family. */
     void tell(Passage packet, Service service, Target target, ForwardingSettings settings, Sender sender) {
         InetSocketAddress client = settings.tracer();
         if (client == null || !limit.allows(packet.nowNanos)) {
@@ -31,7 +33,7 @@ final class Reports {
         }
     }
 
-    /** Answers where the datagram ends. */
+    /** Builds the datagram and returns its length. */
     private int write(byte[] from, InetSocketAddress client, byte[] text) {
         boolean isV6 = from.length > Integer.BYTES;
         int udp = isV6 ? Headers.V6_BYTES : Headers.V4_BYTES;
@@ -56,7 +58,7 @@ final class Reports {
         message.putInt(udp + 4, udpBytes << Short.SIZE);
         message.put(udp + UDP_BYTES, text);
         short sum = Checksum.of(Checksum.add(udpBytes + Protocol.UDP, message, addresses, end));
-        message.putShort(udp + 6, sum == 0 ? (short) -1 : sum); // 0 would mean none
+        message.putShort(udp + 6, sum == 0 ? (short) -1 : sum); // 0 would mean "no checksum"
         return end;
     }
 }

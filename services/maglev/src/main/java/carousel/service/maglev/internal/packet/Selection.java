@@ -3,7 +3,7 @@ package carousel.service.maglev.internal.packet;
 import carousel.api.maglev.DropReason;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses backends: a known flow stays with its own, a new one goes where the table says and is remembered. */
+/** Selects backends. A known flow keeps its backend. A new flow is assigned by the lookup table and then recorded. */
 final class Selection {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
     private static final int FIN = 0x01;
@@ -16,14 +16,15 @@ final class Selection {
     private Connections connections;
 
     /**
-     * Stays the same as long as a packet that neither begins nor ends a connection would find its flow's entry as the one before left it: until the next
-     * second, which entries count, or until an entry is replaced.
+     * The version of the {@link RecentFlows} cache. While it is unchanged, a packet without SYN, FIN or RST would not
+     * modify its flow's connection entry. It advances every second, the resolution of entry ages, and when an entry is
+     * replaced.
      */
     private long moment;
 
     private long momentSecond;
 
-    /** New flows of the second that is counted. */
+    /** The number of new flows in {@code countedSecond}. */
     private int newFlows;
 
     private int countedSecond;
@@ -37,7 +38,7 @@ final class Selection {
         return connections;
     }
 
-    /** Another state holds, with room for so many flows. */
+    /** Clears the cache for a new state and resizes the connection table to its capacity. */
     void renew(int capacity) {
         recent.clear();
         if (connections.capacity() != capacity) {
@@ -45,7 +46,7 @@ final class Selection {
         }
     }
 
-    /** To be told before packets are prepared. */
+    /** Advances the time. Call before preparing packets. */
     void tick(long nowNanos) {
         long second = nowNanos / NANOS_PER_SECOND;
         if (second != momentSecond) {
@@ -54,14 +55,16 @@ final class Selection {
         }
     }
 
-    /** Finds the packet's target by its flow and service; null when there is one. */
+    /** Sets the packet's target from its flow and service. Returns null on success, otherwise the drop reason. */
     @Nullable
     DropReason select(Passage packet, Service service, Tables tables) {
         hash(packet, service, tables);
         return selectByHash(packet, service, tables);
     }
 
-    /** As {@link #select}, for a packet that was prepared; other packets may have been decided since. */
+    /**
+     * Works like {@link #select} for a prepared packet. Other packets may have been processed since it was prepared.
+     */
     @Nullable
     DropReason selectPrepared(Passage packet, Service service, Tables tables) {
         if (packet.isKnown && packet.moment == moment) {
@@ -79,7 +82,10 @@ final class Selection {
         packet.hash = tables.flowHash().hash(packet.flow, service.address().flowKey());
     }
 
-    /** Finds a whole packet's service, if there is one, and hash; also the target, if the flow had one at this moment. Changes nothing but the passage. */
+    /**
+     * Finds an unfragmented packet's service, if any, and its hash, and also its target if the flow is cached. Modifies
+     * only the packet context.
+     */
     void prepare(Passage packet, Tables tables) {
         packet.moment = moment;
         packet.isKnown = (packet.tcpFlags & (SYN | FIN | RST)) == 0 && recent.recall(packet, moment);
@@ -92,7 +98,7 @@ final class Selection {
         }
     }
 
-    /** Has the processor fetch what is remembered of a packet that was prepared. */
+    /** Prefetches the connection entry of a prepared packet. */
     void fetch(Passage packet) {
         Service service = packet.service;
         if (service != null && !packet.isKnown) {
@@ -118,7 +124,7 @@ final class Selection {
         return null;
     }
 
-    /** Where an ICMP error about the flow belongs; nothing is remembered. */
+    /** Selects the backend for an ICMP error about the flow, without recording a connection. */
     @Nullable
     DropReason selectForError(Passage packet, Service service, Tables tables) {
         packet.tcpFlags = 0;
@@ -132,7 +138,10 @@ final class Selection {
         return packet.target == null ? selectElsewhere(packet, service) : null;
     }
 
-    /** Takes the last resort. Nothing is remembered, so that flows come home with the backends; what comes from such a place goes to no third one. */
+    /**
+     * Selects from the fallback pool. The flow is not recorded, so it returns when the primary backends recover. A
+     * packet that arrived as another cluster's fallback traffic is not passed on again.
+     */
     private static @Nullable DropReason selectElsewhere(Passage packet, Service service) {
         TargetPool elsewhere = service.lastResort();
         Target target = elsewhere == null ? null : elsewhere.select(packet.hash);
@@ -152,7 +161,10 @@ final class Selection {
         return target != null && target.pool.equals(service.pool().name()) ? target : null;
     }
 
-    /** A SYN is looked for only among flows that have just begun: it may come again, or begin another flow with the ports of an old one. */
+    /**
+     * Looks up the flow's connection entry. A SYN matches only an entry in the SYN state, as a retransmission.
+     * Otherwise it starts a new flow that reuses the ports of an old one.
+     */
     private boolean findKnown(Passage packet, Service service, int seconds) {
         boolean isNew = (packet.tcpFlags & (SYN | ACK)) == SYN;
         int entry = connections.find(packet.hash ^ service.salt());

@@ -2,13 +2,13 @@ package carousel.service.maglev.internal.packet;
 
 import java.nio.ByteBuffer;
 
-/** Where packets go out. */
+/** The output for packets. */
 @FunctionalInterface
 public interface Sender {
     /**
-     * Sends the IP packet between two positions of a buffer, which is used again when the call returns.
+     * Sends the IP packet between two offsets. The buffer is reused after the call returns.
      *
-     * @return false when the machine did not take it
+     * @return false if the kernel did not accept the packet
      */
     boolean send(ByteBuffer bytes, int start, int end);
 }

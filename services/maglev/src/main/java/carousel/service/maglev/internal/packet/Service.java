@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A virtual address with its pool.
  *
- * @param lastResort who gets new flows while the pool has nobody for them; null for nobody
- * @param salt tells flows of two services apart that have the same hash, because not all of a flow is hashed
- * @param traffic kept under the address's name from state to state
- * @param counts as the traffic
- * @param drops as the traffic
+ * @param lastResort the fallback pool, which gets new flows while no backend of the pool can; null for none
+ * @param salt distinguishes flows of different services that have the same hash because only some fields are hashed
+ * @param traffic the packet and byte counters, kept across states under the address's name
+ * @param counts the event counters, kept in the same way
+ * @param drops the drop counters, kept in the same way
  */
 record Service(
         VirtualAddress address,
@@ -21,7 +21,7 @@ record Service(
         Traffic traffic,
         Tally<ServiceCount> counts,
         Tally<DropReason> drops) {
-    /** Whether the target is another cluster's balancer. */
+    /** Returns whether the target is in the fallback pool, that is, another cluster's balancer. */
     boolean isElsewhere(Target target) {
         return lastResort != null && target.pool.equals(lastResort.name());
     }

@@ -1,6 +1,6 @@
 package carousel.service.maglev.internal.packet;
 
-/** What is counted for a virtual address, beside its traffic. */
+/** The event counters of a virtual address. {@link Traffic} counts its packets and bytes. */
 enum ServiceCount {
     NEW_FLOWS,
     CONN_HIT,

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the service of a packet by its destination: a hash table with open addressing, built once. */
+/** Finds a packet's service by its destination, in an immutable hash table with open addressing. */
 final class Services {
     private static final Comparator<Service> SPECIFIC_LAST = Comparator.comparingInt(
                     (Service service) -> service.address().protocol())
@@ -12,13 +12,13 @@ final class Services {
 
     private final @Nullable Service[] services;
 
-    /** Address, protocol and port of each place: three words. */
+    /** Three words per slot: two for the address, and one for family, protocol and port. */
     private final long[] keys;
 
     private final int mask;
     private final Service[] all;
 
-    /** Of {@link #all}. */
+    /** The addresses of {@link #all}, in the same order. */
     private final AddressWords[] addresses;
 
     Services(List<Service> services) {
@@ -57,7 +57,9 @@ final class Services {
         return (int) (mixed >>> Integer.SIZE) & mask;
     }
 
-    /** The service for the port, else that for all ports, else that for all protocols. */
+    /**
+     * Returns the service for the exact port, else the one for all ports, else the one for all protocols, else null.
+     */
     @Nullable
     Service find(Flow flow) {
         Service exact = find(flow, flow.protocol, flow.destinationPort);
@@ -83,7 +85,8 @@ final class Services {
     }
 
     /**
-     * A service of the destination that takes the protocol, whatever its port: for packets that have none. The widest of several.
+     * Returns a service for the destination and protocol, ignoring the port, for packets that have no port. Prefers the
+     * least specific service.
      *
      * @param protocol 0 for any
      */

@@ -14,13 +14,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A forwarding state as packets need it.
+ * A forwarding state, compiled for packet processing.
  *
- * @param byAddress backends by the address that tunnels end at
- * @param balancers pool of the balancers, for fragments
- * @param tunnel4 null when packets may not come in by tunnels over IPv4
+ * @param byAddress the backends by their tunnel endpoint address
+ * @param balancers the pool of balancers, for redirecting fragments
+ * @param tunnel4 the local IPv4 tunnel address; null if IPv4 tunnel packets are not accepted
  * @param tunnel6 the same for IPv6
- * @param tracer a client that is told where its packets go; null for nobody
+ * @param tracer a client that receives reports of where its packets go; null for none
  */
 record Tables(
         ForwardingSettings settings,
@@ -32,7 +32,7 @@ record Tables(
         @Nullable AddressWords tunnel6,
         @Nullable AddressWords tracer) {
 
-    /** @throws IllegalArgumentException when a backend cannot be reached by the settings */
+    /** Compiles a state. Throws {@link IllegalArgumentException} if the settings make a backend unreachable. */
     static Tables of(ForwardingState state, Targets.Update targets, Ledger ledger) {
         Map<String, TargetPool> pools = new HashMap<>();
         state.pools().forEach((name, pool) -> pools.put(name, pool(pool, targets)));
@@ -89,7 +89,7 @@ record Tables(
         return address == null ? null : AddressWords.of(address);
     }
 
-    /** Whether the packet is for the balancer itself. */
+    /** Returns whether the packet is addressed to this balancer's tunnel address. */
     boolean isOurs(Flow flow) {
         AddressWords own = flow.isV6 ? tunnel6 : tunnel4;
         return own != null && own.isDestinationOf(flow);
@@ -99,13 +99,13 @@ record Tables(
         return tracer != null && tracer.isSourceOf(flow);
     }
 
-    /** The backends at the packet's destination. */
+    /** Returns the backends at the packet's destination address. */
     List<Target> targetsAt(Flow flow) {
         return byAddress.getOrDefault(
                 new AddressWords(flow.isV6, flow.destinationHigh, flow.destinationLow), List.of());
     }
 
-    /** Whether a balancer is this node. */
+    /** Returns whether the balancer is this node. */
     boolean isSelf(Target balancer) {
         InetAddress address = balancer.backend.address();
         return address.equals(settings.tunnel4()) || address.equals(settings.tunnel6());

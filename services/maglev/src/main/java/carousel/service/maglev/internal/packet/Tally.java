@@ -5,7 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.util.Locale;
 import java.util.Map;
 
-/** A counter for each constant of an enumeration: one thread counts, any may read. */
+/** One counter for each constant of an enum. One thread writes, and any thread may read. */
 @SuppressWarnings("EnumOrdinal") // a map would spread the counters of a packet over many cache lines
 final class Tally<E extends Enum<E>> {
     private static final VarHandle COUNT = MethodHandles.arrayElementVarHandle(long[].class);
@@ -18,7 +18,10 @@ final class Tally<E extends Enum<E>> {
         counts = new long[kind.getEnumConstants().length];
     }
 
-    /** Needs no atomic addition, which is dear: nobody else writes, and the end of a packet's lock publishes it. */
+    /**
+     * Adds without a costly atomic operation. There is only one writer, and releasing the forwarder's lock publishes
+     * it.
+     */
     void add(E what, long number) {
         counts[what.ordinal()] += number;
     }
@@ -27,7 +30,7 @@ final class Tally<E extends Enum<E>> {
         add(what, 1);
     }
 
-    /** Writes the counters that are not 0 under their names in small letters. */
+    /** Adds the nonzero counters to the map under their lower-case names. */
     void report(String prefix, Map<String, Long> to) {
         for (E constant : kind.getEnumConstants()) {
             long count = (long) COUNT.getVolatile(counts, constant.ordinal());

@@ -2,13 +2,13 @@ package carousel.service.maglev.internal.packet;
 
 import carousel.api.maglev.Backend;
 
-/** A backend of a pool in one state. */
+/** A backend of a pool, as compiled for one forwarding state. */
 final class Target {
     private static final long PATH_MTU_NANOS = 600_000_000_000L;
 
     final String pool;
 
-    /** Where connections find it, with the generation that tells it from others that had the place. */
+    /** The id stored in connection entries. The generation distinguishes this backend from earlier users of the id. */
     final int id;
 
     final int generation;
@@ -16,7 +16,7 @@ final class Target {
     final Tally<TargetCount> counts;
     final Encapsulation encapsulation;
     final Backend backend;
-    /** The backend's, a cache line nearer. */
+    /** A copy of the backend's state, which saves a cache line access. */
     private final Backend.State state;
 
     private int pathMtuBytes;
@@ -33,24 +33,24 @@ final class Target {
         this.encapsulation = encapsulation;
     }
 
-    /** @param isNew whether the flow begins with this packet */
+    /** Returns whether the backend accepts a packet. A draining backend accepts only packets of existing flows. */
     boolean takes(boolean isNew) {
         return state == Backend.State.UP || (state == Backend.State.DRAINING && !isNew);
     }
 
-    /** A router on the way takes no longer packets. */
+    /** Records, for ten minutes, the path MTU that a router reported. */
     void pathMtu(int bytes, long nowNanos) {
         pathMtuBytes = bytes;
         pathMtuUntilNanos = nowNanos + PATH_MTU_NANOS;
     }
 
-    /** It is the same backend as in the state before. */
+    /** Copies the path MTU from the same backend in the previous state. */
     void inheritPathMtu(Target before) {
         pathMtuBytes = before.pathMtuBytes;
         pathMtuUntilNanos = before.pathMtuUntilNanos;
     }
 
-    /** Longest outer packet. */
+    /** Returns the maximum length of an outer packet to this backend. */
     int mtu(int usualBytes, long nowNanos) {
         if (pathMtuBytes != 0 && nowNanos - pathMtuUntilNanos >= 0) {
             pathMtuBytes = 0;

@@ -1,8 +1,8 @@
 package carousel.service.maglev.internal.packet;
 
-/** What is counted for a backend, beside its traffic. */
+/** The event counters of a backend. {@link Traffic} counts its packets and bytes. */
 enum TargetCount {
     NEW_FLOWS,
-    /** Routers that said it cannot be reached. */
+    /** ICMP messages that reported the backend unreachable. */
     PASSIVE_SIGNALS
 }

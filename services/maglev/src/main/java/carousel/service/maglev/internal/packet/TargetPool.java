@@ -5,12 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backends of a pool with their table.
+ * The backends of a pool with their lookup table.
  *
- * @param targets in the order that the table's slots mean
+ * @param targets in the order that the table's slots index
  */
 record TargetPool(String name, List<Target> targets, LookupTable table) {
-    /** Whom a flow belongs to by its hash; null when nobody takes new flows. */
+    /** Returns the backend for a flow hash, or null if no backend accepts new flows. */
     @Nullable
     Target select(long hash) {
         int size = table.size();

@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** All backends by the numbers that connections remember them by. */
+/** Assigns the ids by which connection entries refer to backends. */
 final class Targets {
     private static final int GENERATIONS = 256;
 
-    /** A number that somebody had. */
+    /** An id with its generation. */
     private record Place(int id, int generation) {}
 
     private record Key(String pool, String name, InetAddress address, Backend.Encapsulation encapsulation) {}
@@ -24,7 +24,7 @@ final class Targets {
     private @Nullable Target[] byId = new Target[0];
     private Map<Key, Target> byKey = new HashMap<>();
 
-    /** The longest free first: connections of who had it before are the older. */
+    /** Released ids, oldest first, because connections to their previous owners are the most likely to have expired. */
     private final Deque<Place> free = new ArrayDeque<>();
 
     private int used;
@@ -33,14 +33,14 @@ final class Targets {
         this.ledger = ledger;
     }
 
-    /** The backend that a connection remembers; null when it is gone. */
+    /** Returns the backend that a connection entry refers to, or null if it was removed. */
     @Nullable
     Target get(int id, int generation) {
         Target target = id < byId.length ? byId[id] : null;
         return target != null && target.generation == generation ? target : null;
     }
 
-    /** Begins another state: what is not asked for until {@link Update#commit} is forgotten. */
+    /** Begins a new state. Backends that are not requested before {@link Update#commit} are removed. */
     Update update(ForwardingSettings settings) {
         return new Update(settings);
     }
@@ -55,7 +55,9 @@ final class Targets {
             this.settings = settings;
         }
 
-        /** @throws IllegalArgumentException when there is no tunnel address of the backend's family */
+        /**
+         * Returns the backend's target. Throws {@link IllegalArgumentException} without a tunnel address of its family.
+         */
         Target get(String pool, Backend backend) {
             Key key = new Key(pool, backend.name(), backend.address(), backend.encapsulation());
             InetAddress source = backend.address() instanceof Inet4Address ? settings.tunnel4() : settings.tunnel6();
@@ -75,7 +77,7 @@ final class Targets {
             return target;
         }
 
-        /** Forgets who was not asked for; packets see nothing of it before {@link #publish}. */
+        /** Releases the ids of backends that were not requested. Packets are not affected until {@link #publish}. */
         void commit() {
             byKey.forEach((key, target) -> {
                 if (!next.containsKey(key)) {
@@ -87,7 +89,7 @@ final class Targets {
             byKey = next;
         }
 
-        /** Takes no time, for packets wait meanwhile. */
+        /** Makes the new targets visible. Must be fast, because packets are blocked meanwhile. */
         void publish() {
             byId = nextById;
         }
@@ -102,7 +104,7 @@ final class Targets {
         byKey.values().forEach(action);
     }
 
-    /** Above every number in use. */
+    /** Returns an exclusive upper bound of the ids in use. */
     int capacity() {
         return byId.length;
     }

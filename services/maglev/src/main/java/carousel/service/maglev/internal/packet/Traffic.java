@@ -2,7 +2,10 @@ package carousel.service.maglev.internal.packet;
 
 import java.util.Map;
 
-/** Packets and their bytes: apart from a {@link Tally}, since every packet counts them. One thread counts, and the end of its lock publishes it; any may read. */
+/**
+ * Packet and byte counters, separate from {@link Tally} because every packet updates them. One thread writes, and
+ * releasing its lock publishes the values. Any thread may read.
+ */
 final class Traffic {
     private long packets;
     private long bytes;
@@ -12,7 +15,7 @@ final class Traffic {
         bytes += packetBytes;
     }
 
-    /** Writes nothing while there was no packet. */
+    /** Adds the counters to the map, unless no packet has been counted. */
     void report(String prefix, Map<String, Long> to) {
         if (packets != 0) {
             to.put(prefix + "packets", packets);

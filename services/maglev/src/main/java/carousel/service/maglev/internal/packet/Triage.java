@@ -3,7 +3,10 @@ package carousel.service.maglev.internal.packet;
 import carousel.api.maglev.DropReason;
 import carousel.service.maglev.internal.packet.Passage.Kind;
 
-/** Tells what a packet is by its headers and the tables. It changes nothing but the passage, and so may run ahead of the packets before. */
+/**
+ * Classifies a packet by its headers and the tables. It modifies only the packet context, so it may run before earlier
+ * packets are finished.
+ */
 final class Triage {
     private Triage() {}
 

@@ -4,7 +4,7 @@ import carousel.api.maglev.DropReason;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Takes packets out of the tunnels in which routers and other balancers send them. */
+/** Decapsulates the packets that routers and other balancers send through tunnels. */
 final class TunnelInput {
     private static final int HAS_CHECKSUM = 0x8000;
     private static final int HAS_ROUTING = 0x4800;
@@ -16,7 +16,9 @@ final class TunnelInput {
 
     private TunnelInput() {}
 
-    /** Takes off what is around a packet, and reads the inner one; null when that is sound. */
+    /**
+     * Removes the outer headers and parses the inner packet. Returns null if it is valid, otherwise the drop reason.
+     */
     static @Nullable DropReason open(Passage packet, int guePort) {
         if (packet.isFragment) {
             return DropReason.OUTER_FRAGMENT;
@@ -78,7 +80,7 @@ final class TunnelInput {
         };
     }
 
-    /** Leaves the packet's start behind the header. */
+    /** Validates the GRE header and moves the packet's start past it. */
     private static @Nullable DropReason openGre(Passage packet) {
         ByteBuffer bytes = packet.bytes;
         int at = packet.transport;

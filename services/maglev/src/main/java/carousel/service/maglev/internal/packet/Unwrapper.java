@@ -2,7 +2,9 @@ package carousel.service.maglev.internal.packet;
 
 import java.nio.ByteBuffer;
 
-/** A backend's side: takes packets out of their tunnels, and answers pings, by which balancers see that it lives. For one thread. */
+/**
+ * The backend side of a tunnel: decapsulates packets and replies to the balancers' health check pings. Not thread-safe.
+ */
 public final class Unwrapper {
     private static final int ECHO_REQUEST_V4 = 8;
     private static final int ECHO_REQUEST_V6 = 128;
@@ -11,12 +13,12 @@ public final class Unwrapper {
     private final Answers answers = new Answers();
     private final Passage packet = new Passage();
 
-    /** Understands GRE, IPIP, and GUE at a port. */
+    /** Creates a decapsulator for GRE, IPIP, and GUE on the given port. */
     public Unwrapper(int guePort) {
         this.guePort = guePort;
     }
 
-    /** Hands on what is in a tunnel packet, or the answer to a ping; others are dropped. */
+    /** Sends the inner packet of a tunnel packet, or the reply to a ping. Drops all other packets. */
     public void accept(ByteBuffer bytes, int start, int end, Sender sender) {
         packet.begin(bytes, start, end, 0);
         if (Headers.read(packet) != null) {

@@ -1,4 +1,7 @@
-/** The way of a packet: what it is, which backend it goes to, and what it is wrapped in. Time, counters and sending come from outside. */
+/**
+ * Packet processing: classification, backend selection and encapsulation. The caller supplies the time and the output,
+ * and reads the counters.
+ */
 @NullMarked
 package carousel.service.maglev.internal.packet;
 

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
-/** Reads IP packets out of a capture as {@code tcpdump} writes it; frames of other protocols are passed over. */
+/** Reads IP packets from a pcap file as {@code tcpdump} writes it. Skips frames of other protocols. */
 final class Capture {
     private static final int FILE_HEADER_BYTES = 24;
     private static final int RECORD_HEADER_BYTES = 16;
@@ -33,13 +33,13 @@ final class Capture {
     private final long nanosPerUnit;
 
     /**
-     * A packet with its time.
+     * A packet with its capture time.
      *
-     * @param nanos since 1970
+     * @param nanos nanoseconds since the Unix epoch
      */
     record Packet(long nanos, ByteBuffer bytes) {}
 
-    /** @throws IOException when it is no capture, or of links without IP */
+    /** Reads the file header. Throws {@link IOException} if the file is not pcap or its link type is unsupported. */
     Capture(InputStream input) throws IOException {
         this.input = input;
         ByteBuffer header = read(FILE_HEADER_BYTES);
@@ -61,7 +61,7 @@ final class Capture {
         }
     }
 
-    /** The next packet; null at the end. */
+    /** Returns the next packet, or null at the end of the file. */
     @Nullable
     Packet next() throws IOException {
         while (true) {
@@ -103,7 +103,7 @@ final class Capture {
         return type == TYPE_IPV4 || type == TYPE_IPV6 ? frame.position(at).slice() : null;
     }
 
-    /** So many bytes; null at the end. */
+    /** Reads exactly {@code length} bytes. Returns null at the end of the file. */
     private @Nullable ByteBuffer read(int length) throws IOException {
         byte[] bytes = input.readNBytes(length);
         if (bytes.length == 0) {

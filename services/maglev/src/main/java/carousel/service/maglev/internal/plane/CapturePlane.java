@@ -11,7 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 
-/** Forwards the packets of one capture into another, at the times they were captured. */
+/** A data plane that forwards the packets of one capture into another, using the capture timestamps as its clock. */
 public final class CapturePlane implements DataPlane {
     private final Forwarder forwarder = new Forwarder();
     private long nowNanos;
@@ -31,9 +31,9 @@ public final class CapturePlane implements DataPlane {
     }
 
     /**
-     * Takes all packets of a capture.
+     * Forwards all packets of a capture.
      *
-     * @throws IOException when the one cannot be read or the other not be written
+     * @throws IOException if the input cannot be read or the output cannot be written
      */
     public void run(InputStream from, OutputStream to) throws IOException {
         Capture capture = new Capture(from);

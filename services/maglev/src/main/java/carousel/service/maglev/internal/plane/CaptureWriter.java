@@ -25,7 +25,7 @@ final class CaptureWriter {
                 .array());
     }
 
-    /** @param nanos since 1970 */
+    /** Writes a packet with its time in nanoseconds since the Unix epoch. */
     void write(long nanos, ByteBuffer bytes, int start, int end) throws IOException {
         int length = end - start;
         output.write(ByteBuffer.allocate(16 + length)

@@ -3,7 +3,7 @@ package carousel.service.maglev.internal.plane;
 import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
 
-/** Calls of Linux for a TUN device. Addresses are plain numbers, so that a packet makes no garbage. */
+/** The Linux calls for a TUN device. Addresses are plain {@code long} values, so packets cause no allocation. */
 final class LibC {
     static final int EPERM = 1;
     static final int EINTR = 4;
@@ -14,7 +14,7 @@ final class LibC {
 
     private LibC() {}
 
-    /** @throws UnsatisfiedLinkError when JNA cannot load its own library */
+    /** Binds the functions once. Throws {@link UnsatisfiedLinkError} if JNA cannot load its native library. */
     static synchronized void load() {
         if (!loaded) {
             Native.register(LibC.class, NativeLibrary.getProcess());

@@ -13,21 +13,23 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Takes packets from its caller and gives back what becomes of them: what all planes have to do the same as. */
+/**
+ * A data plane that takes packets from its caller and returns the results. It is the reference for all other planes.
+ */
 public final class MemoryPlane implements DataPlane {
     private final Forwarder forwarder = new Forwarder();
     private final LongSupplier nanoTime;
 
-    /** @param nanoTime where flows get their age from */
+    /** Creates a plane that ages flows by the clock {@code nanoTime}. */
     public MemoryPlane(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 
     /**
-     * What a packet led to.
+     * The result of processing a packet.
      *
-     * @param dropped null when it was not dropped
-     * @param packets that left meanwhile
+     * @param dropped the drop reason, or null if the packet was not dropped
+     * @param packets the packets that were sent
      */
     public record Result(@Nullable DropReason dropped, List<ByteBuffer> packets) {}
 
@@ -45,7 +47,7 @@ public final class MemoryPlane implements DataPlane {
         }
     }
 
-    /** Takes a packet, from its IP header on. */
+    /** Processes a packet that starts with its IP header. */
     public Result accept(ByteBuffer packet) {
         int length = packet.remaining();
         ByteBuffer room = ByteBuffer.allocate(Forwarder.HEADROOM + length);
@@ -61,7 +63,7 @@ public final class MemoryPlane implements DataPlane {
         return new Result(reason, packets);
     }
 
-    /** Flows that are known by pool and backend. */
+    /** Returns the number of active flows by {@code POOL.BACKEND}. */
     public Map<String, Integer> flows() {
         return forwarder.flows(nanoTime.getAsLong());
     }

@@ -5,20 +5,20 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.FileDescriptor;
 import java.io.IOException;
 
-/** read(2) and write(2) of a descriptor that never blocks: the two calls that each packet costs. */
+/** Calls read(2) and write(2) on a non-blocking descriptor. Each packet costs these two calls. */
 sealed interface PacketCalls {
-    /** Reads a packet to an address; its length, or 0 when none waits. */
+    /** Reads a packet to a memory address. Returns its length, or 0 if none is available. */
     int read(long address, int room) throws IOException;
 
-    /** False when the kernel does not take the packet. */
+    /** Writes a packet. Returns false if the kernel rejects it. */
     boolean write(long address, int length);
 
-    /** By Netty's native library if that can be had: with JNA a packet takes a sixth longer. */
+    /** Uses Netty's native library if available. With JNA a packet takes a sixth longer. */
     static PacketCalls quickest(int descriptor) {
         return Epoll.isAvailable() ? new ByNetty(new FileDescriptor(descriptor)) : new ByJna(descriptor);
     }
 
-    /** Needs nothing that the device does not need anyway. */
+    /** Uses JNA, which the device requires anyway. */
     record ByJna(int descriptor) implements PacketCalls {
         @Override
         public int read(long address, int room) throws IOException {
@@ -39,11 +39,11 @@ sealed interface PacketCalls {
         }
     }
 
-    /** The descriptor stays the device's, which closes it. */
+    /** Uses Netty. The device still owns and closes the descriptor. */
     record ByNetty(FileDescriptor descriptor) implements PacketCalls {
         @Override
         public int read(long address, int room) throws IOException {
-            return Math.max(0, descriptor.readAddress(address, 0, room)); // -1 for a packet without a byte
+            return Math.max(0, descriptor.readAddress(address, 0, room)); // -1 means an empty packet
         }
 
         @Override

@@ -7,8 +7,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A backend for trials, where the kernel cannot unwrap packets itself: {@code TestBackend DEVICE NAME}. What is routed to the device comes back unwrapped,
- * and a web server at port 80 says the name. Runs until it is ended.
+ * A backend for tests on kernels that cannot decapsulate packets: {@code TestBackend DEVICE NAME}. Packets routed to
+ * the device are written back decapsulated, and a web server on port 80 responds with the name. Runs until it is
+ * killed.
  */
 public final class TestBackend {
     private static final int ROOM = 65_575;
@@ -17,7 +18,7 @@ public final class TestBackend {
 
     private TestBackend() {}
 
-    /** Runs it; the page is served when the device is there. */
+    /** Starts the web server, then decapsulates the device's packets. */
     public static void main(String[] arguments) throws IOException {
         if (arguments.length != 2) {
             System.err.println("usage: TestBackend DEVICE NAME");

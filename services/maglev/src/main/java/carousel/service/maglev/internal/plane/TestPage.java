@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
-/** A web server for trials that says its name: the page {@code /N} has N lines, and those of more than one come twenty a second. */
+/** A test web server that responds with its name. The page {@code /N} has N lines, sent at 20 lines per second. */
 final class TestPage {
     private static final int PORT = 80;
     private static final long PAUSE_MILLIS = 50;
@@ -21,7 +21,7 @@ final class TestPage {
         this.name = name;
     }
 
-    /** Serves from threads of its own. */
+    /** Starts serving on background threads. */
     void start() throws IOException {
         ServerSocket server = new ServerSocket(PORT);
         background(() -> run(server));

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.IntFunction;
 
-/** A network device whose packets a program reads and writes. Reads and waits belong to one thread, {@link #wake} and {@link #close} to any. */
+/** A TUN device. One thread reads and waits; any thread may call {@link #wake} and {@link #close}. */
 final class TunDevice implements AutoCloseable {
     private static final int READ_WRITE = 2;
     private static final int NON_BLOCKING = 0x800;
@@ -23,7 +23,7 @@ final class TunDevice implements AutoCloseable {
     private final PacketCalls calls;
     private final int alarm;
 
-    /** Two entries of poll(2): the device, and the alarm that ends a wait. */
+    /** Two poll(2) entries: the device, and the eventfd that interrupts a wait. */
     private final Memory polled = new Memory(16);
 
     private final Memory number = new Memory(Long.BYTES);
@@ -42,11 +42,11 @@ final class TunDevice implements AutoCloseable {
     }
 
     /**
-     * Makes the device, or takes one that is there and that nobody uses.
+     * Creates the device, or attaches to an existing unused one.
      *
-     * @param persistent it stays when it is closed
-     * @param calls how packets pass its descriptor
-     * @throws IOException with cause and remedy
+     * @param persistent whether the device remains after it is closed
+     * @param calls creates the read and write calls for the descriptor
+     * @throws IOException with the cause and a remedy
      */
     static TunDevice open(String name, boolean persistent, IntFunction<PacketCalls> calls) throws IOException {
         int descriptor = LibC.open("/dev/net/tun", READ_WRITE | NON_BLOCKING | CLOSE_ON_EXEC);
@@ -88,7 +88,7 @@ final class TunDevice implements AutoCloseable {
         return new IOException("The device " + name + " cannot be made (" + LibC.strerror(errno) + "); " + remedy);
     }
 
-    /** Whether the device stays when it is closed. */
+    /** Sets whether the device remains after it is closed. */
     synchronized void persist(boolean stays) throws IOException {
         if (!isClosed && LibC.ioctl(descriptor, SET_PERSISTENT, stays ? 1 : 0) < 0) {
             throw new IOException("The device cannot be made to " + (stays ? "stay" : "go") + ": "
@@ -96,7 +96,7 @@ final class TunDevice implements AutoCloseable {
         }
     }
 
-    /** Reads a packet to an address; its length, or 0 when none waits. */
+    /** Reads a packet to a memory address. Returns its length, or 0 if none is available. */
     int read(long address, int room) throws IOException {
         try {
             return calls.read(address, room);
@@ -105,24 +105,24 @@ final class TunDevice implements AutoCloseable {
         }
     }
 
-    /** Writes a packet, which the kernel then routes; false when it does not take it. */
+    /** Writes a packet for the kernel to route. Returns false if the kernel rejects it. */
     boolean write(long address, int length) {
         return calls.write(address, length);
     }
 
-    /** Waits for a packet, for {@link #wake}, or for so long. */
+    /** Blocks until a packet arrives, {@link #wake} is called, or the timeout expires. */
     void await(int timeoutMillis) {
         LibC.poll(address(polled), 2, timeoutMillis);
     }
 
-    /** Ends a wait, this one or the next. */
+    /** Interrupts the current or next wait. */
     synchronized void wake() {
         if (!isClosed) {
             LibC.write(alarm, address(number), Long.BYTES);
         }
     }
 
-    /** After the last read. */
+    /** Closes the device. Call only after the last read. */
     @Override
     public synchronized void close() {
         isClosed = true;

@@ -13,11 +13,11 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The thread between a device and the forwarder. */
+/** The thread that passes packets between a TUN device and the forwarder. */
 final class TunLoop {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
-    /** How often fragments that wait are looked at while no packet comes. */
+    /** The interval for expiring buffered fragments while no packets arrive. */
     private static final int IDLE_MILLIS = 500;
 
     private final TunDevice device;
@@ -25,12 +25,12 @@ final class TunLoop {
     private final LongSupplier nanoTime;
     private final Thread thread = new Thread(this::run, "maglev-tun");
 
-    /** Packets are read, wrapped and written here. */
+    /** Packets are read into this batch, encapsulated in place and written from it. */
     private final Batch batch = new Batch();
 
     private final long address = Pointer.nativeValue(Native.getDirectBufferPointer(batch.bytes()));
 
-    /** For the few that are made elsewhere. */
+    /** An off-heap copy for the few packets that are built outside the batch. */
     private final ByteBuffer copy = ByteBuffer.allocateDirect(Forwarder.HEADROOM + Batch.LONGEST_PACKET);
 
     private final long copyAddress = Pointer.nativeValue(Native.getDirectBufferPointer(copy));
@@ -76,7 +76,7 @@ final class TunLoop {
         }
     }
 
-    /** Fills the batch; true when nothing else waits. */
+    /** Fills the batch. Returns true if the device has no more packets. */
     private boolean read() throws IOException {
         while (batch.hasRoom()) {
             int length = device.read(address + batch.nextStart(), Batch.LONGEST_PACKET);
@@ -100,17 +100,17 @@ final class TunLoop {
         return isSent;
     }
 
-    /** Whether the device is gone, by {@link #end} or because somebody took it away. */
+    /** Returns whether the thread has exited, because of {@link #end} or because the device was deleted. */
     boolean hasEnded() {
         return !thread.isAlive();
     }
 
-    /** Whether the device stays when this ends. */
+    /** Sets whether the device remains after this loop ends. */
     void persist(boolean stays) throws IOException {
         device.persist(stays);
     }
 
-    /** Waits until the device is closed. */
+    /** Stops the thread and blocks until the device is closed. */
     void end() {
         ended = true;
         device.wake();

@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Forwards what the kernel routes to a TUN device. Runs wherever Linux does, and decides everything. */
+/**
+ * Forwards the packets that the kernel routes to a TUN device. It works on any Linux and handles every kind of packet.
+ */
 public final class TunPlane implements DataPlane, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
@@ -22,7 +24,7 @@ public final class TunPlane implements DataPlane, AutoCloseable {
     private @Nullable Routes routes;
     private String device = "";
 
-    /** @param nanoTime where flows get their age from */
+    /** Creates a plane that ages flows by the clock {@code nanoTime}. */
     public TunPlane(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
@@ -75,7 +77,7 @@ public final class TunPlane implements DataPlane, AutoCloseable {
         return opened;
     }
 
-    /** Ends the thread and closes the device; a persistent one stays, with its routes. */
+    /** Stops the thread and closes the device. A persistent device remains, with its routes. */
     @Override
     public synchronized void close() {
         TunLoop running = loop;

@@ -6,18 +6,20 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What came too fast for the reader of a network device: to the kernel these are packets that it could not send there. */
+/**
+ * Counts the packets lost because the device was read too slowly. The kernel counts them as transmit errors and drops.
+ */
 final class UnreadPackets {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
     private static final Path DEVICES = Path.of("/proc/net/dev");
 
-    // Columns behind the device's name.
+    // Column indexes after the device name.
     private static final int SEND_ERRORS = 10;
     private static final int SEND_DROPS = 11;
 
     private UnreadPackets() {}
 
-    /** How many there were since the device was made; 0 when the kernel does not tell. */
+    /** Returns the count since the device was created, or 0 if it is unavailable. */
     static long of(String device) {
         try {
             return Files.readAllLines(DEVICES).stream()

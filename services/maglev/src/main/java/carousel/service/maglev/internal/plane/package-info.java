@@ -1,4 +1,4 @@
-/** Data planes in user space: in memory, between capture files, and at a TUN device. */
+/** Data planes in user space: in memory, between capture files, and on a TUN device. */
 @NullMarked
 package carousel.service.maglev.internal.plane;
 

@@ -1,13 +1,15 @@
 package carousel.service.maglev.internal.table;
 
-/** The slots of a table that no backend has yet, and the first of them on a backend's way. The table's size is a prime. */
+/**
+ * Tracks a table's unassigned slots and finds the first one in a backend's permutation. The table size must be prime.
+ */
 final class FreeSlots {
     private static final byte TAKEN = -1;
 
-    /** A quarter of the table's bytes: the search stays in the caches. */
+    /** One byte per slot, a quarter of the table's size, so that the search stays in the CPU caches. */
     private final byte[] marks;
 
-    /** The last free slots, once there are no more. Half of all steps would be made in search of them. */
+    /** Lists the free slots once only this few remain. Probing for them would take half of all steps. */
     private final int[] last;
 
     private int count;
@@ -22,7 +24,7 @@ final class FreeSlots {
         return count;
     }
 
-    /** Takes the first free slot of {@code from}, {@code from + skip} and so on; that way passes all slots. */
+    /** Takes the first free slot of {@code from}, {@code from + skip} and so on. This sequence visits every slot. */
     int take(int from, int skip) {
         if (count <= last.length) {
             return takeNearest(from, skip);
@@ -35,7 +37,7 @@ final class FreeSlots {
         return slot;
     }
 
-    /** Looks at two slots at a time, so that the processor need not wait for one step before it makes the next. */
+    /** Probes two slots per iteration, so that the CPU can overlap the steps. */
     private static int walk(byte[] marks, int from, int skip) {
         int size = marks.length;
         int twice = wrapped(skip + skip - size, size) - size;
@@ -48,7 +50,7 @@ final class FreeSlots {
         return first + ((second - first) & marks[first]); // the second if the first is taken
     }
 
-    /** Adds the size to what is below 0: without a branch, which no processor could foresee. */
+    /** Adds the size to a negative index. Avoids a branch, which would be unpredictable. */
     private static int wrapped(int slot, int size) {
         return slot + ((slot >> 31) & size);
     }
@@ -61,7 +63,7 @@ final class FreeSlots {
         }
     }
 
-    /** Calculates for each free slot after how many steps the way comes to it. */
+    /** Takes the free slot that the sequence reaches first, by computing the number of steps to each. */
     private int takeNearest(int from, int skip) {
         int size = marks.length;
         long stepsForOne = inverse(skip, size);
@@ -79,7 +81,7 @@ final class FreeSlots {
         return slot;
     }
 
-    /** What a number is multiplied by to give 1, modulo a prime: Euclid's extended algorithm. */
+    /** Returns the multiplicative inverse modulo a prime, by the extended Euclidean algorithm. */
     private static int inverse(int number, int prime) {
         int larger = prime;
         int smaller = number;

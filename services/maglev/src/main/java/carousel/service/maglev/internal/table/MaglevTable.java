@@ -5,38 +5,39 @@ import java.math.BigInteger;
 import java.util.List;
 
 /**
- * Fills tables. Backends take turns in the order of their names; one whose turn it is takes the next free slot of its own permutation, and a lighter
- * one is passed over now and then. So shares follow the weights, and few slots move when a backend comes or goes.
+ * Builds Maglev lookup tables. Backends take turns in name order, and each claims the next free slot of its own
+ * permutation. Backends with lower weights skip some turns. Shares therefore follow the weights, and few slots move
+ * when a backend is added or removed.
  */
 public final class MaglevTable {
-    /** Size without another one in the configuration. */
+    /** The default number of slots. */
     public static final int DEFAULT_SIZE = 65_537;
 
-    /** Smallest size. */
+    /** The minimum number of slots. */
     public static final int MIN_SIZE = 251;
 
-    /** Largest size. */
+    /** The maximum number of slots. */
     public static final int MAX_SIZE = 5_000_011;
 
-    /** Largest weight. */
+    /** The maximum weight of a backend. */
     public static final int MAX_WEIGHT = 65_535;
 
     private static final int CERTAINTY = 30;
 
     private MaglevTable() {}
 
-    /** Whether a table may have so many slots: only a prime lets every permutation reach every slot. */
+    /** Returns whether the size is in range and prime. Only a prime lets every permutation reach every slot. */
     public static boolean isSize(int size) {
         return size >= MIN_SIZE && size <= MAX_SIZE && BigInteger.valueOf(size).isProbablePrime(CERTAINTY);
     }
 
     /**
-     * Fills a table.
+     * Builds a table.
      *
-     * @param names sorted by their bytes, unique, no more than slots
-     * @param weights one for each name, none negative; 0 gets no slot
+     * @param names unique and sorted by their bytes; at most {@code size} names
+     * @param weights one non-negative weight per name; a backend with weight 0 gets no slot
      * @param size a prime
-     * @return each slot's place in {@code names}; empty when no weight is above 0
+     * @return each slot's index in {@code names}; an empty table if all weights are 0
      */
     public static LookupTable fill(List<String> names, int[] weights, int size) {
         int heaviest = 0;

@@ -3,21 +3,21 @@ package carousel.service.maglev.internal.table;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** A table while backends take their turns at it. */
+/** The state of a lookup table while the backends take turns to fill it. */
 final class Turns {
-    /** Few, so that the compiler, which counts calls, has done its work early in the first table of a process. */
+    /** Small, so that the JIT compiler, which counts calls, compiles the loop early in the first table of a process. */
     private static final int TURNS_A_CALL = 16;
 
     private final int[] weights;
     private final int heaviest;
 
-    /** Where each backend is on its way through the slots. */
+    /** Each backend's current position in its permutation. */
     private final int[] next;
 
-    /** The length of each one's steps. */
+    /** Each backend's step size. */
     private final int[] skip;
 
-    /** What rounds times weight must come to before a backend takes a slot again. */
+    /** The value that round times weight must reach before the backend claims another slot. */
     private final long[] due;
 
     private final int[] slots;
@@ -25,7 +25,7 @@ final class Turns {
     private long round = 1;
     private int backend;
 
-    /** @param heaviest the largest weight, above 0 */
+    /** Prepares an empty table. {@code heaviest} is the largest weight and must be positive. */
     Turns(List<String> names, int[] weights, int heaviest, int size) {
         this.weights = weights;
         this.heaviest = heaviest;
@@ -44,7 +44,7 @@ final class Turns {
         skip[place] = (int) Long.remainderUnsigned(XxHash64.hash(name, 1), slots.length - 1L) + 1;
     }
 
-    /** Goes on until no slot is free; answers each slot's backend. */
+    /** Fills all slots and returns the backend index of each. */
     int[] finish() {
         while (free.count() > 0) {
             takeSome();

@@ -1,6 +1,6 @@
 package carousel.service.maglev.internal.table;
 
-/** xxHash64 of short byte strings, as its specification has it. */
+/** Computes xxHash64 of short byte arrays, as in its specification. */
 final class XxHash64 {
     private static final long PRIME_1 = 0x9E37_79B1_85EB_CA87L;
     private static final long PRIME_2 = 0xC2B2_AE3D_27D4_EB4FL;

@@ -1,4 +1,4 @@
-/** Lookup tables by Google's Maglev rule: the same on every node for the same backends. */
+/** Lookup tables by Google's Maglev algorithm. The same backends give the same table on every node. */
 @NullMarked
 package carousel.service.maglev.internal.table;
 
