@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where packets enter the program: links to network interfaces, which the kernel keeps while they are pinned. */
+/**
+ * Attaches the XDP program to network interfaces with BPF links. The kernel keeps pinned links after the process exits.
+ */
 final class Attachments {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
@@ -24,21 +26,22 @@ final class Attachments {
     private static final String ETHERNET = "1";
     private static final String PIN_PREFIX = "link-";
 
-    /** For the dot, which the file system takes no name with. */
+    /** Escapes a dot, which the BPF file system does not allow in names. */
     private static final String DOT = "%2e";
 
     private final @Nullable Path pins;
     private final boolean arePairsReady;
     private final Map<String, Integer> links = new HashMap<>();
 
-    /** What was logged about interfaces that refuse; a state may come each second. */
+    /** The last error logged for each interface, to avoid repeating it. A new state may arrive every second. */
     private Map<String, String> complaints = Map.of();
 
     /**
-     * Attaches nothing yet.
+     * Creates an instance without attaching anything.
      *
-     * @param pins a folder where links are kept, with those of a process before; null when they end with this process
-     * @param arePairsReady whether the other ends of veth interfaces take what drivers send for XDP
+     * @param pins the directory of pinned links, including those of an earlier process; null if links end with this
+     *     process
+     * @param arePairsReady whether the peers of veth interfaces accept packets sent by native XDP
      */
     Attachments(@Nullable Path pins, boolean arePairsReady) {
         this.pins = pins;
@@ -46,10 +49,11 @@ final class Attachments {
     }
 
     /**
-     * Has the packets of these interfaces decided by the program. Where another program of ours was, not one packet passes without either.
+     * Attaches the program to these interfaces. An earlier Carousel program is replaced atomically, so no packet
+     * bypasses both.
      *
      * @param interfaces at least one
-     * @throws IOException when none of them takes it: why the first one does not
+     * @throws IOException the first interface's error, if no interface accepts the program
      */
     void attach(int program, List<String> interfaces) throws IOException {
         Map<String, IOException> refusals = new LinkedHashMap<>();
@@ -86,7 +90,7 @@ final class Attachments {
             if (result != -LibC.ENOLINK) {
                 throw LibC.failure(-result);
             }
-            detach(name); // that interface is gone, and this is another one of its name
+            detach(name); // the interface was deleted, and a new one has its name
         }
         int created = create(program, name, index);
         if (pins != null) {
@@ -99,7 +103,7 @@ final class Attachments {
         links.put(name, created);
     }
 
-    /** The link that a process before has left; null when there is none. */
+    /** Returns the link that an earlier process pinned, or null. */
     private @Nullable Integer pinned(String name) throws SystemCallException {
         if (pins == null) {
             return null;
@@ -127,7 +131,7 @@ final class Attachments {
     }
 
     private int create(int program, String name, int index) throws IOException {
-        // The other end of a veth loses such packets without a word unless it has NAPI, and may be out of sight.
+        // A veth peer without NAPI silently drops packets from native XDP, and the peer may be in another namespace.
         boolean isBehindDriver = !arePairsReady && Driver.of(name).equals("veth");
         int result = create(program, index, isBehindDriver ? GENERIC : NATIVE);
         if (!isBehindDriver && result < 0 && result != -LibC.EBUSY && result != -LibC.EPERM) {
@@ -162,7 +166,7 @@ final class Attachments {
         return LibBpf.bpf_link_create(program, index, XDP, options);
     }
 
-    /** Takes the program off all other interfaces, also where a process before has left it. */
+    /** Detaches the program from all other interfaces, including those that an earlier process attached. */
     void keep(List<String> interfaces) throws IOException {
         for (String name : attached()) {
             if (!interfaces.contains(name)) {
@@ -195,7 +199,7 @@ final class Attachments {
         }
     }
 
-    /** Lets go. Pinned links stay. */
+    /** Closes the link descriptors. Pinned links stay attached. */
     void close() {
         links.values().forEach(LibC::close);
         links.clear();

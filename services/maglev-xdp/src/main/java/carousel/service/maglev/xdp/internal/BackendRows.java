@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The map {@code backends}: a row for each backend of each pool. Connections lead to rows, so a backend keeps its own, also from one process to the
- * next, and nobody else gets it before {@link ConnectionTable#sweep} has dropped what leads there.
+ * Manages the BPF map {@code backends}, which has a row for each backend of each pool. Connections refer to rows, so a
+ * backend keeps its row, even across restarts. A row is not reused until {@link ConnectionTable#sweep} has removed the
+ * connections that refer to it.
  */
 final class BackendRows {
     static final int ROWS = 16_384;
@@ -38,10 +39,10 @@ final class BackendRows {
     private final ByteBuffer rows;
     private final Map<Long, Integer> byOwner = new HashMap<>();
 
-    /** Rows that connections may lead to: those in use, and those that were. */
+    /** The rows that connections may refer to: those in use now or earlier. */
     private final BitSet touched = new BitSet(ROWS);
 
-    /** Reads what a process before has left. */
+    /** Reads the rows that an earlier process left. */
     BackendRows(ByteBuffer rows) {
         this.rows = rows;
         for (int row = 0; row < ROWS; row++) {
@@ -59,22 +60,22 @@ final class BackendRows {
         return rows.get(row * ROW_BYTES + STATE);
     }
 
-    /** Whether the row belongs to a backend of the state. */
+    /** Returns whether the row belongs to a backend of the installed state. */
     boolean isUsed(int row) {
         return state(row) != FREE;
     }
 
-    /** What a state makes of the rows; nothing that packets see changes before {@link #raise}. */
+    /** The row changes for a new state. Packets see none of them before {@link #raise}. */
     final class Change {
         private final Map<Long, Integer> next = new HashMap<>();
         private final List<Runnable> toRaise = new ArrayList<>();
         private final List<Runnable> toLower = new ArrayList<>();
 
         /**
-         * The rows of a pool's backends, in their order.
+         * Returns the rows of a pool's backends, in backend order.
          *
-         * @throws PlaneFullException when there is none left, unless {@link #forget} helps
-         * @throws IOException when the settings have no source address for one of them
+         * @throws PlaneFullException if no row is free; {@link #forget} may release some
+         * @throws IOException if there is no tunnel address of a backend's family
          */
         List<Integer> of(Pool pool, ForwardingSettings settings) throws IOException {
             List<Integer> found = new ArrayList<>();
@@ -111,12 +112,12 @@ final class BackendRows {
             return row;
         }
 
-        /** Before packets see the new tables: who is in them can be used. */
+        /** Writes the rows of new and active backends. Call before packets see the new tables. */
         void raise() {
             toRaise.forEach(Runnable::run);
         }
 
-        /** Behind that: who is not in them any more gets less or nothing. */
+        /** Marks the rows of draining, down and removed backends. Call after packets see the new tables. */
         void lower() {
             toLower.forEach(Runnable::run);
             byOwner.forEach((owner, row) -> {
@@ -177,12 +178,12 @@ final class BackendRows {
         rows.put(row * ROW_BYTES + field, address.getAddress());
     }
 
-    /** How rows and services name a pool; not 0. */
+    /** Returns the nonzero number that identifies a pool in rows and services. */
     static int poolNumber(String name) {
         return (int) Digest.number(name) | 1;
     }
 
-    /** Rows that nobody uses can be given to others: no connection leads there any more. */
+    /** Releases the unused rows for reuse. No connection may refer to them any more. */
     void forget() {
         for (int row = touched.nextSetBit(0); row >= 0; row = touched.nextSetBit(row + 1)) {
             if (!isUsed(row)) {

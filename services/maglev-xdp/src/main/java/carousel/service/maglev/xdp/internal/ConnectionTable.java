@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.function.IntPredicate;
 
-/** The map {@code connections}, as far as somebody has to tidy up behind the program. */
+/** Sweeps and counts the entries of the BPF map {@code connections}, which the XDP program writes. */
 final class ConnectionTable {
     static final int BUCKET_BYTES = 64;
     static final int CONNECTIONS_IN_BUCKET = 8;
@@ -18,12 +18,12 @@ final class ConnectionTable {
     private static final int SEEN_SHIFT = 16;
     private static final int SEEN_MASK = 0x1ff;
 
-    /** By state, in units of 2^32 ns. */
+    /** The lifetime of an entry by state, in units of 2^32 ns. */
     private static final int[] LIFETIMES = {14, 210, 3, 14};
 
     private static final int UNIT_SHIFT = 32;
 
-    /** How far flows may be ahead of the time that a sweep began at. */
+    /** How far an entry's timestamp may be ahead of the start of a sweep, in the same units. */
     private static final int AHEAD = 8;
 
     private final ByteBuffer connections;
@@ -33,10 +33,11 @@ final class ConnectionTable {
     }
 
     /**
-     * Drops what has expired, before its age begins anew (after 37 minutes), and what leads to rows that nobody has any more. Packets go on meanwhile.
+     * Removes expired entries and entries that refer to unused rows. Must run before an entry's age wraps around, which
+     * takes 37 minutes. Packets are not blocked.
      *
-     * @param nanoTime of the clock that the program reads
-     * @return how many flows are left
+     * @param nanoTime the time on the XDP program's clock
+     * @return the number of remaining flows
      */
     int sweep(IntPredicate isUsed, long nanoTime) {
         int left = 0;
@@ -59,7 +60,7 @@ final class ConnectionTable {
         return age <= AHEAD + LIFETIMES[(int) (connection >>> STATE_SHIFT) & STATE_MASK];
     }
 
-    /** How many flows lead to each row now. */
+    /** Returns the number of live flows for each backend row. */
     int[] count(long nanoTime) {
         int[] counts = new int[BackendRows.ROWS];
         int now = (int) (nanoTime >>> UNIT_SHIFT);

@@ -7,7 +7,10 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Which row of {@code service_counters} a virtual address has, by its name: the same for each process, so that counters go on. */
+/**
+ * Assigns each virtual address a row of {@code service_counters} by name. Rows persist across restarts, so the counters
+ * continue.
+ */
 final class CounterRows {
     static final int ROWS = 4096;
 
@@ -20,7 +23,7 @@ final class CounterRows {
     private final Reset reset;
     private final Map<Long, Integer> byOwner = new HashMap<>();
 
-    /** @param owners the map {@code counter_owners}, as a process before has left it */
+    /** Reads the assignments that an earlier process left in {@code owners}, the map {@code counter_owners}. */
     CounterRows(ByteBuffer owners, Reset reset) {
         this.owners = owners;
         this.reset = reset;
@@ -32,7 +35,7 @@ final class CounterRows {
         }
     }
 
-    /** The rows of these names. Those of others are given away only when there are no more free ones. */
+    /** Returns the row of each name. Rows of other names are reused only when no row is free. */
     Map<String, Integer> of(Set<String> names) throws IOException {
         if (names.size() > ROWS) {
             throw new PlaneFullException(names.size(), "virtual addresses", ROWS);

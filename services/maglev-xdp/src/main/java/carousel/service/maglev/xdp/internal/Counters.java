@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Reads the program's counters under the names that {@link carousel.api.maglev.DataPlane#counters} has. */
+/** Reads the XDP program's counters under the names of {@link carousel.api.maglev.DataPlane#counters}. */
 final class Counters {
     private final KernelState state;
     private final Map<String, Long> counters = new TreeMap<>();
@@ -64,7 +64,7 @@ final class Counters {
     private void drops() throws IOException {
         for (int row = 0; row < Outcome.ALL.size(); row++) {
             DropReason reason = Outcome.ALL.get(row).reason();
-            if (reason != null && reason != DropReason.NO_BACKEND) { // which addresses have
+            if (reason != null && reason != DropReason.NO_BACKEND) { // NO_BACKEND is counted per address
                 long dropped = state.program().sums("outcomes", row, Long.BYTES, 1)[0];
                 counters.put("drop." + reason.text(), dropped);
                 received += dropped;

@@ -9,13 +9,13 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The program in the kernel at no network interface: tells the way of packets, and gets none. */
+/** Loads the XDP program without attaching it to an interface. It can trace packets but receives no traffic. */
 public final class DetachedPlane implements DataPlane, AutoCloseable {
     private static final int BUCKETS = 1024;
 
     private @Nullable KernelState kernel;
 
-    /** Loads nothing before the first state. */
+    /** Creates a plane that loads the program when the first state is installed. */
     public DetachedPlane() {}
 
     @Override

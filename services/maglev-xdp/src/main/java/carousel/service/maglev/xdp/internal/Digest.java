@@ -5,11 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** Numbers for names, the same in each process, for what outlives one. */
+/** Hashes names to numbers that are the same in every process, for kernel state that outlives a process. */
 final class Digest {
     private Digest() {}
 
-    /** The digest of texts in their order; neighbours do not run into each other. */
+    /** Returns the digest of the strings in order. Each is terminated, so their boundaries affect the result. */
     static ByteBuffer of(String... texts) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-512");
@@ -23,7 +23,7 @@ final class Digest {
         }
     }
 
-    /** Not 0, which stands for nobody. */
+    /** Returns a 64-bit digest. It is never 0, which marks a row without an owner. */
     static long number(String... texts) {
         long number = of(texts).getLong();
         return number == 0 ? 1 : number;

@@ -5,7 +5,7 @@ import com.sun.jna.Pointer;
 import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
 
-/** What runs a network interface. */
+/** Finds the driver of a network interface. */
 final class Driver {
     private static final int INTERNET = 2;
     private static final int DATAGRAMS = 2;
@@ -22,7 +22,7 @@ final class Driver {
 
     private Driver() {}
 
-    /** Its name, for instance {@code veth}; empty when the kernel does not tell. */
+    /** Returns the driver name, such as {@code veth}, or an empty string if it is unavailable. */
     static String of(String networkInterface) {
         Memory driver = Structs.zeroed(DRIVER_BYTES);
         driver.setInt(0, GET_DRIVER);

@@ -10,7 +10,7 @@ import java.net.Inet4Address;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** Writes {@code struct epoch}. The program finds services in it by the same hash. */
+/** Writes {@code struct epoch}: the settings and the service hash table, with the hash function of the XDP program. */
 final class EpochImage {
     static final int SERVICE_ROWS = 16_384;
     static final int FAMILY_V4 = 4;
@@ -20,7 +20,7 @@ final class EpochImage {
     private static final int SERVICE_BYTES = 64;
     static final int BYTES = SETTINGS_BYTES + SERVICE_ROWS * SERVICE_BYTES;
 
-    /** The program looks no further. */
+    /** The maximum number of rows that the XDP program probes. */
     private static final int PROBES = 64;
 
     // Fields of struct settings.
@@ -45,7 +45,7 @@ final class EpochImage {
     private static final int MAX_INTERFACES = 10;
     private static final int SECOND_SHIFT = 30;
 
-    /** How long somebody who never got beyond a SYN is known at most: 15 units of 2^32 ns. */
+    /** The maximum lifetime of a connection that never gets past its SYN: 15 units of 2^32 ns. */
     private static final long SETTLING_NANOS = 15L << 32;
 
     // Flags of a service.
@@ -59,12 +59,12 @@ final class EpochImage {
     private final ByteBuffer image;
     private final int[] secrets = new int[SECRETS];
 
-    /** @param image zeros, in little endian */
+    /** Wraps a buffer that must be zeroed and little endian. */
     EpochImage(ByteBuffer image) {
         this.image = image;
     }
 
-    /** @param nanoTime of the clock that the program reads */
+    /** Writes the settings. {@code nanoTime} is the time on the XDP program's clock. */
     void settings(ForwardingSettings settings, int buckets, long nanoTime) {
         HashKey key = settings.hashKey();
         image.putLong(HASH_KEY, key.first()).putLong(HASH_KEY + Long.BYTES, key.second());
@@ -82,14 +82,17 @@ final class EpochImage {
         }
     }
 
-    /** Lets packets leave by these interfaces, too; 0 stands for one that is not there. Further ones are left to the next plane. */
+    /**
+     * Sets the additional interfaces through which packets may leave. Index 0 stands for a missing interface. Packets
+     * for interfaces beyond the limit are passed to the next plane.
+     */
     void interfaces(int... indexes) {
         for (int i = 0; i < Math.min(indexes.length, MAX_INTERFACES); i++) {
             image.putInt(INTERFACES + i * Integer.BYTES, indexes[i]);
         }
     }
 
-    /** Adds an address, behind the settings. */
+    /** Adds a virtual address. Call after the settings are written. */
     void service(VirtualAddress address, int counters, int firstSlot, Pool pool) throws IOException {
         int row = take(address, address.protocol(), address.port());
         int flags = address.connections() ? 0 : NO_CONNECTIONS;
@@ -111,7 +114,7 @@ final class EpochImage {
         image.putInt(row + SLOTS, pool.table().size());
     }
 
-    /** Lets the program know that an address is ours when it has no service for all protocols; behind the services. */
+    /** Marks an address as virtual if it has no service for all protocols. Call after all services are added. */
     void mark(VirtualAddress address) throws IOException {
         int row = take(address, 0, 0);
         if (image.getInt(row + POOL) == 0) {
@@ -119,7 +122,7 @@ final class EpochImage {
         }
     }
 
-    /** The row of a destination, which may be there already. */
+    /** Returns the offset of a destination's row, allocating the row if necessary. */
     private int take(VirtualAddress address, int protocol, int port) throws IOException {
         ByteBuffer words = ByteBuffer.allocate(4 * Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         words.put(address.address().getAddress());

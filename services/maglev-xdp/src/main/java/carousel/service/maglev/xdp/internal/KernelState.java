@@ -15,19 +15,19 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A loaded program and the forwarding state in its maps. */
+/** A loaded XDP program and the forwarding state in its maps. */
 final class KernelState implements AutoCloseable {
     private static final int COUNTERS_BYTES = 64;
 
-    /** Slots that there is always room for: some tables of the usual size. */
+    /** The minimum slot capacity: enough for several tables of the default size. */
     private static final int MIN_SLOTS = 1 << 19;
 
-    /** So that all tables may change at once, and pieces are left over. */
+    /** Leaves capacity for all tables to change together, and for fragmentation. */
     private static final int SPARE_FACTOR = 3;
 
     private static final int MAX_SLOTS = 1 << 28;
 
-    /** Flows are counted no more often. */
+    /** The minimum interval between two counts of the flows. */
     private static final long COUNT_NANOS = 10_000_000_000L;
 
     private final Program program;
@@ -46,7 +46,7 @@ final class KernelState implements AutoCloseable {
     /** A backend in its pool. */
     record Member(String pool, String backend) {}
 
-    /** Loads the program with room for a state; see {@link Program} for the rest. */
+    /** Loads the program with enough capacity for the state. See {@link Program} for the other parameters. */
     KernelState(
             ForwardingState state,
             int buckets,
@@ -104,9 +104,9 @@ final class KernelState implements AutoCloseable {
     }
 
     /**
-     * Takes a state. What only the one before had stays until {@link #settle}.
+     * Installs a state. Entries that only the previous state used remain until {@link #settle}.
      *
-     * @return false when the tables do not fit, and nothing has changed
+     * @return false if the tables do not fit; nothing has changed then
      */
     boolean install(ForwardingState state) throws IOException {
         try {
@@ -171,33 +171,33 @@ final class KernelState implements AutoCloseable {
         return true;
     }
 
-    /** Takes away what the state before had, when no packet is decided by that any more. */
+    /** Removes the previous state's entries. Call when no packet uses that state any more. */
     void settle() {
         leftover.run();
         leftover = () -> {};
     }
 
-    /** Names of virtual addresses by the rows of their counters. */
+    /** Returns the names of the virtual addresses by counter row. */
     Map<Integer, String> addressNames() {
         return addressNames;
     }
 
-    /** Backends by their rows. */
+    /** Returns the backends by row. */
     Map<Integer, Member> members() {
         return members;
     }
 
-    /** Counters of a virtual address, in the order of {@code struct service_counters}. */
+    /** Returns the counters of a virtual address, in the order of {@code struct service_counters}. */
     long[] addressCounters(int row) throws IOException {
         return program.sums("service_counters", row, COUNTERS_BYTES, COUNTERS_BYTES / Long.BYTES);
     }
 
-    /** Packets, bytes and new flows of a backend. */
+    /** Returns the packets, bytes and new flows of a backend. */
     long[] memberCounters(int row) throws IOException {
         return program.sums("ways", row, Ways.ROW_BYTES, 3);
     }
 
-    /** Flows that are remembered for a backend, as they were within the last ten seconds. */
+    /** Returns the number of a backend's active flows. The count may be up to ten seconds old. */
     long memberFlows(int row) {
         long now = nanoTime.getAsLong();
         if (flows.length == 0 || now - flowsNanos >= COUNT_NANOS) {
@@ -207,12 +207,12 @@ final class KernelState implements AutoCloseable {
         return flows[row];
     }
 
-    /** Drops connections that are of no use. */
+    /** Removes expired and orphaned connections, and returns the number that remain. */
     int sweep() {
         return connections.sweep(backends::isUsed, nanoTime.getAsLong());
     }
 
-    /** Lets go of the maps. What is attached goes on with them. */
+    /** Releases the maps. An attached program continues to use them. */
     @Override
     public void close() {
         program.close();

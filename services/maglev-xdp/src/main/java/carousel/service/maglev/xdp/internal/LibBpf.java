@@ -6,8 +6,8 @@ import com.sun.jna.Pointer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of libbpf 1.x that is needed. Functions answer a negative errno, or null and leave it in errno. That they also leave one there when
- * nothing failed is why none of them declares JNA's exception for it.
+ * Bindings for the required part of libbpf 1.x. On failure a function returns a negative errno, or returns null and
+ * sets errno. Successful calls may also set errno, so none declares JNA's {@code LastErrorException}.
  */
 final class LibBpf {
     private static boolean loaded;
@@ -15,15 +15,15 @@ final class LibBpf {
     private LibBpf() {}
 
     /**
-     * Binds the functions, unless it was done.
+     * Binds the functions once.
      *
-     * @throws LinkageError when libbpf is not installed or JNA cannot load
+     * @throws LinkageError if libbpf is not installed or JNA cannot load
      */
     static synchronized void load() {
         if (!loaded) {
             LibC.load();
             Native.register(LibBpf.class, "libbpf.so.1");
-            libbpf_set_print(null); // else it writes to standard error what the exceptions say
+            libbpf_set_print(null); // otherwise libbpf also prints each error to standard error
             loaded = true;
         }
     }
@@ -70,7 +70,7 @@ final class LibBpf {
 
     static native int bpf_prog_test_run_opts(int program, Pointer options);
 
-    /** The result, unless it is a negative errno. */
+    /** Returns the result, or throws if it is a negative errno. */
     static int check(int result) throws SystemCallException {
         if (result < 0) {
             throw LibC.failure(-result);
@@ -78,7 +78,7 @@ final class LibBpf {
         return result;
     }
 
-    /** The result, unless it is null. */
+    /** Returns the result, or throws with errno if it is null. */
     static Pointer check(@Nullable Pointer result) throws SystemCallException {
         if (result == null) {
             throw LibC.failure(Native.getLastError());

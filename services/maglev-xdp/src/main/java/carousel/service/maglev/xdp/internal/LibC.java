@@ -5,7 +5,7 @@ import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
 import com.sun.jna.Platform;
 
-/** What the C library does with libbpf's descriptors, and the system's numbers of refusals. */
+/** The C library calls used with libbpf's descriptors, and the errno values. */
 final class LibC {
     static final int EPERM = 1;
     static final int ENOENT = 2;
@@ -22,9 +22,9 @@ final class LibC {
     private LibC() {}
 
     /**
-     * Binds the functions, unless it was done.
+     * Binds the functions once.
      *
-     * @throws LinkageError when JNA cannot load, or on a system that has no XDP
+     * @throws LinkageError if JNA cannot load or the system is not 64-bit Linux
      */
     static synchronized void load() {
         if (!loaded) {
@@ -39,7 +39,7 @@ final class LibC {
     /** See close(2). */
     static native int close(int descriptor);
 
-    /** See mmap(2): the address, or -1. */
+    /** See mmap(2). Returns the address, or -1. */
     static native long mmap(long address, long length, int protection, int flags, int descriptor, long offset);
 
     /** See munmap(2). */
@@ -48,16 +48,16 @@ final class LibC {
     /** See socket(2). */
     static native int socket(int domain, int type, int protocol);
 
-    /** See ioctl(2): the address of a structure, whatever the request is. */
+    /** See ioctl(2). The argument is the address of a structure for every request. */
     static native int ioctl(int descriptor, long request, long address);
 
-    /** See if_nametoindex(3): 0 for an unknown name. */
+    /** See if_nametoindex(3). Returns 0 for an unknown name. */
     static native int if_nametoindex(String name);
 
     /** See strerror(3). */
     static native String strerror(int errno);
 
-    /** A failure by its number. */
+    /** Creates the exception for an errno. */
     static SystemCallException failure(int errno) {
         return new SystemCallException(strerror(errno), errno);
     }

@@ -6,7 +6,7 @@ import com.sun.jna.Pointer;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** The memory of a map, shared with the kernel. Its bytes must not be touched behind {@link #close}. */
+/** The memory of a BPF map, shared with the kernel. It must not be accessed after {@link #close}. */
 final class Mapping implements AutoCloseable {
     private static final int READ_AND_WRITE = 3;
     private static final int SHARED = 1;
@@ -15,7 +15,7 @@ final class Mapping implements AutoCloseable {
     private final long address;
     private final long length;
 
-    /** Maps the first bytes of a map, which must have the flag for it. */
+    /** Maps the first bytes of a BPF map, which must have the flag {@code BPF_F_MMAPABLE}. */
     Mapping(int descriptor, long bytes) throws SystemCallException {
         length = (bytes + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
         address = LibC.mmap(0, length, READ_AND_WRITE, SHARED, descriptor, 0);
@@ -24,7 +24,7 @@ final class Mapping implements AutoCloseable {
         }
     }
 
-    /** All of it, in the program's order of bytes. */
+    /** Returns the whole mapping, in the XDP program's byte order. */
     ByteBuffer bytes() {
         return new Pointer(address).getByteBuffer(0, length).order(ByteOrder.LITTLE_ENDIAN);
     }

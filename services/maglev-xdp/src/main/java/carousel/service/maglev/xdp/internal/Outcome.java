@@ -4,7 +4,7 @@ import carousel.api.maglev.DropReason;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What becomes of packets that the program does not send, in the order of {@code enum outcome}. */
+/** The outcomes for packets that the XDP program does not forward, in the order of {@code enum outcome}. */
 enum Outcome {
     DROP_BAD_VERSION(DropReason.BAD_VERSION),
     DROP_TRUNCATED(DropReason.TRUNCATED),
@@ -23,7 +23,7 @@ enum Outcome {
     UP_NO_NEIGHBOUR(null),
     UP_NO_ROUTE(null);
 
-    /** By their numbers in the program. */
+    /** Indexed by the numbers that the XDP program uses. */
     static final List<Outcome> ALL = List.of(values());
 
     private final @Nullable DropReason reason;
@@ -32,7 +32,7 @@ enum Outcome {
         this.reason = reason;
     }
 
-    /** Null when the next plane decides. */
+    /** Returns the drop reason, or null if the packet is passed to the next plane. */
     @Nullable
     DropReason reason() {
         return reason;

@@ -6,12 +6,12 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The folder of a BPF file system where links and maps outlive the process. */
+/** Manages the directory in a BPF file system in which links and maps are pinned so that they outlive the process. */
 final class Pins {
-    /** Where systemd mounts it. */
+    /** The mount point that systemd uses. */
     static final Path FILE_SYSTEM = Path.of("/sys/fs/bpf");
 
-    /** Of the lasting maps in layout.h. Maps of another one are not taken over, links are. */
+    /** The version of the persistent maps in layout.h. Maps of another version are not reused, but links are. */
     static final int LAYOUT = 1;
 
     private static final String MAPS_PREFIX = "maps-";
@@ -20,14 +20,14 @@ final class Pins {
     private Pins() {}
 
     /**
-     * The folder of a plane, by its device's name and its network namespace: always one of its own, since it is removed with all that is in it, and nodes
-     * in containers may share the file system.
+     * Returns a plane's directory, named after its device and network namespace. It must be unique, because it is
+     * removed with all its contents and nodes in containers may share the file system.
      */
     static Path folder(Path fileSystem, String device) {
         return fileSystem.resolve("carousel-" + device.replaceAll("[^A-Za-z0-9_-]", "_") + network());
     }
 
-    /** The namespace's number, which stays as long as its interfaces. */
+    /** Returns a suffix with the namespace's number, which is stable for as long as its interfaces exist. */
     private static String network() {
         try {
             return "-" + Files.readSymbolicLink(NETWORK).toString().replaceAll("[^0-9]", "");
@@ -36,7 +36,7 @@ final class Pins {
         }
     }
 
-    /** Makes the folder for the maps, and takes away those of other layouts. */
+    /** Creates the directory for the maps and removes those of other layout versions. */
     static Path maps(Path fileSystem, Path folder) throws IOException {
         if (!Files.isDirectory(fileSystem)
                 || !Files.getFileStore(fileSystem).type().equals("bpf")) {
@@ -54,14 +54,14 @@ final class Pins {
         return maps;
     }
 
-    /** Removes a folder and what is in it, if it is there; a program that nobody holds any more ends. */
+    /** Removes a directory recursively, if it exists. The kernel unloads a program that is no longer referenced. */
     static void remove(Path folder) throws IOException {
         if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
             for (Path file : list(folder)) {
                 remove(file);
             }
         }
-        if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) { // no user but root can look into the file system
+        if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) { // only root can look into the file system
             Files.delete(folder);
         }
     }

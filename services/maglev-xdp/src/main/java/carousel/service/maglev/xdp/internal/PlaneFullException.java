@@ -2,7 +2,7 @@ package carousel.service.maglev.xdp.internal;
 
 import java.io.IOException;
 
-/** A state is larger than what the program can hold. */
+/** Thrown if a state exceeds the capacity of the XDP program. */
 final class PlaneFullException extends IOException {
     private static final long serialVersionUID = 1;
 

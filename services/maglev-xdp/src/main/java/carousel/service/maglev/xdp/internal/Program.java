@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Program implements AutoCloseable {
     private static final String CONNECTIONS = "connections";
 
-    /** Maps that outlive a program: the next one goes on with them. */
+    /** The maps that outlive a program and are reused by the next one. */
     private static final List<String> LASTING =
             List.of("backends", "ways", CONNECTIONS, "service_counters", "counter_owners", "outcomes");
 
@@ -26,7 +26,7 @@ final class Program implements AutoCloseable {
     private static final int SLOTS_IN_ROW = 4;
     private static final int ARRAY = 2;
 
-    /** As much of struct bpf_map_info as is asked for. */
+    /** The length of the part of struct bpf_map_info that is requested. */
     private static final int INFO_BYTES = 24;
 
     private static final int ENTRIES_IN_INFO = 16;
@@ -37,12 +37,12 @@ final class Program implements AutoCloseable {
     private final List<Mapping> mappings = new ArrayList<>();
 
     /**
-     * Loads it.
+     * Loads the program.
      *
-     * @param buckets of the connection table
-     * @param slots room for the tables of all pools
-     * @param pins a folder where the lasting maps are, or are put; null when they end with this process
-     * @param before another program of this process whose lasting maps are taken, unless they are pinned
+     * @param buckets the number of buckets in the connection table
+     * @param slots the capacity for the lookup tables of all pools
+     * @param pins the directory in which the persistent maps are pinned; null if they end with this process
+     * @param before an earlier program of this process, whose persistent maps are reused if {@code pins} is null
      */
     Program(int buckets, int slots, @Nullable Path pins, @Nullable Program before) throws SystemCallException {
         this.buckets = buckets;
@@ -74,7 +74,10 @@ final class Program implements AutoCloseable {
         }
     }
 
-    /** Takes away a pinned connection table of another size, which no program can go on with. The Maglev tables lead nearly all flows where they were. */
+    /**
+     * Removes a pinned connection table of a different size, which the program cannot reuse. The Maglev tables still
+     * send nearly all flows to their previous backends.
+     */
     static void dropOtherSize(Path pins, int buckets) throws IOException {
         Path pin = pins.resolve(CONNECTIONS);
         int map = LibBpf.bpf_obj_get(pin.toString());
@@ -104,25 +107,25 @@ final class Program implements AutoCloseable {
         return LibBpf.check(LibBpf.bpf_object__find_map_by_name(object, map));
     }
 
-    /** The descriptor of a map. */
+    /** Returns the descriptor of a map. */
     int map(String name) throws SystemCallException {
         return LibBpf.check(LibBpf.bpf_map__fd(find(name)));
     }
 
-    /** The memory of a map, shared with the kernel. It must not be touched behind {@link #close}. */
+    /** Returns the memory of a map, shared with the kernel. It must not be accessed after {@link #close}. */
     ByteBuffer memory(String map, long bytes) throws SystemCallException {
         Mapping mapping = new Mapping(map(map), bytes);
         mappings.add(mapping);
         return mapping.bytes();
     }
 
-    /** The descriptor of a program: {@code maglev} or {@code trace}. */
+    /** Returns the descriptor of the program {@code maglev} or {@code trace}. */
     int entry(String name) throws SystemCallException {
         return LibBpf.check(
                 LibBpf.bpf_program__fd(LibBpf.check(LibBpf.bpf_object__find_program_by_name(object, name))));
     }
 
-    /** Writes an epoch that no packet sees yet, and answers its descriptor, for {@link #exchangeEpoch}. */
+    /** Writes an epoch that packets do not see yet, and returns its descriptor for {@link #exchangeEpoch}. */
     static int prepareEpoch(Epoch next) throws IOException {
         Memory options = Structs.options(32);
         options.setInt(28, MMAPABLE);
@@ -136,12 +139,12 @@ final class Program implements AutoCloseable {
         }
     }
 
-    /** Replaces the epoch; when this returns, no packet is decided by the one before. */
+    /** Replaces the epoch. When this returns, no packet uses the previous one. */
     void exchangeEpoch(int next) throws SystemCallException {
         try {
             put("epochs", 0, Structs.of(next));
         } finally {
-            LibC.close(next); // the program holds it
+            LibC.close(next); // the outer map holds a reference
         }
     }
 
@@ -160,7 +163,7 @@ final class Program implements AutoCloseable {
         return value;
     }
 
-    /** 64-bit counters at the beginning of a row, summed over the processors. */
+    /** Returns the 64-bit counters at the start of a per-CPU row, summed over all CPUs. */
     long[] sums(String map, int key, int rowBytes, int counters) throws SystemCallException {
         int processors = LibBpf.libbpf_num_possible_cpus();
         Memory values = get(map, key, processors * rowBytes);
@@ -173,12 +176,12 @@ final class Program implements AutoCloseable {
         return sums;
     }
 
-    /** Sets a row of all processors to 0. */
+    /** Zeroes a per-CPU row on all CPUs. */
     void clear(String map, int key, int rowBytes) throws SystemCallException {
         put(map, key, Structs.zeroed((long) LibBpf.libbpf_num_possible_cpus() * rowBytes));
     }
 
-    /** Lets go. What is attached goes on. */
+    /** Releases the program. If it is attached, it continues to run. */
     @Override
     public void close() {
         mappings.forEach(Mapping::close);

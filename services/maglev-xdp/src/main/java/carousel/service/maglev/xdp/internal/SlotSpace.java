@@ -8,18 +8,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The map {@code slots}: the tables of all pools. A table that has changed gets another place, since packets may still be looked up in the one before;
- * all others stay where they are.
+ * Allocates space in the BPF map {@code slots}, which holds the lookup tables of all pools. A changed table is written
+ * to a new location, because packets may still use the old one. Unchanged tables do not move.
  */
 final class SlotSpace {
-    /** Where no table fits. */
+    /** Returned if a table does not fit. */
     static final int NOWHERE = -1;
 
     private final ByteBuffer slots;
     private final int capacity;
     private Map<String, Placed> current = new HashMap<>();
 
-    /** @param rows of the pool's backends */
+    /** A table at its location. {@code rows} holds the rows of the pool's backends. */
     private record Placed(LookupTable table, List<Integer> rows, int first) {
         boolean holds(LookupTable other, List<Integer> otherRows) {
             return table == other && rows.equals(otherRows);
@@ -31,11 +31,11 @@ final class SlotSpace {
         this.capacity = capacity;
     }
 
-    /** The places of a next state; those of the present one stay as they are until {@link #commit}. */
+    /** The allocations for a new state. Those of the current state stay reserved until {@link #commit}. */
     final class Change {
         private final Map<String, Placed> next = new HashMap<>();
 
-        /** The first slot of a pool's table, {@link #NOWHERE} when there is no room. */
+        /** Places a pool's table and returns its first slot, or {@link #NOWHERE} if it does not fit. */
         int place(String pool, LookupTable table, List<Integer> rows) {
             if (table.size() == 0) {
                 return 0;
@@ -71,7 +71,7 @@ final class SlotSpace {
             return capacity - first >= wanted ? first : NOWHERE;
         }
 
-        /** No packet is looked up in the state before any more. */
+        /** Frees the previous state's space. Call when no packet uses that state any more. */
         void commit() {
             current = next;
         }

@@ -3,7 +3,9 @@ package carousel.service.maglev.xdp.internal;
 import com.sun.jna.Memory;
 import java.nio.charset.StandardCharsets;
 
-/** Memory for native calls. What a structure points to has to be kept reachable until the call is over. */
+/**
+ * Allocates memory for native calls. Memory that a structure points to must be kept reachable until the call returns.
+ */
 final class Structs {
     private Structs() {}
 
@@ -13,7 +15,7 @@ final class Structs {
         return memory;
     }
 
-    /** Options of libbpf, which begin with their own size. */
+    /** Allocates a libbpf options structure, which starts with its own size. */
     static Memory options(int bytes) {
         Memory options = zeroed(bytes);
         options.setLong(0, bytes);

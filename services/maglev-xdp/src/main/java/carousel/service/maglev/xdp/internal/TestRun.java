@@ -5,13 +5,13 @@ import com.sun.jna.Memory;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 
-/** Hands a frame to a program, without a network interface: {@code BPF_PROG_TEST_RUN}. */
+/** Runs a program on a frame without a network interface, using {@code BPF_PROG_TEST_RUN}. */
 final class TestRun {
     static final int DROP = 1;
     static final int PASS = 2;
     static final int TX = 3;
 
-    /** Longest frame that the kernel takes here, with room for what is put in front. */
+    /** The longest frame that the kernel accepts for a test run, allowing for added headers. */
     static final int MAX_FRAME_BYTES = 3400;
 
     private static final int OPTIONS_BYTES = 80;
@@ -20,10 +20,10 @@ final class TestRun {
     private TestRun() {}
 
     /**
-     * What became of a frame.
+     * The result of a test run.
      *
-     * @param action XDP's
-     * @param frame as the program left it
+     * @param action the XDP action
+     * @param frame the frame as the program left it
      */
     record Result(int action, ByteBuffer frame) {}
 
@@ -35,7 +35,7 @@ final class TestRun {
         options.setPointer(16, output);
         options.setInt(24, frame.length);
         options.setInt(28, (int) output.size());
-        options.setInt(60, 1); // once
+        options.setInt(60, 1); // repeat count
         try {
             LibBpf.check(LibBpf.bpf_prog_test_run_opts(program, options));
         } finally {

@@ -6,7 +6,7 @@ import com.sun.jna.Memory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Asks the program {@code trace}, which decides as the other one and remembers and counts nothing. */
+/** Runs the program {@code trace}, which decides like {@code maglev} but stores and counts nothing. */
 final class Tracer {
     private static final int ETHERNET_BYTES = 14;
     private static final int ETHERTYPE = 12;
@@ -16,7 +16,7 @@ final class Tracer {
 
     static Verdict trace(KernelState state, ByteBuffer packet) throws IOException {
         if (packet.remaining() + ETHERNET_BYTES > TestRun.MAX_FRAME_BYTES) {
-            return new Verdict.Passed(); // too long for any way
+            return new Verdict.Passed(); // too long for a test run
         }
         Program program = state.program();
         program.put("traces", 0, Structs.zeroed(TRACE_BYTES));
@@ -36,7 +36,7 @@ final class Tracer {
                 address, member.pool(), member.backend(), trace.getLong(0), trace.getInt(20) != 0, sent);
     }
 
-    /** What is between the Ethernet header and the padding, as long as its own header says. */
+    /** Returns the IP packet in a frame, without Ethernet header and padding. */
     static ByteBuffer packet(ByteBuffer frame) {
         boolean isV6 = (frame.get(ETHERNET_BYTES) & 0xf0) == 0x60;
         int length =
@@ -44,7 +44,7 @@ final class Tracer {
         return frame.slice(ETHERNET_BYTES, length);
     }
 
-    /** The packet behind an Ethernet header of its version of IP. */
+    /** Prepends an Ethernet header that matches the packet's IP version. */
     static byte[] frame(ByteBuffer packet) {
         byte[] frame = new byte[ETHERNET_BYTES + packet.remaining()];
         packet.get(packet.position(), frame, ETHERNET_BYTES, packet.remaining());

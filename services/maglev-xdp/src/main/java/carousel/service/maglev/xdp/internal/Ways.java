@@ -3,7 +3,7 @@ package carousel.service.maglev.xdp.internal;
 import com.sun.jna.Memory;
 import java.io.IOException;
 
-/** The map {@code ways}, for a program that is at no network interface: the kernel's routes lead nowhere from there. */
+/** Fills the next-hop map {@code ways} for an unattached program, for which the kernel's route lookup finds nothing. */
 final class Ways {
     static final int ROW_BYTES = 56;
 
@@ -13,7 +13,7 @@ final class Ways {
     private static final int MTU = 36;
     private static final int MACS = 40;
 
-    /** Where packets of a test run come from. */
+    /** The interface on which the packets of a test run arrive. */
     private static final int LOOPBACK = 1;
 
     private static final int MTU_BYTES = 1500;
@@ -21,7 +21,7 @@ final class Ways {
 
     private Ways() {}
 
-    /** Says that all backends of the state are on the same network as the clients. */
+    /** Marks all backends of the state as reachable on the same network as the clients. */
     static void open(KernelState state) throws IOException {
         int processors = LibBpf.libbpf_num_possible_cpus();
         for (int row : state.members().keySet()) {

@@ -13,13 +13,16 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 
-/** Offers the plane in the kernel. Where the kernel refuses it the plane says why, and the one in user space does it all. */
+/**
+ * Registers the XDP data plane. If the kernel rejects the program, the plane reports why and the user-space plane
+ * handles all packets.
+ */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         immediate = true,
         service = {})
 public final class XdpComponent {
-    /** Before the plane in user space, which has the lowest. */
+    /** Sees packets before the user-space plane, which has the lowest ranking. */
     private static final int RANKING = 100;
 
     private static final long MILLIS_BETWEEN_SWEEPS = 600_000;
@@ -45,7 +48,7 @@ public final class XdpComponent {
                 MILLIS_BETWEEN_SWEEPS);
     }
 
-    /** Takes it back; what is persistent goes on in the kernel. */
+    /** Unregisters the plane. A persistent program continues to forward in the kernel. */
     @Deactivate
     void deactivate() {
         registration.unregister();

@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forwards packets in the kernel, at the network interfaces that the settings name. What it is persistent for goes on without this process; the next
- * one takes it over by the folder's name, while packets flow.
+ * Forwards packets in the kernel, on the configured network interfaces. If the settings are persistent, forwarding
+ * continues after this process exits. The next process finds the pinned objects by their directory name and takes over
+ * without interrupting traffic.
  */
 public final class XdpPlane implements DataPlane, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
@@ -34,20 +35,20 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
     private @Nullable ForwardingSettings settings;
 
     /**
-     * Does nothing before the first state.
+     * Creates a plane that does nothing until the first state is installed.
      *
-     * @param pinFileSystem a BPF file system
+     * @param pinFileSystem the mount point of a BPF file system
      * @param nanoTime the system's monotonic clock
-     * @param processors that packets come in at
+     * @param processors the number of CPUs that receive packets
      */
     public XdpPlane(Path pinFileSystem, LongSupplier nanoTime, int processors) {
         this(pinFileSystem, nanoTime, processors, false);
     }
 
     /**
-     * For networks whose veth interfaces stand for real ones.
+     * Creates a plane for networks in which veth interfaces stand in for physical ones.
      *
-     * @param arePairsReady whether their other ends have NAPI, so that the driver can run the program
+     * @param arePairsReady whether the veth peers have NAPI enabled, so that the program can run in native mode
      */
     public XdpPlane(Path pinFileSystem, LongSupplier nanoTime, int processors, boolean arePairsReady) {
         this.pinFileSystem = pinFileSystem;
@@ -79,7 +80,7 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
         }
     }
 
-    /** Puts the state into the program that runs, if there is one with room for it. */
+    /** Installs the state in the running program. Returns false if a new program is needed. */
     private boolean goOn(ForwardingState state) throws IOException {
         ForwardingSettings before = settings;
         ForwardingSettings wanted = state.settings();
@@ -92,7 +93,7 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
                 || before.connections() != wanted.connections()) {
             return false;
         }
-        links.attach(running.program().entry("maglev"), wanted.interfaces()); // first, since it may fail
+        links.attach(running.program().entry("maglev"), wanted.interfaces()); // first, because it may fail
         try {
             if (!running.install(state)) {
                 return false;
@@ -111,7 +112,7 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
         return one.persistent() == other.persistent() && one.device().equals(other.device());
     }
 
-    /** Puts another program in the place of the one before, which may be another process's. */
+    /** Loads a new program and replaces the previous one, which may belong to an earlier process. */
     private void begin(ForwardingState state) throws IOException {
         load();
         ForwardingSettings wanted = state.settings();
@@ -131,7 +132,7 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
                 throw new IllegalStateException("A new program has room for its first state.");
             }
             if (!isSamePlace) {
-                leave(folder, maps); // another program cannot share an interface with it
+                leave(folder, maps); // two programs cannot share an interface
             }
             links.attach(next.program().entry("maglev"), wanted.interfaces());
         } catch (IOException e) {
@@ -151,7 +152,7 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
         links.keep(wanted.interfaces());
     }
 
-    /** Not before it is needed, and again each time: it may be installed meanwhile. */
+    /** Loads libbpf on demand. A failure is retried on each call, because the library may have been installed since. */
     static void load() throws IOException {
         try {
             LibBpf.load();
@@ -174,10 +175,10 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
     }
 
     /**
-     * Takes the program off and forgets all that it knows, also what a process before has left.
+     * Detaches the program and discards its state, including anything that an earlier process pinned.
      *
-     * @param next the folder that will be used
-     * @param pinned what is in it already for the next program; null for nothing
+     * @param next the directory that will be used from now on
+     * @param pinned the maps already pinned there for the next program; null if there are none
      */
     private void leave(Path next, @Nullable Path pinned) throws IOException {
         Path before = settings == null ? next : folder(settings);
@@ -228,14 +229,14 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
         }
     }
 
-    /** Drops connections that have expired; to be called every ten minutes or so, and less than every half hour. */
+    /** Removes expired connections. Call about every ten minutes, and at least every half hour. */
     public synchronized void sweep() {
         if (kernel != null) {
             kernel.sweep();
         }
     }
 
-    /** Lets go. What is persistent goes on. */
+    /** Releases the program. A persistent program continues to forward. */
     @Override
     public synchronized void close() {
         if (attachments != null) {

@@ -1,4 +1,4 @@
-/** The balancer's data plane in the kernel: drives the XDP program of {@code src/main/bpf} by libbpf. */
+/** The load balancer's in-kernel data plane. It controls the XDP program in {@code src/main/bpf} through libbpf. */
 @NullMarked
 package carousel.service.maglev.xdp.internal;
 
