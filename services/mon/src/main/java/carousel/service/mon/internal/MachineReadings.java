@@ -6,23 +6,23 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What Linux tells of memory and load; read from memory, never from a disk. */
+/** Reads memory use and load from {@code /proc}, without any disk access. */
 final class MachineReadings {
     private static final double PERCENT = 100;
     private static final int LOAD_15_MINUTES = 2;
 
     private final Path proc;
 
-    /** @param proc the folder {@code /proc} */
+    /** Reads from {@code proc}, the mount point of the proc file system. */
     MachineReadings(Path proc) {
         this.proc = proc;
     }
 
     /**
-     * Memory and swap that are neither free nor a cache of files, in whole percent: what a daemon has from libstatgrab, to which
-     * buffers and the kernel's own caches are in use.
+     * Returns the share of memory and swap that is neither free nor page cache, in whole percent. As in Corosync, which
+     * uses libstatgrab, buffers and kernel caches count as used.
      *
-     * @throws IOException when the system does not tell
+     * @throws IOException if the values cannot be read
      */
     double memoryUsedPercent() throws IOException {
         Map<String, Long> kibibytes = new HashMap<>();
@@ -50,9 +50,9 @@ final class MachineReadings {
     }
 
     /**
-     * The mean number of processes that run or wait, over 15 minutes.
+     * Returns the 15-minute load average.
      *
-     * @throws IOException when the system does not tell
+     * @throws IOException if the value cannot be read
      */
     double load15Minutes() throws IOException {
         String text = Files.readString(proc.resolve("loadavg"));

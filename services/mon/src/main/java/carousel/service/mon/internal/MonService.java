@@ -12,13 +12,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Service 6: supervises the machine's memory and load. */
+/** Service 6: monitors the machine's memory use and load. */
 final class MonService extends MachineService {
     private static final int SERVICE_ID = 6;
 
     private final MachineReadings machine;
 
-    /** On the loop, as is the next: empty while there is no map or no node. */
+    /** Empty while there is no map or no node. This field and the next are confined to the loop. */
     private List<Resource> resources = List.of();
 
     private @Nullable CmapTrack track;

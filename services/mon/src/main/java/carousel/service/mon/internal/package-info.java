@@ -1,4 +1,4 @@
-/** Supervision of the machine: memory, load and the watchdog. */
+/** Monitoring of the machine: memory, load and the watchdog. */
 @NullMarked
 package carousel.service.mon.internal;
 
