@@ -1,10 +1,10 @@
 package carousel.service.notify.internal;
 
 /**
- * Who tells of an event.
+ * The node that reports an event.
  *
- * @param name the machine's
- * @param id the node's
+ * @param name the host name
+ * @param id the node id
  */
 record LocalNode(String name, int id) {
     @Override

@@ -1,4 +1,4 @@
-/** Tells people and programs outside what happens in the cluster. */
+/** Notifies administrators and external programs of cluster events. */
 @NullMarked
 package carousel.service.notify.internal;
 
