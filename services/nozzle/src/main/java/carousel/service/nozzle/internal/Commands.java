@@ -3,13 +3,13 @@ package carousel.service.nozzle.internal;
 import java.io.IOException;
 import java.util.List;
 
-/** Runs programs of the machine, and waits for them. */
+/** Runs external commands and waits for them to exit. */
 @FunctionalInterface
 interface Commands {
     /**
-     * Runs one.
+     * Runs a command.
      *
-     * @throws IOException with what it said when it did not end with 0
+     * @throws IOException with the command's output if its exit status is not 0
      */
     void run(List<String> command) throws IOException;
 }

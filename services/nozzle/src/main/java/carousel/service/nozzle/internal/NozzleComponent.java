@@ -14,7 +14,7 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 
-/** Gives the engine its service. */
+/** Registers the nozzle service with the engine. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         immediate = true,
@@ -30,14 +30,13 @@ public final class NozzleComponent {
     });
     private final ServiceRegistration<ClusterService> registration;
 
-    /** Called by DS. */
     @Activate
     public NozzleComponent(BundleContext bundle, @Reference VirtualInterfaces interfaces) {
         registration = bundle.registerService(
                 ClusterService.class, new NozzleService(interfaces, new MachineCommands(), worker), null);
     }
 
-    /** Called by DS: the interface is gone when this returns. */
+    /** Unregisters the service and waits up to 30 seconds for the interface to be removed. */
     @Deactivate
     void deactivate() throws InterruptedException {
         registration.unregister();
