@@ -9,20 +9,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Where the satellites of one section listen. */
+/** The addresses on which the satellites of one configuration section listen. */
 sealed interface AddressRule {
-    /** How many they are when the section does not say. */
+    /** Returns the default number of satellites in the section. */
     int usualCount();
 
     int highestCount();
 
-    /** Of one of them, counted from 0; unresolved when it has a name. */
+    /** Returns the address of the satellite with this index, from 0. A host name is left unresolved. */
     InetSocketAddress address(int index, int port);
 
     /**
-     * Reads the key {@code address}.
+     * Parses the key {@code address}.
      *
-     * @throws IllegalArgumentException when it is missing or of no use, with a sentence
+     * @throws IllegalArgumentException with a message for the user if the key is missing or invalid
      */
     static AddressRule of(@Nullable String text) {
         AddressRule rule = text == null ? null : Numbers.of(text);
@@ -36,11 +36,11 @@ sealed interface AddressRule {
         return rule;
     }
 
-    /** Consecutive addresses: from one on, or the hosts of a network. */
+    /** Consecutive IP addresses: from a start address, or the hosts of a network. */
     record Numbers(BigInteger first, int bytes, int usualCount, int highestCount) implements AddressRule {
         private static final Pattern FORM = Pattern.compile("([^/]+)(?:/(\\d{1,3}))?");
 
-        /** There are no more node ids than that. */
+        /** A larger network would have more hosts than there are node ids. */
         private static final int MOST_HOST_BITS = 16;
 
         private static @Nullable Numbers of(String text) {
@@ -75,15 +75,15 @@ sealed interface AddressRule {
             try {
                 return new InetSocketAddress(InetAddress.getByAddress(address), port);
             } catch (UnknownHostException e) {
-                throw new AssertionError(e); // it has the length of the first
+                throw new AssertionError(e); // the length is that of a parsed address
             }
         }
     }
 
     /**
-     * A host, or hosts with a number in their names.
+     * One host name, or a range of numbered host names.
      *
-     * @param first the first number as it is written, which may begin with zeros; empty without one
+     * @param first the first number as written, including any leading zeros; empty for a single host
      */
     record Names(String before, String first, String behind, int usualCount) implements AddressRule {
         private static final Pattern FORM =

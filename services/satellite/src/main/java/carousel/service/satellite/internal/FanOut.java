@@ -18,24 +18,27 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries what the ring says to satellites: a message becomes bytes once, however many get it, and what a turn of the loop brings leaves together. On the loop
- * only.
+ * Sends the ring's messages and changes to satellites. A message is encoded once for all receivers, and the frames of
+ * one loop iteration are flushed together. Use only on the loop.
  */
 final class FanOut implements RelayListener {
-    /** Satellites that are sent to in one turn of the loop: the token does not wait for hundreds of system calls. */
+    /** The most satellites flushed per loop iteration, so that the token does not wait for hundreds of system calls. */
     private static final int FLUSHED_AT_ONCE = 48;
 
-    /** Time from one such turn to the next, for each further satellite in it. Without a rest, a trickle of messages would take a whole processor. */
+    /**
+     * The delay before the next flush, for each satellite after the first. Without it, a trickle of messages would use
+     * a whole CPU.
+     */
     private static final long FLUSH_NANOS = 85_000;
 
-    /** Frames in a row for the same satellites, with the connections that these had at the first. */
+    /** Consecutive frames for the same satellites, with the connections that they had when the batch began. */
     private record Batch(List<Integer> satellites, List<Connection> receivers, ByteBuf frames) {
         boolean isFull() {
             return frames.readableBytes() >= LinkChannel.RECORD_BYTES;
         }
 
         boolean isFor(List<Integer> others) {
-            return satellites.equals(others); // mostly the same list, which takes no time
+            return satellites.equals(others); // usually the same instance, which is fast
         }
     }
 
@@ -47,9 +50,9 @@ final class FanOut implements RelayListener {
     private boolean flushScheduled;
 
     /**
-     * Ready.
+     * Creates the fan-out.
      *
-     * @param connections by satellite, live
+     * @param connections a live view of the connections by satellite id
      */
     FanOut(EventLoop loop, Map<Integer, Connection> connections) {
         this.loop = loop;
@@ -59,7 +62,7 @@ final class FanOut implements RelayListener {
 
     @Override
     public void ringChanging(List<Integer> satellites, List<Integer> transitional, List<Integer> members, RingId ring) {
-        writeBatch(); // this is the first frame of a new connection, which a batch does not know
+        writeBatch(); // a new connection starts with this frame, and an open batch does not include it
         tell(satellites, new Frame.Ring(transitional, members, ring));
     }
 

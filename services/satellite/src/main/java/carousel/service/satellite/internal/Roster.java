@@ -15,36 +15,43 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is whose parent. Every parent keeps one, changes it by the same messages in the same order, and so comes to the same conclusion without asking: a satellite
- * that nobody has goes to the parent it prefers, else to the one with the fewest. An orphan goes to its heir, who has a connection ready, as far as that keeps the
- * shares even.
+ * Assigns satellites to parents. Every parent keeps a roster and applies the same messages in the same order, so all
+ * reach the same result without negotiation. An unassigned satellite goes to a preferred parent, or else to the parent
+ * with the fewest satellites. An orphan, whose parent has left, goes to its heir (the parent with a standby connection
+ * to it) as long as the load stays even.
  */
 final class Roster {
     private SortedMap<Integer, Satellite> satellites;
     private final SortedSet<Integer> parents = new TreeSet<>();
-    /** Parents that have said what they have, since one came last. */
+    /** The parents that have reported their state since the last parent joined. */
     private final Set<Integer> known = new HashSet<>();
 
     private final Set<Integer> draining = new HashSet<>();
-    /** Who says that he has a satellite, the last one at the end: old words of one parent must not take it from another. */
+    /**
+     * The parents that claim each satellite, latest last. A stale message from one parent must not undo another's
+     * claim.
+     */
     private final Map<Integer, List<Integer>> claims = new HashMap<>();
-    /** Satellite to parent: the last who said so. */
+    /** The parent with the latest claim, by satellite. */
     private final TreeMap<Integer, Integer> holders = new TreeMap<>();
-    /** Satellites that nobody has, and who is to call them. Forgotten whenever a parent says what it has: from there on all agree, whatever they knew before. */
+    /**
+     * The parent that is to connect to each unassigned satellite. Cleared whenever a parent reports its state, so that
+     * all rosters agree from then on, whatever they held before.
+     */
     private final TreeMap<Integer, Integer> callers = new TreeMap<>();
-    /** Satellites whose parent has just gone. Forgotten like the callers. */
+    /** The satellites whose parent has just left. Cleared together with {@code callers}. */
     private final SortedSet<Integer> orphans = new TreeSet<>();
 
-    /** Where a satellite is to go, because somebody said so. */
+    /** The requested parent of each satellite that is being moved. */
     private final Map<Integer, Integer> wanted = new HashMap<>();
-    /** Parents that did not reach a satellite. Forgotten like the callers. */
+    /** The parents that failed to reach each satellite. Cleared together with {@code callers}. */
     private final Map<Integer, Set<Integer>> unable = new HashMap<>();
 
     Roster(SortedMap<Integer, Satellite> satellites) {
         this.satellites = satellites;
     }
 
-    /** The configuration names others; {@link #state} has to follow. */
+    /** Replaces the configured satellites. A call of {@link #state} must follow. */
     void configure(SortedMap<Integer, Satellite> newSatellites) {
         satellites = newSatellites;
     }
@@ -53,20 +60,20 @@ final class Roster {
         return satellites;
     }
 
-    /** A satellite by its id, null when the configuration has none. */
+    /** Returns the satellite with this id, or null if it is not configured. */
     @Nullable
     Satellite satellite(int nodeId) {
         return satellites.get(nodeId);
     }
 
     /**
-     * These nodes are parents now; what others had is free.
+     * Sets the current parents and frees the satellites of those that left.
      *
-     * @param isSomebodyNew whether one came: then each says what it has
+     * @param isSomebodyNew whether a parent has joined, in which case every parent reports its state again
      */
     void parents(Collection<Integer> present, boolean isSomebodyNew) {
         if (!parents.equals(new TreeSet<>(present))) {
-            unable.clear(); // another network, perhaps
+            unable.clear(); // the network may have changed
         }
         parents.clear();
         parents.addAll(present);
@@ -90,7 +97,7 @@ final class Roster {
         wanted.values().retainAll(parents);
     }
 
-    /** All that a parent has. */
+    /** Replaces everything known about a parent with its reported state. */
     void state(int parent, boolean isDraining, Collection<Integer> held) {
         known.add(parent);
         callers.clear();
@@ -101,7 +108,7 @@ final class Roster {
         drain(parent, isDraining);
     }
 
-    /** A parent gets no satellites from now on, or gets some again. */
+    /** Sets whether a parent is draining. A draining parent is assigned no satellites. */
     void drain(int parent, boolean isDraining) {
         if (isDraining) {
             draining.add(parent);
@@ -119,9 +126,9 @@ final class Roster {
     }
 
     /**
-     * A parent has a satellite no more.
+     * Records that a parent has released a satellite.
      *
-     * @param next who is to have it, 0 for whoever it may be
+     * @param next the requested new parent; 0 for any
      */
     void released(int parent, int satellite, int next) {
         unclaim(parent, satellite);
@@ -162,27 +169,29 @@ final class Roster {
         return parents.contains(node);
     }
 
-    /** Whether a parent has said what it has. */
+    /** Returns whether the parent has reported its state. */
     boolean isKnown(int parent) {
         return known.contains(parent);
     }
 
-    /** Whether all parents have said what they have; until then nobody calls or lets go of anybody. */
+    /**
+     * Returns whether all parents have reported their state. Until then no parent connects to or releases a satellite.
+     */
     boolean isComplete() {
         return !parents.isEmpty() && known.containsAll(parents);
     }
 
-    /** A satellite's parent, 0 without one. */
+    /** Returns the satellite's parent, or 0 if it has none. */
     int holder(int satellite) {
         return holders.getOrDefault(satellite, 0);
     }
 
-    /** The parent of each satellite that has one. */
+    /** Returns the parent of each satellite that has one. */
     SortedMap<Integer, Integer> holders() {
         return new TreeMap<>(holders);
     }
 
-    /** Satellites that this parent has, or is to have: nobody else will try. */
+    /** Returns the satellites that this parent holds or is to connect to. No other parent tries to take them. */
     SortedSet<Integer> of(int parent) {
         if (isComplete()) {
             chooseCallers();
@@ -221,7 +230,7 @@ final class Roster {
         return !holders.containsKey(satellite) && !callers.containsKey(satellite);
     }
 
-    /** Satellites of others that this parent is the heir of. */
+    /** Returns the satellites of other parents for which this parent is the heir. */
     SortedSet<Satellite> inheritance(int parent) {
         SortedSet<Satellite> inherited = new TreeSet<>();
         for (Satellite satellite : satellites.values()) {
@@ -232,7 +241,10 @@ final class Roster {
         return inherited;
     }
 
-    /** The parent with the highest lot but the satellite's own, 0 without one. It stays the same when any other parent goes. */
+    /**
+     * Returns the heir: the non-draining parent with the highest lot, other than the current parent; 0 if there is
+     * none. The heir does not change when any other parent leaves.
+     */
     private int heir(Satellite satellite) {
         int holder = holder(satellite.nodeId());
         int heir = 0;
@@ -247,7 +259,7 @@ final class Roster {
         return heir;
     }
 
-    /** Satellites that each parent has or is to call. */
+    /** Returns the number of satellites that each parent holds or is to connect to. */
     private Map<Integer, Integer> load() {
         Map<Integer, Integer> load = new HashMap<>();
         holders.values().forEach(holder -> load.merge(holder, 1, Integer::sum));
@@ -264,7 +276,7 @@ final class Roster {
         List<Integer> candidates = parents.stream()
                 .filter(parent -> !draining.contains(parent) && !failed.contains(parent))
                 .toList();
-        if (candidates.isEmpty()) { // better one that may fail again than none
+        if (candidates.isEmpty()) { // retrying a parent that failed is better than having none
             candidates = parents.stream()
                     .filter(parent -> !draining.contains(parent) || draining.containsAll(parents))
                     .toList();
@@ -280,7 +292,10 @@ final class Roster {
                 .thenComparingInt(parent -> parent);
     }
 
-    /** The fewest moves by which no parent has two more than another, satellite to parent. Who prefers some parents stays. */
+    /**
+     * Returns the fewest moves, as the new parent by satellite, that bring the parents' loads within one of each other.
+     * Satellites with preferred parents are not moved.
+     */
     SortedMap<Integer, Integer> spread() {
         List<Integer> takers =
                 parents.stream().filter(parent -> !draining.contains(parent)).toList();

@@ -6,28 +6,29 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * What parents tell each other, big endian: kind (u8), an argument (i32), ids of satellites (i32 each).
+ * A message between parents. The format is big endian: kind (u8), argument (i32), satellite ids (i32 each).
  *
- * @param argument of {@link Kind#STATE} 1 when the parent gives its satellites away, of {@link Kind#RELEASED} who is to have them, 0 for anybody
+ * @param argument for {@link Kind#STATE}, 1 if the sender is draining; for {@link Kind#RELEASED}, the new parent, or 0
+ *     for any
  */
 record RosterMessage(Kind kind, int argument, List<Integer> satellites) {
-    /** What it tells of the satellites. */
+    /** The meaning of a message. */
     enum Kind {
-        /** The sender has these and no others. */
+        /** The sender holds exactly these satellites. */
         STATE(0),
-        /** It has these besides. */
+        /** The sender now also holds these satellites. */
         HELD(1),
-        /** It has these no more. */
+        /** The sender no longer holds these satellites. */
         RELEASED(2),
-        /** It does not reach these. */
+        /** The sender cannot reach these satellites. */
         UNABLE(3),
-        /** Whoever has these shall give them to another parent, the argument. */
+        /** Asks the holders of these satellites to hand them to the parent in the argument. */
         MOVE(4),
-        /** A parent, the argument, shall give its satellites away and take none. */
+        /** Asks the parent in the argument to hand over its satellites and accept no more. */
         DRAIN(5),
-        /** A parent, the argument, may have satellites again. */
+        /** Lets the parent in the argument accept satellites again. */
         RESUME(6),
-        /** Whoever has more than others shall give them some. */
+        /** Asks all parents to even out their numbers of satellites. */
         SPREAD(7);
 
         private final int number;
@@ -52,7 +53,7 @@ record RosterMessage(Kind kind, int argument, List<Integer> satellites) {
         return new RosterMessage(kind, argument, List.copyOf(satellites));
     }
 
-    /** The same of one more satellite. */
+    /** Returns this message with one more satellite. */
     RosterMessage and(int satellite) {
         List<Integer> more = new ArrayList<>(satellites);
         more.add(satellite);
@@ -67,9 +68,9 @@ record RosterMessage(Kind kind, int argument, List<Integer> satellites) {
     }
 
     /**
-     * Reads a message, whoever wrote it.
+     * Parses a message, which may come from any sender.
      *
-     * @throws IllegalArgumentException when it is none
+     * @throws IllegalArgumentException if the message is malformed
      */
     static RosterMessage read(ByteBuffer message) {
         ByteBuffer bytes = message.duplicate();

@@ -12,7 +12,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 
-/** {@code carousel:satellites}. */
+/** The shell command {@code carousel:satellites}. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = SatellitesCommand.class,
@@ -24,13 +24,14 @@ public final class SatellitesCommand {
 
     private final SatelliteComponent component;
 
-    /** Called by DS. */
     @Activate
     public SatellitesCommand(@Reference SatelliteComponent component) {
         this.component = component;
     }
 
-    /** Each satellite with its parent; or moves one, all of a parent, or as many as it takes for all parents to have the same. */
+    /**
+     * Lists the satellites with their parents or the standby connections, or requests a move, drain, resume or spread.
+     */
     public String satellites(String... words) throws InterruptedException {
         if (words.length == 0) {
             return ask(SatellitesCommand::list);
@@ -61,7 +62,7 @@ public final class SatellitesCommand {
                 return RosterMessage.of(Kind.SPREAD, 0, List.of());
             }
         } catch (NumberFormatException e) {
-            // told below
+            // reported as a usage error below
         }
         throw new IllegalArgumentException(USAGE);
     }

@@ -9,25 +9,28 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Connections to the satellites that this node would inherit: hundreds of handshakes take seconds, so they are done before a parent dies. On the loop only. */
+/**
+ * Keeps standby connections to the satellites that this node would inherit. Hundreds of handshakes take seconds, so
+ * they are done before a parent fails. Use only on the loop.
+ */
 final class Standbys {
-    /** Handshakes that run at once, and begin with one poll. */
+    /** The maximum number of concurrent handshakes, and so of handshakes started by one poll. */
     private static final int MOST_CALLS = 16;
 
-    /** Polls after which a satellite is called again whose connection ended. */
+    /** The number of polls to wait before reconnecting to a satellite whose connection ended. */
     private static final int RESTING_POLLS = 10;
 
     private final Function<Satellite, Connection> maker;
     private final Map<Integer, Connection> connections = new TreeMap<>();
 
-    /** Polls that are left of a satellite's rest. */
+    /** The remaining backoff of each satellite, in polls. */
     private final Map<Integer, Integer> resting = new HashMap<>();
 
     Standbys(Function<Satellite, Connection> maker) {
         this.maker = maker;
     }
 
-    /** Calls some more of these satellites, and lets go of all others. */
+    /** Connects to more of the wanted satellites, and closes the connections to all others. */
     void poll(Set<Satellite> wanted, Dialler dialler) {
         keepOnly(wanted);
         resting.replaceAll((id, polls) -> polls - 1);
@@ -54,13 +57,13 @@ final class Standbys {
         }
     }
 
-    /** How many have their handshake behind them. */
+    /** Returns the number of connections that have completed their handshake. */
     int ready() {
         return (int)
                 connections.values().stream().filter(Connection::isStandingBy).count();
     }
 
-    /** The connection to a satellite, which is the caller's from now on; null without one. */
+    /** Removes the connection to a satellite and passes its ownership to the caller. Returns null if there is none. */
     @Nullable
     Connection take(int satellite) {
         return connections.remove(satellite);

@@ -1,4 +1,4 @@
-/** The parent of satellites: connects to them, and speaks for them in the ring. */
+/** The parent side of satellites: connects to them and represents them in the ring. */
 @NullMarked
 package carousel.service.satellite.internal;
 
