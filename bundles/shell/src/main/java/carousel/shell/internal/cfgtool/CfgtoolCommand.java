@@ -14,7 +14,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** {@code carousel:cfgtool}. */
+/** The shell command {@code carousel:cfgtool}. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = CfgtoolCommand.class,
@@ -26,7 +26,7 @@ public final class CfgtoolCommand {
             policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Cfg cfg;
 
-    /** The command. */
+    /** Runs the command. */
     @Descriptor(Usage.CFGTOOL)
     public void cfgtool(@Descriptor("options") String[] arguments) throws CommandFailure, InterruptedException {
         CfgtoolOptions options = CfgtoolOptions.parse(List.of(arguments));

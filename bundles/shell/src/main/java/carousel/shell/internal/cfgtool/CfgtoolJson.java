@@ -7,7 +7,7 @@ import carousel.api.config.ConfigurationProblem;
 import carousel.text.Json.JsonObject;
 import java.util.List;
 
-/** What cfgtool tells, for programs. */
+/** Formats the output of cfgtool as JSON. */
 final class CfgtoolJson {
     private CfgtoolJson() {}
 
@@ -15,7 +15,7 @@ final class CfgtoolJson {
         return new JsonObject().withNode("node_id", Cfgtool.localId(states)).with("transport", "knet");
     }
 
-    /** This node's links, each with the nodes on it. */
+    /** Returns this node's links, each with the status of every node on it. */
     static JsonObject links(List<NodeState> states) {
         List<JsonObject> links = states.stream()
                 .filter(NodeState::local)
@@ -35,7 +35,7 @@ final class CfgtoolJson {
         return head(states).with("links", links);
     }
 
-    /** The other nodes, each with its links, those that are switched off too. */
+    /** Returns the other nodes with their links, including disabled links. */
     static JsonObject nodes(List<NodeState> states) {
         List<JsonObject> nodes = states.stream()
                 .filter(node -> !node.local())
@@ -60,7 +60,7 @@ final class CfgtoolJson {
                 .with("mtu_bytes", link.mtuBytes());
     }
 
-    /** What came of a reload. */
+    /** Returns the result of a reload. */
     static JsonObject reload(ReloadResult result) {
         return new JsonObject()
                 .with("applied", result.isApplied())

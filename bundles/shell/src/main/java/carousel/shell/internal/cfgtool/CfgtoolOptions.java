@@ -6,16 +6,16 @@ import carousel.shell.internal.command.Getopt.LongOption;
 import java.util.List;
 
 /**
- * What corosync-cfgtool(8) is asked to do; of several actions the last counts.
+ * The parsed options of corosync-cfgtool(8). If several actions are given, the last one wins.
  *
- * @param action what to do
+ * @param action the action to run
  * @param brief {@code -b}
  * @param force {@code --force}
  * @param json {@code --json}
- * @param nodeId of {@code -k} and {@code -a}, else 0
+ * @param nodeId the argument of {@code -k} or {@code -a}; otherwise 0
  */
 record CfgtoolOptions(Action action, boolean brief, boolean force, boolean json, int nodeId) {
-    private static final char FORCE = 'f'; // these two have no letter of their own
+    private static final char FORCE = 'f'; // this option and the next have no short form
     private static final char JSON = 'j';
     private static final int MAX_DIGITS = 10;
 
@@ -33,23 +33,23 @@ record CfgtoolOptions(Action action, boolean brief, boolean force, boolean json,
             new LongOption("help", 'h'),
             new LongOption("json", JSON));
 
-    /** What can be done. */
+    /** The actions of the tool. */
     enum Action {
-        /** This node's links. */
+        /** Shows this node's links. */
         LINKS,
-        /** The other nodes and the links to them. */
+        /** Shows the other nodes and the links to them. */
         NODES,
-        /** All nodes read their files. */
+        /** Makes all nodes reload their configuration. */
         RELOAD,
-        /** Log files are opened again. */
+        /** Reopens the log files. */
         REOPEN,
-        /** A node ends. */
+        /** Kills a node. */
         KILL,
-        /** A node's addresses. */
+        /** Shows a node's addresses. */
         ADDRESSES,
-        /** This node leaves and ends. */
+        /** Shuts down this node. */
         SHUTDOWN,
-        /** How to use the tool. */
+        /** Prints the usage. */
         USAGE
     }
 
@@ -79,7 +79,7 @@ record CfgtoolOptions(Action action, boolean brief, boolean force, boolean json,
                 case FORCE -> force = true;
                 case JSON -> json = true;
                 case 'h' -> action = Action.USAGE;
-                default -> {} // -i is ignored by the real tool, too
+                default -> {} // corosync-cfgtool also ignores -i
             }
         }
         return new CfgtoolOptions(action, brief, force, json, nodeId);

@@ -18,7 +18,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** {@code carousel:reload}, {@code carousel:kill}, {@code carousel:shutdown}. */
+/** The shell commands {@code carousel:reload}, {@code carousel:kill} and {@code carousel:shutdown}. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = ControlCommands.class,
@@ -46,7 +46,7 @@ public final class ControlCommands {
         return service;
     }
 
-    /** All nodes follow their files. */
+    /** Makes all nodes reload corosync.conf, and returns the changes on this node. */
     @Descriptor(
             "every node reads its corosync.conf again (corosync-cfgtool -R); says what changed here, or why nothing did")
     public String reload() throws CommandFailure, InterruptedException {
@@ -71,7 +71,7 @@ public final class ControlCommands {
         return String.join("\n", lines);
     }
 
-    /** Ends another node. */
+    /** Makes a node exit immediately. */
     @Descriptor("NODEID [REASON...]: a node ends at once, without leaving the ring (corosync-cfgtool -k)")
     public String kill(@Descriptor("its id") int nodeId, @Descriptor("for its log") String[] reason)
             throws CommandFailure, InterruptedException {
@@ -80,7 +80,7 @@ public final class ControlCommands {
         return "node " + nodeId + " is told to end";
     }
 
-    /** Ends this node. */
+    /** Shuts down this node. Clients can veto the shutdown unless {@code --force} is given. */
     @Descriptor(
             "[--force]: this node leaves the ring and ends (corosync-cfgtool -H); who was asked may refuse, but not with --force")
     public String shutdown(@Descriptor("--force asks nobody") String[] options)

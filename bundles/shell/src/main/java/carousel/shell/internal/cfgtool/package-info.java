@@ -1,4 +1,4 @@
-/** The words of corosync-cfgtool(8), and the control of nodes by commands of their own. */
+/** The equivalent of corosync-cfgtool(8), and the commands that reload, kill and shut down nodes. */
 @NullMarked
 package carousel.shell.internal.cfgtool;
 

@@ -5,18 +5,18 @@ import carousel.text.Json.JsonObject;
 import java.math.BigDecimal;
 import java.util.Map;
 
-/** Keys and values for programs. */
+/** Formats keys and values as JSON. */
 final class CmapJson {
     private CmapJson() {}
 
-    /** One object with a member for each key. */
+    /** Returns one object with a member for each key. */
     static String of(Map<String, CmapValue> entries) {
         JsonObject keys = new JsonObject();
         entries.forEach((key, value) -> keys.with(key, withValue(new JsonObject(), value)));
         return keys.text();
     }
 
-    /** A change, on one line. */
+    /** Returns a change event on one line. */
     static String event(String event, String key, CmapValue value) {
         return withValue(new JsonObject().with("event", event).with("key", key), value)
                 .line();
@@ -33,6 +33,6 @@ final class CmapJson {
         if (value instanceof CmapValue.DecimalValue decimal) {
             return decimal.number();
         }
-        return value.toString(); // bytes in hexadecimal digits
+        return value.toString(); // binary values are hexadecimal
     }
 }

@@ -8,16 +8,16 @@ import java.math.BigInteger;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Values of the map as corosync-cmapctl prints and reads them. */
+/** Formats and parses map values as corosync-cmapctl does. */
 final class CmapText {
     private static final Pattern INTEGER = Pattern.compile("[+-]?[0-9]+");
 
     private CmapText() {}
 
     /**
-     * {@code key (type) = value}; without a value part for bytes that are not to be shown.
+     * Returns {@code key (type) = value}. Omits a binary value unless {@code showsBytes} is set.
      *
-     * @param quiet the value alone
+     * @param quiet whether to return only the value
      */
     static String line(String key, CmapValue value, boolean quiet, boolean showsBytes) {
         boolean isHidden = value instanceof CmapValue.BinaryValue && !showsBytes;
@@ -63,9 +63,9 @@ final class CmapText {
     }
 
     /**
-     * The type of that short name.
+     * Returns the type with this short name.
      *
-     * @throws CommandFailure when there is none
+     * @throws CommandFailure if there is no such type
      */
     static CmapType type(String shortName) throws CommandFailure {
         for (CmapType type : CmapType.values()) {
@@ -76,7 +76,7 @@ final class CmapText {
         throw new CommandFailure("Unknown type " + Sentences.printable(shortName));
     }
 
-    /** A value of any type but binary. */
+    /** Parses a value of any type except binary. */
     static CmapValue parse(CmapType type, String text) throws CommandFailure {
         return switch (type) {
             case STRING -> CmapValue.of(text);

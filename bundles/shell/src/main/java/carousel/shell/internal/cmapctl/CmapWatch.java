@@ -17,9 +17,9 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Prints changes of keys as they come, until the command is interrupted. */
+/** Prints key changes as they occur, until the command is interrupted. */
 final class CmapWatch implements CmapListener {
-    /** Events that wait for a slow terminal; what is beyond is counted. */
+    /** The queue limit for a slow terminal. Further events are dropped and counted. */
     private static final int MAX_WAITING_EVENTS = 10_000;
 
     private final Cmap cmap;
@@ -82,7 +82,7 @@ final class CmapWatch implements CmapListener {
         };
         CmapValue value = event.newValue() == null ? event.oldValue() : event.newValue();
         if (value == null) {
-            return; // no event is without both
+            return; // every event has an old or a new value
         }
         output.line(
                 options.json()

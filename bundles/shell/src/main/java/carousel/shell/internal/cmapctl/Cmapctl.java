@@ -24,7 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Does what corosync-cmapctl does, in its words and with its statuses. */
+/** Implements corosync-cmapctl, with the same output and exit statuses. */
 final class Cmapctl {
     private final Cmap cmap;
     private final CmapctlOptions options;
@@ -38,7 +38,7 @@ final class Cmapctl {
         this.input = input;
     }
 
-    /** A request that was refused, with Corosync's name for the reason. */
+    /** A rejected request, with Corosync's name for the error. */
     private static final class Refused extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -114,12 +114,12 @@ final class Cmapctl {
         }
     }
 
-    /** What a real tool says when it finds no daemon. */
+    /** Returns the error that corosync-cmapctl prints when no daemon is running. */
     static CommandFailure initialize(String error) {
         return new CommandFailure("Failed to initialize the cmap API. Error " + error);
     }
 
-    /** Whether there was anything. */
+    /** Prints the entries unless the output is JSON. Returns whether there are any. */
     private boolean show(NavigableMap<String, CmapValue> entries) {
         if (!options.json()) {
             entries.forEach(this::show);
@@ -175,7 +175,7 @@ final class Cmapctl {
         }
     }
 
-    /** Keys that cannot be deleted are told, and stay. */
+    /** Deletes the keys with a prefix. Reports and skips keys that cannot be deleted. */
     private void deletePrefix(String prefix) throws CommandFailure, InterruptedException {
         try {
             for (String key : await(cmap.entries(options.map(), prefix)).keySet()) {
@@ -226,16 +226,18 @@ final class Cmapctl {
         }
     }
 
-    /** What a tool reads besides its arguments. */
+    /** The tool's input other than its arguments. */
     interface ToolInput {
-        /** A file of who called, or standard input for {@code -}. */
+        /** Reads one of the caller's files, or standard input for {@code -}. */
         byte[] read(String file) throws IOException;
 
-        /** How who called ends what does not end by itself. */
+        /** Returns the hint on how to quit a command that runs until interrupted. */
         String quitHint();
     }
 
-    /** A file of a folder that relative names begin at, at most a little more than a value may have. */
+    /**
+     * Reads up to 1 MiB of a file, which is more than a value may hold. Relative names resolve against the directory.
+     */
     static byte[] readFile(Path directory, String file) throws IOException {
         try (var stream = Files.newInputStream(directory.resolve(file))) {
             return stream.readNBytes(1 << 20);

@@ -20,7 +20,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** {@code carousel:cmapctl}. */
+/** The shell command {@code carousel:cmapctl}. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = {CmapctlCommand.class, KeyNames.class},
@@ -32,7 +32,7 @@ public final class CmapctlCommand implements KeyNames {
             policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Cmap cmap;
 
-    /** The command. */
+    /** Runs the command. */
     @Descriptor(Usage.CMAPCTL)
     public void cmapctl(CommandSession session, @Descriptor("options, keys, values") String[] arguments)
             throws CommandFailure, InterruptedException {
@@ -49,8 +49,8 @@ public final class CmapctlCommand implements KeyNames {
     }
 
     /**
-     * What the shell's client tells of itself by variables when it stands for a program: its folder, what to do to end it, and its
-     * standard input in hexadecimal digits.
+     * Reads the session variables that the shell client sets when it runs as a standalone tool: its working directory,
+     * whose presence also selects the quit hint, and its standard input in hexadecimal.
      */
     private record SessionInput(CommandSession session) implements Cmapctl.ToolInput {
         @Override

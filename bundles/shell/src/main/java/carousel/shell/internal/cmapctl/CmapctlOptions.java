@@ -7,15 +7,15 @@ import carousel.shell.internal.command.Getopt.LongOption;
 import java.util.List;
 
 /**
- * What corosync-cmapctl(8) is asked to do; of several actions the last counts.
+ * The parsed options of corosync-cmapctl(8). If several actions are given, the last one wins.
  *
- * @param action what to do
- * @param map with which map
- * @param argument the value of {@code -C} or {@code -p}, else empty
+ * @param action the action to run
+ * @param map the map to use
+ * @param argument the value of {@code -C} or {@code -p}; otherwise empty
  * @param quiet {@code -q}
  * @param showsBytes {@code -b}
  * @param json {@code --json}
- * @param operands keys, or key, type and value
+ * @param operands the keys, or a key, type and value
  */
 public record CmapctlOptions(
         Action action,
@@ -26,13 +26,13 @@ public record CmapctlOptions(
         boolean json,
         List<String> operands) {
 
-    private static final char JSON = 'j'; // has no letter of its own
-    /** What {@code -C} takes. */
+    private static final char JSON = 'j'; // has no short form
+    /** The valid arguments of {@code -C}. */
     public static final List<String> CLEAR_WORDS = List.of("knet", "totem", "ipc", "schedmiss", "all");
 
-    /** What can be done. */
+    /** The actions of the tool. */
     enum Action {
-        /** Prints what begins with the operands, or everything. */
+        /** Prints the keys with the given prefixes, or all keys. */
         PRINT,
         /** Prints keys. */
         GET,
@@ -40,15 +40,15 @@ public record CmapctlOptions(
         SET,
         /** Deletes keys. */
         DELETE,
-        /** Deletes what begins with the operands. */
+        /** Deletes the keys with the given prefixes. */
         DELETE_PREFIX,
-        /** Follows a key. */
+        /** Tracks keys. */
         TRACK,
-        /** Follows what begins with an operand. */
+        /** Tracks the keys with the given prefixes. */
         TRACK_PREFIX,
         /** Clears statistics. */
         CLEAR,
-        /** Does what a file says. */
+        /** Sets and deletes the keys listed in a file. */
         LOAD,
         /** Prints the usage. */
         HELP
@@ -119,7 +119,7 @@ public record CmapctlOptions(
                     throw new CommandFailure("At least 3 parameters are expected for set");
                 }
             }
-            default -> {} // takes anything
+            default -> {} // any operands are valid
         }
         return options;
     }

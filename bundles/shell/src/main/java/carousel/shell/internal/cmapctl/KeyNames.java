@@ -2,8 +2,8 @@ package carousel.shell.internal.cmapctl;
 
 import java.util.List;
 
-/** Knows the keys of the configuration map, for completion. */
+/** Supplies the keys of the configuration and statistics maps for tab completion. */
 public interface KeyNames {
-    /** The keys of a map that begin with a prefix; empty when no node runs. */
+    /** Returns the keys with this prefix, or an empty list if no node is running. */
     List<String> keyNames(boolean statistics, String prefix);
 }

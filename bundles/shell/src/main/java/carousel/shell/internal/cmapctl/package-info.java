@@ -1,4 +1,4 @@
-/** The words of corosync-cmapctl(8). */
+/** The equivalent of corosync-cmapctl(8). */
 @NullMarked
 package carousel.shell.internal.cmapctl;
 

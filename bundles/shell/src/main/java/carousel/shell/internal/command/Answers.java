@@ -8,17 +8,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for answers of the node, for a bounded time. */
+/** Waits for the node's responses, with a timeout. */
 public final class Answers {
-    /** Longest wait of a command. */
+    /** The default timeout of a command. */
     public static final int TIMEOUT_SECONDS = 10;
 
-    /** Longest wait for a reload, in which host names are looked up. */
+    /** The timeout of a reload, which includes DNS lookups. */
     public static final int RELOAD_TIMEOUT_SECONDS = 60;
 
     private Answers() {}
 
-    /** How the node stands. */
+    /** Returns the node's status. Fails if no node is running or it does not respond in time. */
     public static NodeStatus status(@Nullable Node node) throws CommandFailure, InterruptedException {
         if (node == null) {
             throw new CommandFailure("No node is running in this framework.");
@@ -26,12 +26,12 @@ public final class Answers {
         return await(node.status(), "The node has not answered within " + TIMEOUT_SECONDS + " seconds.");
     }
 
-    /** The value of a future, or its failure as a sentence. */
+    /** Waits for a future with the default timeout. Throws its failure, or {@code tooLate}, as a command failure. */
     public static <T> T await(CompletableFuture<T> answer, String tooLate) throws CommandFailure, InterruptedException {
         return await(answer, TIMEOUT_SECONDS, tooLate);
     }
 
-    /** As above, for what may take longer or less long. */
+    /** Waits for a future for up to {@code seconds}. Throws its failure, or {@code tooLate}, as a command failure. */
     public static <T> T await(CompletableFuture<T> answer, int seconds, String tooLate)
             throws CommandFailure, InterruptedException {
         try {

@@ -2,7 +2,7 @@ package carousel.shell.internal.command;
 
 import java.util.function.IntSupplier;
 
-/** A command could not do what it was asked; the message is a sentence for who typed it. */
+/** Thrown when a command fails. The message is meant for the user. */
 public final class CommandFailure extends Exception implements IntSupplier {
     private static final long serialVersionUID = 1L;
 
@@ -13,26 +13,26 @@ public final class CommandFailure extends Exception implements IntSupplier {
     }
 
     /**
-     * A failure with a status of its own.
+     * Creates a failure with a specific exit status.
      *
-     * @param sentence empty when the command has said everything
+     * @param sentence the error message; empty if the command has already printed everything
      */
     public CommandFailure(int status, String sentence) {
         super(sentence, null, true, false);
         this.status = status;
     }
 
-    /** For who typed it; empty when the command has said everything. */
+    /** Returns the error message, which is empty if the command has already printed everything. */
     public String sentence() {
         return String.valueOf(getMessage());
     }
 
-    /** What the command ends with. */
+    /** Returns the command's exit status. */
     public int status() {
         return status;
     }
 
-    /** The status, for other bundles that run commands and cannot see this class. */
+    /** Returns the exit status, for other bundles that run commands and cannot access this class. */
     @Override
     public int getAsInt() {
         return status;

@@ -1,17 +1,17 @@
 package carousel.shell.internal.command;
 
-/** What a command ends with, as in any shell. */
+/** The exit statuses of commands, following shell conventions. */
 public final class ExitStatus {
-    /** All fine. */
+    /** The command succeeded. */
     public static final int FINE = 0;
 
-    /** The command failed; its sentence was sent before. */
+    /** The command failed. Its error message has already been sent. */
     public static final int FAILED = 1;
 
     /** There is no such command. */
     public static final int NOT_FOUND = 127;
 
-    /** Interrupted. */
+    /** The command was interrupted. */
     public static final int INTERRUPTED = 130;
 
     private ExitStatus() {}

@@ -6,21 +6,21 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command's options and operands, as getopt_long(3) of the GNU library reads them: options may stand behind operands, several letters
- * behind one dash, long names may be cut as long as they are clear, and everything behind {@code --} is an operand.
+ * A command's options and operands, parsed like GNU getopt_long(3). Options may follow operands, short options may be
+ * combined, long names may be abbreviated if unambiguous, and everything after {@code --} is an operand.
  *
- * @param options in their order
- * @param operands what is left, in its order
+ * @param options the options, in command line order
+ * @param operands the other arguments, in command line order
  */
 public record Getopt(List<Option> options, List<String> operands) {
     /**
-     * One option.
+     * One parsed option.
      *
-     * @param letter its letter, for long options that which they stand for
-     * @param value null for options without
+     * @param letter the short option, or the letter that a long option maps to
+     * @param value null if the option takes no value
      */
     public record Option(char letter, @Nullable String value) {
-        /** The value of an option that has one. */
+        /** Returns the value of an option that takes one. */
         public String required() {
             if (value == null) {
                 throw new IllegalStateException("Option " + letter + " has no value");
@@ -30,20 +30,20 @@ public record Getopt(List<Option> options, List<String> operands) {
     }
 
     /**
-     * A long option.
+     * The definition of a long option.
      *
-     * @param name without dashes
-     * @param letter what it stands for
+     * @param name the name without dashes
+     * @param letter the letter that it maps to
      */
     public record LongOption(String name, char letter) {}
 
     /**
-     * Reads a command's arguments.
+     * Parses a command's arguments.
      *
-     * @param program for sentences
-     * @param letters the options; a colon behind one says that it has a value
-     * @param names long options, in the order in which getopt names them when one is not clear
-     * @throws CommandFailure in the words of getopt
+     * @param program the command name, for error messages
+     * @param letters the short options; a colon after a letter means that it takes a value
+     * @param names the long options, in the order in which an ambiguity error lists them
+     * @throws CommandFailure with getopt's error message
      */
     public static Getopt parse(String program, String letters, List<LongOption> names, List<String> arguments)
             throws CommandFailure {

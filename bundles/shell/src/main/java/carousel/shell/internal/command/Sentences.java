@@ -2,11 +2,11 @@ package carousel.shell.internal.command;
 
 import java.util.concurrent.ExecutionException;
 
-/** Text that is fit for a terminal. */
+/** Prepares strings and error messages for a terminal. */
 public final class Sentences {
     private Sentences() {}
 
-    /** What a failure says; its kind when it says nothing. */
+    /** Returns the failure's message, or a message with its class name if it has none. */
     public static String of(Throwable failure) {
         Throwable told = failure;
         while (told instanceof ExecutionException && told.getCause() != null) {
@@ -21,7 +21,7 @@ public final class Sentences {
                 : told.getClass().getSimpleName() + ": " + message;
     }
 
-    /** The text with control characters made visible, so that what others sent cannot steer the terminal. */
+    /** Escapes control characters, so that text from other clients or nodes cannot control the terminal. */
     public static String printable(String text) {
         StringBuilder result = new StringBuilder(text.length());
         for (int i = 0; i < text.length(); i++) {

@@ -4,28 +4,28 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Where a tool writes.
+ * The output streams of a tool.
  *
- * @param out what was asked for
- * @param err what went wrong
+ * @param out standard output
+ * @param err standard error
  */
 public record ToolOutput(PrintStream out, PrintStream err) {
-    /** The streams of the running Gogo command. */
+    /** Returns the streams of the running Gogo command. */
     public static ToolOutput ofCommand() {
         return new ToolOutput(System.out, System.err);
     }
 
-    /** A line of output. */
+    /** Prints a line to standard output. */
     public void line(String text) {
         print(out, text);
     }
 
-    /** Characters for a terminal. */
+    /** Prints text to standard output without adding a newline. */
     public void text(String text) {
         write(out, text);
     }
 
-    /** A line of error. */
+    /** Prints a line to standard error. */
     public void error(String text) {
         print(err, text);
     }
@@ -34,7 +34,7 @@ public record ToolOutput(PrintStream out, PrintStream err) {
         write(stream, text + "\n");
     }
 
-    /** The stream's own idea of characters may be narrower than what a map holds. */
+    /** Writes UTF-8, because the stream's own charset may not cover all characters in the map. */
     private static void write(PrintStream stream, String text) {
         stream.writeBytes(text.getBytes(StandardCharsets.UTF_8));
         stream.flush();

@@ -1,6 +1,6 @@
 package carousel.shell.internal.command;
 
-/** What the tools say of themselves. */
+/** The help texts of the commands. */
 public final class Usage {
     public static final String CMAPCTL = """
             usage:  cmapctl [-b] [-DdghsqTt] [-C what] [-p filename] [-m map] [--json] [params...]

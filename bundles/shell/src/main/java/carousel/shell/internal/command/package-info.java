@@ -1,4 +1,4 @@
-/** What the commands share: options, calls that are waited for, sentences and statuses. */
+/** Code shared by the commands: option parsing, waiting for responses, error messages and exit statuses. */
 @NullMarked
 package carousel.shell.internal.command;
 

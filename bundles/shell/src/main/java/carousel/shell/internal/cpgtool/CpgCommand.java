@@ -21,10 +21,10 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** {@code carousel:cpg} with its sub-commands. */
+/** The shell command {@code carousel:cpg} and its sub-commands. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
-        // Gogo holds a command only while it runs; the joined groups must outlive that.
+        // Gogo holds a command's service only while the command runs, but joined groups must outlive that.
         immediate = true,
         service = {CpgCommand.class, GroupNames.class},
         property = {"osgi.command.scope=carousel", "osgi.command.function=cpg"})
@@ -36,7 +36,7 @@ public final class CpgCommand implements GroupNames {
 
     private volatile @Nullable GroupSessions sessions;
 
-    /** A running node's groups. */
+    /** Binds the process group service of a running node. */
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
@@ -50,7 +50,7 @@ public final class CpgCommand implements GroupNames {
         }
     }
 
-    /** The node went away, or another took its place already. */
+    /** Closes the sessions of this service, unless another service has already replaced it. */
     void unbindCpg(Cpg cpg) {
         GroupSessions current = sessions;
         if (current != null && current.isOf(cpg)) {
@@ -74,7 +74,7 @@ public final class CpgCommand implements GroupNames {
         return groups();
     }
 
-    /** The command with a sub-command. */
+    /** Runs a sub-command. */
     @Descriptor("groups | members GROUP | join GROUP | leave GROUP | send GROUP TEXT... | watch GROUP [COUNT]:"
             + " looks into process groups, joins them, sends to them, prints what happens in them")
     public @Nullable String cpg(

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Lists groups and members in the form of corosync-cpgtool(8). */
+/** Lists groups and members in the format of corosync-cpgtool(8). */
 final class Cpgtool {
     private static final int FIRST_PRINTABLE = 0x20;
     private static final int LAST_PRINTABLE = 0x7e;
@@ -34,9 +34,9 @@ final class Cpgtool {
     private final Map<Integer, List<String>> addresses = new HashMap<>();
 
     /**
-     * A run of the tool.
+     * Prepares a run of the tool.
      *
-     * @param cfg knows the nodes' addresses; without it they are left out
+     * @param cfg supplies the nodes' addresses; if null they are omitted
      */
     Cpgtool(Cpg cpg, @Nullable Cfg cfg, ToolOutput output) {
         this.cpg = cpg;
@@ -85,7 +85,7 @@ final class Cpgtool {
             throws InterruptedException {
         List<JsonObject> all = new ArrayList<>();
         for (Map.Entry<GroupName, List<GroupMember>> group : groups.entrySet()) {
-            // A name is any bytes; its text may not tell two of them apart.
+            // A name is arbitrary bytes, so two different names may have the same text.
             JsonObject json = new JsonObject()
                     .with("name", group.getKey().toString())
                     .with("name_hex", HexFormat.of().formatHex(group.getKey().bytes()));
@@ -133,13 +133,13 @@ final class Cpgtool {
                     .map(InetAddress::getHostAddress)
                     .toList();
         } catch (ExecutionException | TimeoutException e) {
-            return List.of(); // a node that is not in this node's list; its member is shown all the same
+            return List.of(); // the node is not in the local nodelist; its member is still shown
         }
     }
 
     /**
-     * Bytes that a terminal cannot show, and the backslash, as corosync-cpgtool 3.1.7 escapes them: those from 0x80 on with the sign
-     * of a C char before them, FFFFFFC3.
+     * Escapes unprintable bytes and the backslash as corosync-cpgtool 3.1.7 does. Bytes from 0x80 are sign-extended
+     * like a C {@code char}, as in FFFFFFC3.
      */
     private static String escaped(byte[] bytes) {
         StringBuilder text = new StringBuilder();

@@ -15,7 +15,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** {@code carousel:cpgtool}. */
+/** The shell command {@code carousel:cpgtool}. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = CpgtoolCommand.class,
@@ -33,7 +33,7 @@ public final class CpgtoolCommand {
             policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Cfg cfg;
 
-    /** The command. */
+    /** Runs the command. */
     @Descriptor(Usage.CPGTOOL)
     public void cpgtool(@Descriptor("options") String[] arguments) throws CommandFailure, InterruptedException {
         CpgtoolOptions options = CpgtoolOptions.parse(List.of(arguments));

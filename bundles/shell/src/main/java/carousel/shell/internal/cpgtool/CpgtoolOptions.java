@@ -7,17 +7,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What corosync-cpgtool(8) is asked for.
+ * The parsed options of corosync-cpgtool(8).
  *
  * @param usage {@code -h}
  * @param namesOnly {@code -n}
- * @param delimiter {@code -d}, null for columns
- * @param raw {@code -e}: names as they are, without escapes
+ * @param delimiter {@code -d}; null for aligned columns
+ * @param raw {@code -e}: print names without escaping
  * @param json {@code --json}
  */
 record CpgtoolOptions(
         boolean usage, boolean namesOnly, @Nullable String delimiter, boolean raw, boolean json) {
-    private static final char JSON = 'j'; // has no letter of its own
+    private static final char JSON = 'j'; // has no short form
     private static final List<LongOption> NAMES = List.of(new LongOption("json", JSON), new LongOption("help", 'h'));
 
     static CpgtoolOptions parse(List<String> arguments) throws CommandFailure {

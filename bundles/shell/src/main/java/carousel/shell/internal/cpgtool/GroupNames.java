@@ -2,8 +2,8 @@ package carousel.shell.internal.cpgtool;
 
 import java.util.List;
 
-/** Knows the names of the process groups, for completion. */
+/** Supplies the names of the process groups for tab completion. */
 public interface GroupNames {
-    /** Every name now; empty when no node runs. */
+    /** Returns the current group names, or an empty list if no node is running. */
     List<String> groupNames();
 }

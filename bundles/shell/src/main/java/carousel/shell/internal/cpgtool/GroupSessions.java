@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** The groups that this shell has joined, one session for each, shared by everybody at the shell. */
+/** The groups that the shell has joined. There is one session per group, shared by all shell users. */
 final class GroupSessions implements AutoCloseable {
     private static final String NOT_JOINED =
             "The ring has not ordered the join within " + Answers.TIMEOUT_SECONDS + " seconds.";
@@ -28,7 +28,7 @@ final class GroupSessions implements AutoCloseable {
         this.cpg = cpg;
     }
 
-    /** The service that the sessions belong to. */
+    /** Returns the service that the sessions belong to. */
     Cpg cpg() {
         return cpg;
     }
@@ -37,7 +37,7 @@ final class GroupSessions implements AutoCloseable {
         return cpg == other;
     }
 
-    /** Joins and stays joined. */
+    /** Joins a group and stays a member until {@link #leave}. */
     String join(String group) throws CommandFailure, InterruptedException {
         CpgSession session;
         synchronized (this) {
@@ -59,7 +59,7 @@ final class GroupSessions implements AutoCloseable {
         return "Joined " + Sentences.printable(group) + " as " + session.self() + ".";
     }
 
-    /** Leaves what {@link #join} joined. */
+    /** Leaves a group that {@link #join} joined. */
     String leave(String group) throws CommandFailure {
         CpgSession session;
         synchronized (this) {
@@ -72,7 +72,10 @@ final class GroupSessions implements AutoCloseable {
         return "Left " + Sentences.printable(group) + ".";
     }
 
-    /** Sends as a member; joins for the moment when it is none. Returns when the ring has taken the message. */
+    /**
+     * Sends a message, joining temporarily if the shell is not a member. Blocks until the ring has accepted the
+     * message.
+     */
     void send(String group, String text) throws CommandFailure, InterruptedException {
         CpgSession session;
         synchronized (this) {
@@ -107,7 +110,7 @@ final class GroupSessions implements AutoCloseable {
         sessions.clear();
     }
 
-    /** A session that ends by itself is no longer joined. */
+    /** Removes the session from the map when it ends. */
     private final class Member extends Silent {
         private final String group;
 

@@ -19,12 +19,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Prints what happens in a group, a line each. */
+/** Prints a group's messages and membership changes, one per line. */
 final class GroupWatch implements GroupListener {
-    /** Lines that wait for a slow terminal; what is beyond is counted. */
+    /** The queue limit for a slow terminal. Further lines are dropped and counted. */
     private static final int MAX_WAITING_LINES = 10_000;
 
-    /** One line; the end of the session has a reason. */
+    /** One output line, or the end of the session if {@code endReason} is set. */
     private record Line(
             String text, boolean message, @Nullable String endReason) {}
 
@@ -35,9 +35,9 @@ final class GroupWatch implements GroupListener {
     private final AtomicLong dropped = new AtomicLong();
 
     /**
-     * A watch.
+     * Creates a watch.
      *
-     * @param count messages to see before it ends
+     * @param count the number of messages after which it stops
      */
     GroupWatch(Cpg cpg, String group, long count) {
         this.cpg = cpg;
@@ -45,7 +45,7 @@ final class GroupWatch implements GroupListener {
         this.count = count;
     }
 
-    /** Joins, and prints until enough messages were seen or the thread is interrupted. */
+    /** Joins the group and prints until {@code count} messages have arrived or the thread is interrupted. */
     void run(PrintStream out) throws CommandFailure, InterruptedException {
         try (CpgSession session = cpg.join(group, this)) {
             Answers.await(
@@ -67,7 +67,7 @@ final class GroupWatch implements GroupListener {
         }
     }
 
-    /** The stream's own idea of characters may be narrower than what others send. */
+    /** Writes UTF-8, because the stream's own charset may not cover all characters in a message. */
     private static void print(PrintStream out, String line) {
         out.writeBytes((line + "\n").getBytes(StandardCharsets.UTF_8));
         out.flush();
@@ -113,7 +113,7 @@ final class GroupWatch implements GroupListener {
     public void ended(String reason) {
         Line line = new Line("", false, reason);
         if (!lines.offer(line)) {
-            // The end must be seen; what waits before it is not printed any more.
+            // The end must not be lost, so discard the queued lines to make space for it.
             lines.clear();
             lines.add(line);
         }

@@ -1,4 +1,4 @@
-/** The words of corosync-cpgtool(8), and a member of groups to try them with. */
+/** The equivalent of corosync-cpgtool(8), and a command for trying out groups as a member. */
 @NullMarked
 package carousel.shell.internal.cpgtool;
 

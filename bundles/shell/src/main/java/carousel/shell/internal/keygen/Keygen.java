@@ -19,9 +19,9 @@ import java.util.Arrays;
 import java.util.Set;
 
 /**
- * Makes a key for the cluster's traffic as corosync-keygen does, in its words and with its statuses. Two things are
- * otherwise: a source that ends too early is an error, where the original asks for keys to be pressed forever, and an unreadable source is
- * called by its name.
+ * Generates the cluster key like corosync-keygen, with the same output and exit statuses. There are two differences. A
+ * random source that ends too early is an error, whereas the original asks for key presses forever. The error for an
+ * unreadable source names that source.
  */
 final class Keygen {
     private static final int NO_RANDOMNESS = 1;
@@ -34,9 +34,9 @@ final class Keygen {
     private final ToolOutput output;
 
     /**
-     * A run of the tool.
+     * Prepares a run of the tool.
      *
-     * @param folder what relative file names begin at
+     * @param folder the base directory for relative file names
      */
     Keygen(Path folder, ToolOutput output) {
         this.folder = folder;
@@ -97,10 +97,10 @@ final class Keygen {
         Path path;
         try {
             if (keyFile.isEmpty()) {
-                throw new NoSuchFileException(keyFile); // for Java it is the folder itself
+                throw new NoSuchFileException(keyFile); // Java would resolve "" to the directory itself
             }
             path = folder.resolve(keyFile);
-            // From the first moment nobody else may read it, whatever the umask.
+            // Create the file unreadable for other users, whatever the umask.
             file = Files.newByteChannel(
                     path,
                     Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING),
@@ -141,7 +141,7 @@ final class Keygen {
         try {
             file.close();
         } catch (IOException e) {
-            return; // what went wrong before is told
+            return; // the earlier error is the one reported
         }
     }
 

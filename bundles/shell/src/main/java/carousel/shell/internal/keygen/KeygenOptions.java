@@ -7,7 +7,7 @@ import carousel.shell.internal.command.ToolOutput;
 import java.util.List;
 
 /**
- * What corosync-keygen(8) is asked for.
+ * The parsed options of corosync-keygen(8).
  *
  * @param usage {@code -h}
  * @param keyFile {@code -k}
@@ -29,9 +29,9 @@ record KeygenOptions(boolean usage, String keyFile, String randomFile, int keySi
             new LongOption("help", 'h'));
 
     /**
-     * Reads the arguments; operands are ignored.
+     * Parses the arguments and ignores operands.
      *
-     * @param output for what follows when getopt does not know an option, as the original has it
+     * @param output receives the extra line that corosync-keygen prints for an invalid option
      */
     static KeygenOptions parse(List<String> arguments, ToolOutput output) throws CommandFailure {
         String keyFile = DEFAULT_KEY_FILE;
@@ -45,7 +45,7 @@ record KeygenOptions(boolean usage, String keyFile, String randomFile, int keySi
                 case 'h' -> {
                     return new KeygenOptions(true, keyFile, randomFile, keySizeBytes);
                 }
-                default -> {} // -l has no effect any more
+                default -> {} // -l is accepted and ignored
             }
         }
         return new KeygenOptions(false, keyFile, randomFile, keySizeBytes);
@@ -61,7 +61,7 @@ record KeygenOptions(boolean usage, String keyFile, String randomFile, int keySi
     }
 
     private static int keySize(String text) throws CommandFailure {
-        // strtol(3) takes blanks and a sign before the digits
+        // strtol(3) accepts spaces and a sign before the digits
         String digits = text.stripLeading();
         if (digits.matches("[+]?0*[0-9]{1,4}")) {
             int size = Integer.parseInt(digits);

@@ -6,11 +6,11 @@ import carousel.shell.internal.command.ToolOutput;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The program {@code carousel-keygen}: a key is needed before the first node runs. */
+/** The standalone program {@code carousel-keygen}. It exists because the key is needed before the first node runs. */
 public final class KeygenProgram {
     private KeygenProgram() {}
 
-    /** Ends with the tool's status. */
+    /** Runs the tool and exits with its status. */
     public static void main(String[] arguments) {
         ToolOutput output = ToolOutput.ofCommand();
         int status = ExitStatus.FINE;

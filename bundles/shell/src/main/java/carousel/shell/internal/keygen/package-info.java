@@ -1,4 +1,4 @@
-/** The words of corosync-keygen(8). */
+/** The equivalent of corosync-keygen(8). */
 @NullMarked
 package carousel.shell.internal.keygen;
 

@@ -19,7 +19,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What corosync-quorumtool calls nodes: by the nodelist of the map, else by what the system knows of their addresses. */
+/**
+ * Names nodes as corosync-quorumtool does: from the nodelist in the map, or else by reverse lookup of their addresses.
+ */
 final class NodeNames {
     private static final Pattern NODE_ID = Pattern.compile("nodelist[.]node[.]([0-9]+)[.]nodeid");
 
@@ -51,7 +53,7 @@ final class NodeNames {
         return new NodeNames(names, cfg, format);
     }
 
-    /** The first name or address, or with {@code -a} one for each link. */
+    /** Returns the node's first name or address, or with {@code -a} one for each link. */
     List<String> of(int nodeId) throws CommandFailure, InterruptedException {
         String name = nodelist.get(nodeId);
         if (name != null && !format.addresses() && !format.allNames()) {
@@ -67,7 +69,7 @@ final class NodeNames {
             } else if (words.isEmpty()) {
                 words.add(name == null ? address.getCanonicalHostName() : name);
             } else {
-                // The nodelist has one name a node. Of further addresses only real names are shown.
+                // The nodelist has one name per node. Further addresses are shown only if they resolve to a name.
                 String host = address.getCanonicalHostName();
                 words.add(host.equals(address.getHostAddress()) ? "" : host);
             }
@@ -79,7 +81,7 @@ final class NodeNames {
         try {
             return cfg.addresses(nodeId).get(Answers.TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            return List.of(); // a member that left the nodelist is shown by its id
+            return List.of(); // a member that was removed from the nodelist is shown by its id
         }
     }
 }

@@ -8,14 +8,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What quorumtool shows of one moment.
+ * A snapshot of the data that quorumtool shows.
  *
- * @param time when it was asked for
- * @param provider {@code quorum.provider} of the map, empty without one
- * @param nodeId this node
- * @param state what was decided
- * @param votes null when the provider is no votequorum
- * @param nodes members, in the order in which they are shown
+ * @param time when the snapshot was taken
+ * @param provider the key {@code quorum.provider}; empty if it is not set
+ * @param nodeId this node's id
+ * @param state the quorum state
+ * @param votes null unless the provider is votequorum
+ * @param nodes the members, in display order
  */
 record QuorumReport(
         ZonedDateTime time,
@@ -28,12 +28,12 @@ record QuorumReport(
      * A member.
      *
      * @param nodeId its id
-     * @param names its names or addresses, one or one for each link
-     * @param votes null when the provider is no votequorum
+     * @param names its name or address, or one for each link
+     * @param votes null unless the provider is votequorum
      */
     record Node(int nodeId, List<String> names, @Nullable NodeVotes votes) {}
 
-    /** Whether a quorum device is registered with this node. */
+    /** Returns whether a quorum device is registered with this node. */
     boolean hasDevice() {
         return votes != null && votes.node().device().registered();
     }

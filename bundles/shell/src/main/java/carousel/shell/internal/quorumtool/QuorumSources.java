@@ -8,29 +8,27 @@ import carousel.api.quorum.Votequorum;
 import carousel.shell.internal.command.CommandFailure;
 import org.jspecify.annotations.Nullable;
 
-/** Whom quorumtool asks; null for who is not there. */
+/** The services that quorumtool queries. Each is null if it is not available. */
 record QuorumSources(
         @Nullable Cmap cmap,
         @Nullable Quorum quorum,
         @Nullable Votequorum votequorum,
         @Nullable Cfg cfg,
         @Nullable Node node) {
-    /** The map, which has the provider and the nodes' names. */
+    /** Returns the map, which holds the provider and the node names. */
     Cmap requiredCmap() throws CommandFailure {
         return required(cmap, "Cannot initialize CMAP service");
     }
 
-    /** Quorum. */
     Quorum requiredQuorum() throws CommandFailure {
         return required(quorum, "Cannot initialize QUORUM service");
     }
 
-    /** Votes. */
     Votequorum requiredVotequorum() throws CommandFailure {
         return required(votequorum, "Cannot initialise VOTEQUORUM service");
     }
 
-    /** Addresses. */
+    /** Returns the service that supplies the nodes' addresses. */
     Cfg requiredCfg() throws CommandFailure {
         return required(cfg, "Cannot initialise CFG service");
     }

@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Quorum as corosync-quorumtool prints it. */
+/** Formats a quorum report as corosync-quorumtool does, or as JSON. */
 final class QuorumText {
-    /** As ctime(3). */
+    /** The format of ctime(3). */
     private static final DateTimeFormatter DATE =
             DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss yyyy", Locale.ENGLISH);
 
@@ -28,7 +28,7 @@ final class QuorumText {
         this.format = format;
     }
 
-    /** Quorum, and with votequorum votes and members. */
+    /** Returns the quorum section, followed by the votes and members if the provider is votequorum. */
     static List<String> status(QuorumReport report, QuorumtoolOptions.Format format) {
         QuorumText text = new QuorumText(report, format);
         text.quorum();
@@ -40,7 +40,7 @@ final class QuorumText {
         return text.lines;
     }
 
-    /** Members alone. */
+    /** Returns only the member list. */
     static List<String> list(QuorumReport report, QuorumtoolOptions.Format format) {
         QuorumText text = new QuorumText(report, format);
         text.members();
@@ -137,7 +137,7 @@ final class QuorumText {
                 + (device.masterWins() ? "MW" : "NMW");
     }
 
-    /** The whole for programs. */
+    /** Returns the full status as JSON. */
     static JsonObject statusJson(QuorumReport report) {
         JsonObject json = new JsonObject()
                 .with(
@@ -171,7 +171,7 @@ final class QuorumText {
         return json.with("members", members(report));
     }
 
-    /** Members for programs. */
+    /** Returns the member list as JSON. */
     static JsonObject listJson(QuorumReport report) {
         return new JsonObject().with("members", members(report));
     }

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Does what corosync-quorumtool does, in its words and with its statuses. */
+/** Implements corosync-quorumtool, with the same output and exit statuses. */
 final class Quorumtool {
     /** The provider that counts votes. */
     static final String VOTEQUORUM = "corosync_votequorum";
@@ -41,9 +41,9 @@ final class Quorumtool {
     private final ToolOutput output;
 
     /**
-     * A run of the tool.
+     * Prepares a run of the tool.
      *
-     * @param version what {@code -V} tells
+     * @param version the version that {@code -V} prints
      */
     Quorumtool(QuorumSources sources, String version, InstantSource clock, ToolOutput output) {
         this.sources = sources;
@@ -105,7 +105,7 @@ final class Quorumtool {
         try {
             while (true) {
                 changes.acquire();
-                changes.drainPermits(); // what came in quick succession is shown as it is now
+                changes.drainPermits(); // coalesce a burst of changes into one report
                 QuorumReport report = report(format);
                 if (format.json()) {
                     output.line(QuorumText.statusJson(report).line());
@@ -114,7 +114,7 @@ final class Quorumtool {
                     output.line("");
                 }
                 if (output.out().checkError()) {
-                    throw new CommandFailure(""); // nobody reads any more
+                    throw new CommandFailure(""); // the reader has closed the output
                 }
             }
         } finally {
@@ -138,7 +138,7 @@ final class Quorumtool {
                         + error);
     }
 
-    /** Without a device there is nothing to do. */
+    /** Unregisters the quorum device, if one is registered. */
     private void unregisterDevice() throws CommandFailure, InterruptedException {
         Votequorum votequorum = votequorum("You cannot unregister quorum device, corosync is not using votequorum");
         VotequorumInfo own = await(votequorum.info(0), error -> "Unable to get quorum device info: " + error);
@@ -190,7 +190,7 @@ final class Quorumtool {
             nodes.add(new QuorumReport.Node(member, names.of(member), votes == null ? null : votesOf(member)));
         }
         switch (format.order()) {
-            case ADDRESS -> {} // as they come
+            case ADDRESS -> {} // keep the order of the member list
             case NAME -> nodes.sort(Comparator.comparing(node -> String.join(", ", node.names())));
             case ID -> nodes.sort((one, other) -> Integer.compareUnsigned(one.nodeId(), other.nodeId()));
         }

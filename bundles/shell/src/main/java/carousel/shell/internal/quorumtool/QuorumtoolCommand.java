@@ -21,7 +21,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** {@code carousel:quorumtool}. */
+/** The shell command {@code carousel:quorumtool}. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = QuorumtoolCommand.class,
@@ -59,13 +59,12 @@ public final class QuorumtoolCommand {
 
     private final String version;
 
-    /** Called by DS. */
     @Activate
     public QuorumtoolCommand(BundleContext context) {
         version = context.getBundle().getVersion().toString();
     }
 
-    /** The command. */
+    /** Runs the command. */
     @Descriptor(Usage.QUORUMTOOL)
     public void quorumtool(@Descriptor("options") String[] arguments) throws CommandFailure, InterruptedException {
         ToolOutput output = ToolOutput.ofCommand();

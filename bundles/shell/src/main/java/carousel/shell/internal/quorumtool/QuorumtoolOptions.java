@@ -9,43 +9,43 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What corosync-quorumtool(8) is asked to do; of several actions the last counts.
+ * The parsed options of corosync-quorumtool(8). If several actions are given, the last one wins.
  *
- * @param action what to do
- * @param format how it is shown
- * @param number expected votes of {@code -e} or votes of {@code -v}
- * @param nodeId {@code -n}, null for this node
+ * @param action the action to run
+ * @param format the output format
+ * @param number the expected votes of {@code -e}, or the votes of {@code -v}
+ * @param nodeId {@code -n}; null for this node
  */
 record QuorumtoolOptions(
         Action action, Format format, long number, @Nullable Integer nodeId) {
-    private static final char JSON = 'j'; // has no letter of its own
+    private static final char JSON = 'j'; // has no short form
     private static final List<LongOption> NAMES = List.of(new LongOption("json", JSON), new LongOption("help", 'h'));
     private static final int MAX_DIGITS = 10;
     private static final long MAX_NODE_ID = 0xffff_ffffL;
 
-    /** What can be done. */
+    /** The actions of the tool. */
     enum Action {
-        /** Quorum, votes and members. */
+        /** Shows quorum, votes and members. */
         STATUS,
-        /** Members alone. */
+        /** Shows only the members. */
         LIST,
-        /** The status at each change. */
+        /** Shows the status at each change. */
         MONITOR,
         /** Sets the expected votes. */
         EXPECTED_VOTES,
         /** Sets a node's votes. */
         VOTES,
-        /** Takes the quorum device away. */
+        /** Unregisters the quorum device. */
         UNREGISTER_DEVICE,
-        /** What this is. */
+        /** Prints the version. */
         VERSION,
-        /** How to use the tool. */
+        /** Prints the usage. */
         USAGE
     }
 
-    /** In what order nodes are shown. */
+    /** The sort order of nodes. */
     enum Order {
-        /** As they come, by their ids. */
+        /** The order of the member list, which is by id. */
         ADDRESS,
         /** By their names. */
         NAME,
@@ -54,7 +54,7 @@ record QuorumtoolOptions(
     }
 
     /**
-     * How things are shown.
+     * The output format.
      *
      * @param hexadecimal {@code -H}
      * @param addresses {@code -i}
@@ -67,9 +67,9 @@ record QuorumtoolOptions(
             boolean hexadecimal, boolean addresses, boolean allNames, boolean parsable, Order order, boolean json) {}
 
     /**
-     * Reads the arguments.
+     * Parses the arguments.
      *
-     * @param output for the usage, which follows what getopt does not know
+     * @param output receives the usage if an option is invalid
      */
     static QuorumtoolOptions parse(List<String> arguments, ToolOutput output) throws CommandFailure {
         Action action = Action.STATUS;
@@ -139,7 +139,7 @@ record QuorumtoolOptions(
         };
     }
 
-    /** The number, or -1 when it is none or out of range. */
+    /** Parses a number. Returns -1 if it is malformed or out of range. */
     private static long number(String text, long least, long most) {
         if (text.length() > MAX_DIGITS || !text.matches("[0-9]+")) {
             return -1;

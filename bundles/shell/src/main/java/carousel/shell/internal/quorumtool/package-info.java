@@ -1,4 +1,4 @@
-/** The words of corosync-quorumtool(8). */
+/** The equivalent of corosync-quorumtool(8). */
 @NullMarked
 package carousel.shell.internal.quorumtool;
 

@@ -9,14 +9,16 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 
-/** Lets Gogo's own commands ({@code felix:stop} and so on) take a bundle by its number or its symbolic name; the newest of that name. */
+/**
+ * Lets Gogo's own commands, such as {@code felix:stop}, accept a bundle id or symbolic name. A name selects the highest
+ * version.
+ */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         property = Converter.CONVERTER_CLASSES + "=org.osgi.framework.Bundle")
 public final class BundleConverter implements Converter {
     private final BundleContext context;
 
-    /** Called by DS. */
     @Activate
     public BundleConverter(BundleContext context) {
         this.context = context;
@@ -38,7 +40,7 @@ public final class BundleConverter implements Converter {
                 .orElse(null);
     }
 
-    /** How a bundle is shown is left to Gogo. */
+    /** Leaves the formatting of bundles to Gogo. */
     @Override
     public @Nullable CharSequence format(Object target, int level, Converter escape) {
         return null;

@@ -13,17 +13,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.felix.service.command.CommandSession;
 
-/** Finds the words that may stand at the cursor; each is the whole word, not only its rest. */
+/** Computes tab completions. Each candidate is a whole word, not only the missing suffix. */
 final class Completer {
-    /** What ends a statement, so that a command name follows. */
+    /** The characters after which a command name follows. */
     private static final String SEPARATORS = ";|&({\n";
 
-    /** Not felix:start: it takes numbers and locations, not names. */
+    /** The commands that take a bundle name. felix:start is absent because it takes only ids and locations. */
     private static final Set<String> BUNDLE_COMMANDS = Set.of("stop", "update", "uninstall");
 
     private static final Set<String> GROUP_SUB_COMMANDS = Set.of("members", "join", "leave", "send", "watch");
 
-    /** Long options; letters alone are not worth a completion. */
+    /** The long options by command. Short options are not completed. */
     private static final Map<String, List<String>> LONG_OPTIONS = Map.ofEntries(
             Map.entry("cmapctl", List.of("--help", "--json")),
             Map.entry(
@@ -62,7 +62,7 @@ final class Completer {
         this.vocabulary = vocabulary;
     }
 
-    /** The candidates in alphabetical order; none for a cursor outside the line. */
+    /** Returns the candidates in alphabetical order, or none if the cursor is outside the line. */
     List<String> complete(String line, int cursor, CommandSession session) {
         if (cursor < 0 || cursor > line.length()) {
             return List.of();
@@ -111,7 +111,7 @@ final class Completer {
         return List.of();
     }
 
-    /** Of the commands in the scope carousel. */
+    /** Returns the argument candidates for a command in the scope {@code carousel}. */
     private Collection<String> arguments(String function, List<String> words, String prefix) {
         String before = words.get(words.size() - 1);
         return switch (function) {
@@ -140,7 +140,7 @@ final class Completer {
         };
     }
 
-    /** Whether nothing but options, with their values, stands behind a command of cluster-wide administration. */
+    /** Returns whether only options and their values follow the name of a cluster-wide administration command. */
     private static boolean isFirstOperand(List<String> words) {
         int next = 1;
         while (next < words.size() && words.get(next).startsWith("-")) {
@@ -149,7 +149,7 @@ final class Completer {
         return next == words.size();
     }
 
-    /** All nodes, or one more behind the last comma. */
+    /** Returns "all", and the list typed so far with each node appended after its last comma. */
     private List<String> nodeLists(String prefix) {
         String chosen = prefix.substring(0, prefix.lastIndexOf(',') + 1);
         List<String> lists = new ArrayList<>(List.of("all"));
@@ -170,7 +170,7 @@ final class Completer {
         };
     }
 
-    /** Every command with its scope and, as Gogo finds them so too, without. */
+    /** Returns every command name with and without its scope. Gogo accepts both forms. */
     private static Set<String> commandNames(CommandSession session) {
         Set<String> names = new TreeSet<>();
         if (session.get(".commands") instanceof Collection<?> commands) {

@@ -11,7 +11,7 @@ import org.apache.felix.service.command.CommandProcessor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One client of the shell server. Its own thread reads; others run commands and write. */
+/** Serves one client of the shell server. Its thread reads frames; two more threads run commands and write frames. */
 final class Connection implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
@@ -45,7 +45,7 @@ final class Connection implements Runnable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            // First the writer: a command that waits for it would not hear that it is to end.
+            // Stop the writer first: a command that is blocked on it would not notice that it must stop.
             writer.end();
             runner.close(running);
             close();
@@ -86,7 +86,7 @@ final class Connection implements Runnable {
         return StandardCharsets.UTF_8.decode(content).toString();
     }
 
-    /** Ends the connection from outside. */
+    /** Closes the connection. May be called from any thread. */
     void close() {
         try {
             channel.close();

@@ -6,13 +6,13 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ReadableByteChannel;
 import org.jspecify.annotations.Nullable;
 
-/** Reads frames of a client. */
+/** Reads frames from a shell client. */
 final class FrameReader {
     /**
-     * A frame.
+     * A received frame.
      *
-     * @param type its type
-     * @param content from position to limit
+     * @param type one of the {@link FrameType} constants
+     * @param content the bytes from position to limit
      */
     record Frame(byte type, ByteBuffer content) {}
 
@@ -24,10 +24,10 @@ final class FrameReader {
     }
 
     /**
-     * The next frame.
+     * Reads the next frame.
      *
-     * @return null when the client closed the connection between two frames
-     * @throws IOException when it closed within one, or the frame is too long
+     * @return null if the client closed the connection between two frames
+     * @throws IOException if it closed the connection within a frame, or the frame is too long
      */
     @Nullable
     Frame read() throws IOException {

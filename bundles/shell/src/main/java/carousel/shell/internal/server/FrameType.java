@@ -1,17 +1,17 @@
 package carousel.shell.internal.server;
 
-/** The frames between a shell's client and the node: one byte type, four bytes big endian length, then the content. */
+/** The frame types of the shell protocol. A frame is a type byte, a four-byte big-endian length, and the content. */
 final class FrameType {
     /** Client: execute the command line. */
     static final byte EXECUTE = 'X';
 
-    /** Client: complete; four bytes big endian cursor in characters, then the line. */
+    /** Client: request completions. The content is the cursor in characters (four bytes, big endian), then the line. */
     static final byte COMPLETE = 'C';
 
     /** Client: interrupt the running command. */
     static final byte INTERRUPT = 'I';
 
-    /** Server, once at connect: product and version, newline, name of the node. */
+    /** Server, once after connecting: the product and version, a newline, and the node's name. */
     static final byte HELLO = 'H';
 
     /** Server: output. */
@@ -20,16 +20,16 @@ final class FrameType {
     /** Server: error output. */
     static final byte ERROR = 'E';
 
-    /** Server: a command ended; four bytes big endian status. */
+    /** Server: a command has finished. The content is its exit status (four bytes, big endian). */
     static final byte STATUS = 'S';
 
     /** Server: completion candidates, separated by newlines. */
     static final byte CANDIDATES = 'L';
 
-    /** Bytes before the content. */
+    /** The length of the type and length fields. */
     static final int HEADER_BYTES = 5;
 
-    /** Longest content; a longer one ends the connection. */
+    /** The maximum content length. A longer frame closes the connection. */
     static final int MAX_CONTENT_BYTES = 1 << 20;
 
     private FrameType() {}

@@ -11,14 +11,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends frames from a thread of its own: a thread that is interrupted while it writes to a channel closes that channel, and
- * commands are interrupted every day. A full queue slows the command that fills it.
+ * Writes frames on a dedicated thread. Interrupting a thread that is writing to a channel closes the channel, and
+ * command threads are interrupted routinely. A full queue blocks the command that fills it.
  */
 final class FrameWriter implements Runnable {
     private static final int MAX_QUEUED_FRAMES = 64;
     private static final int MAX_OUTPUT_BYTES = 32 * 1024;
 
-    /** The only empty one: it ends the thread. */
+    /** The only empty buffer in the queue. It stops the thread. */
     private static final ByteBuffer END = ByteBuffer.allocate(0);
 
     private final WritableByteChannel channel;
@@ -29,31 +29,31 @@ final class FrameWriter implements Runnable {
         this.channel = channel;
     }
 
-    /** Queues a frame; waits while the queue is full. Does nothing after {@link #end}. */
+    /** Queues a frame, blocking while the queue is full. Does nothing after {@link #end}. */
     void send(byte type, byte[] content, int offset, int length) throws InterruptedException {
         ByteBuffer frame = ByteBuffer.allocate(FrameType.HEADER_BYTES + length);
         frame.put(type).putInt(length).put(content, offset, length).flip();
         put(frame);
     }
 
-    /** A frame of text. */
+    /** Queues a frame of UTF-8 text, truncated to the maximum content length. */
     void send(byte type, String text) throws InterruptedException {
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
         send(type, content, 0, Math.min(content.length, FrameType.MAX_CONTENT_BYTES));
     }
 
-    /** A command's end. */
+    /** Queues a command's exit status. */
     void sendStatus(int status) throws InterruptedException {
         send(FrameType.STATUS, ByteBuffer.allocate(Integer.BYTES).putInt(status).array(), 0, Integer.BYTES);
     }
 
     private void put(ByteBuffer frame) throws InterruptedException {
         while (open && !frames.offer(frame, 100, TimeUnit.MILLISECONDS)) {
-            // The client is slow; only its leaving ends the wait.
+            // The client is slow. Keep waiting unless it disconnects.
         }
     }
 
-    /** Sends what is queued, then ends. */
+    /** Writes queued frames until {@link #end} is called or the client disconnects. */
     @Override
     public void run() {
         try {
@@ -67,7 +67,7 @@ final class FrameWriter implements Runnable {
                 }
             }
         } catch (IOException e) {
-            // The client is gone; the reader of the connection finds out too and ends it.
+            // The client has disconnected. The reading thread also notices this and closes the connection.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -75,22 +75,24 @@ final class FrameWriter implements Runnable {
         }
     }
 
-    /** Ends the writing; frames that still wait are not sent when the client does not take them. */
+    /**
+     * Stops the writer after the queued frames. Discards them if the queue is full because the client is not reading.
+     */
     void end() {
         if (open && !frames.offer(END)) {
             open = false;
             frames.clear();
-            // A command that is just giving up may have filled the place; then the closed channel ends the thread.
+            // A command may have refilled the queue meanwhile. The closed channel then stops the thread.
             frames.offer(END);
         }
     }
 
-    /** A stream whose bytes become frames of a type. */
+    /** Returns a stream that sends its bytes as frames of this type. */
     FrameStream stream(byte type) {
         return new FrameStream(type);
     }
 
-    /** Bytes that become frames until the stream is closed; what is written later fails. */
+    /** Sends its bytes as frames. Writes fail after the stream is closed. */
     final class FrameStream extends OutputStream {
         private final byte type;
         private volatile boolean closed;

@@ -9,20 +9,20 @@ import java.nio.file.Path;
 import java.security.Principal;
 
 /**
- * Asks the kernel whose process is at the other end. The modes of folder and file keep others out already; this is a second
- * lock for systems that ignore the mode of sockets.
+ * Checks the user of the connecting process with the kernel's peer credentials. The permissions of the directory and
+ * socket file already exclude other users. This is a second check for systems that ignore socket permissions.
  */
 final class PeerCheck {
     private static final String OPTION = "SO_PEERCRED";
 
     private final Principal owner;
 
-    /** Compares with the owner of a socket file. */
+    /** Creates a check that admits the owner of the socket file. */
     PeerCheck(Path socket) throws IOException {
         this.owner = Files.getOwner(socket);
     }
 
-    /** Whether the peer is this process's own user or root, as far as the system can tell. */
+    /** Returns whether the peer is this process's user or root. Returns true if the system has no peer credentials. */
     boolean admits(SocketChannel channel) throws IOException {
         for (SocketOption<?> option : channel.supportedOptions()) {
             if (option.name().equals(OPTION)) {
@@ -32,7 +32,7 @@ final class PeerCheck {
         return true;
     }
 
-    /** The option's type lives in a package that not every framework hands to bundles, so it is asked by name. */
+    /** Uses reflection, because not every OSGi framework exports the package of the credentials' type. */
     private boolean admits(Object credentials) throws IOException {
         try {
             Object user = credentials.getClass().getMethod("user").invoke(credentials);

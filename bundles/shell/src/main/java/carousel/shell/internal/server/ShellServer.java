@@ -11,9 +11,9 @@ import org.apache.felix.service.command.CommandProcessor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Accepts clients on a local socket and gives each a session. */
+/** Accepts shell clients on a Unix domain socket and gives each a session. */
 final class ShellServer implements AutoCloseable {
-    /** Most clients at a time. */
+    /** The maximum number of concurrent clients. */
     static final int MAX_CONNECTIONS = 16;
 
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
@@ -27,9 +27,9 @@ final class ShellServer implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * Listens at once.
+     * Starts listening immediately.
      *
-     * @param hello what a client is told first, asked for at each connect
+     * @param hello supplies the greeting for each new client
      */
     ShellServer(Path state, CommandProcessor processor, Completer completer, Supplier<String> hello)
             throws IOException {

@@ -28,16 +28,16 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the shell server where the framework names a state folder. */
+/** Runs the shell server if the framework has a state directory. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         immediate = true,
         service = {})
 public final class ShellServerComponent {
-    /** Framework property: the node's state folder. */
+    /** The framework property with the node's state directory. */
     static final String STATE_PROPERTY = "carousel.state";
 
-    /** Framework property: false where the framework has a shell of its own. */
+    /** The framework property that is false if the framework has its own shell. */
     private static final String SERVER_PROPERTY = "carousel.shell.server";
 
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
@@ -81,7 +81,7 @@ public final class ShellServerComponent {
         server = new ShellServer(Path.of(state), processor, completer, () -> product + "\n" + nodeName());
     }
 
-    /** Stops listening and ends every connection. */
+    /** Stops listening and closes every connection. */
     @Deactivate
     void deactivate() throws IOException {
         if (server != null) {
@@ -89,7 +89,7 @@ public final class ShellServerComponent {
         }
     }
 
-    /** Words of the node that runs now. */
+    /** Supplies completions from the currently running node. */
     private final class NodeVocabulary implements Vocabulary {
         private final Framework framework;
 
@@ -134,7 +134,7 @@ public final class ShellServerComponent {
         }
     }
 
-    /** Empty while no node answers. */
+    /** Returns the node's name, or an empty string if no node responds. */
     private String nodeName() {
         return status().map(NodeStatus::nodeName).orElse("");
     }

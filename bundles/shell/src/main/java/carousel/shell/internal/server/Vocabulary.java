@@ -2,23 +2,23 @@ package carousel.shell.internal.server;
 
 import java.util.List;
 
-/** Words that the node knows, for completion. All are empty when they cannot be had. */
+/** Supplies the names that tab completion offers. Each method returns an empty list if its data is unavailable. */
 interface Vocabulary {
-    /** Symbolic names of all bundles. */
+    /** Returns the symbolic names of all bundles. */
     List<String> bundleNames();
 
-    /** Process groups. */
+    /** Returns the names of the process groups. */
     List<String> groupNames();
 
-    /** Keys of a map that begin with a prefix. */
+    /** Returns the keys of a map that have this prefix. */
     List<String> keyNames(boolean statistics, String prefix);
 
-    /** Ids of all configured nodes. */
+    /** Returns the ids of all configured nodes. */
     List<String> nodeIds();
 
-    /** Names of all configured nodes. */
+    /** Returns the names of all configured nodes. */
     List<String> nodeNames();
 
-    /** Links by all their words. */
+    /** Returns every argument that selects a link, such as {@code 2} or {@code node2/0}. */
     List<String> links();
 }

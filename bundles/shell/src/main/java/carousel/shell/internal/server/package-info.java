@@ -1,4 +1,4 @@
-/** The server behind which a local shell types its commands. */
+/** The server that runs the commands of local shell clients. */
 @NullMarked
 package carousel.shell.internal.server;
 

@@ -1,14 +1,14 @@
 package carousel.shell.internal.text;
 
-/** What a colour says on a terminal. */
+/** The terminal colours, by meaning. */
 public enum Paint {
-    /** As it should be. */
+    /** Green: healthy. */
     GOOD("32"),
-    /** On its way. */
+    /** Yellow: in transition. */
     BUSY("33"),
-    /** Not as it should be. */
+    /** Red: faulty. */
     BAD("31"),
-    /** A title. */
+    /** Bold: a title. */
     BOLD("1");
 
     private static final String ESCAPE = "\u001b[";
@@ -20,16 +20,16 @@ public enum Paint {
         this.parameters = parameters;
     }
 
-    /** The text in this colour; as it is where no colours are wanted. */
+    /** Returns the text in this colour, or unchanged if {@code colours} is false. */
     public String on(String text, boolean colours) {
         return colours ? ESCAPE + parameters + "m" + text + PLAIN : text;
     }
 
     /**
-     * A text with a colour, in a table.
+     * A coloured table cell.
      *
-     * @param text what is shown
-     * @param paint its colour
+     * @param text the content
+     * @param paint the colour
      */
     public record Painted(String text, Paint paint) {
         @Override
@@ -38,7 +38,7 @@ public enum Paint {
         }
     }
 
-    /** As much of a line as fits into so many columns; colours take no room. */
+    /** Truncates a line to a number of columns. Colour codes do not count. */
     public static String cut(String line, int columns) {
         StringBuilder text = new StringBuilder();
         int used = 0;
@@ -59,7 +59,7 @@ public enum Paint {
         return text.toString();
     }
 
-    /** A text that is good or bad. */
+    /** Returns a cell that is coloured as good or bad. */
     public static Painted verdict(boolean good, String text) {
         return new Painted(text, good ? GOOD : BAD);
     }

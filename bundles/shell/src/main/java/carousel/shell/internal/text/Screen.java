@@ -3,19 +3,19 @@ package carousel.shell.internal.text;
 import org.apache.felix.service.command.CommandSession;
 
 /**
- * The terminal of who called a command, as the shell's client tells it by variables.
+ * The caller's terminal, as the shell client describes it in session variables.
  *
- * @param rows 0 when it is no terminal
- * @param columns 0 when it is no terminal
- * @param colours whether it wants colours
+ * @param rows 0 if the output is not a terminal
+ * @param columns 0 if the output is not a terminal
+ * @param colours whether to use colours
  */
 public record Screen(int rows, int columns, boolean colours) {
-    /** A file or a pipe. */
+    /** Output to a file or pipe. */
     public static final Screen NONE = new Screen(0, 0, false);
 
     private static final int MAX_DIGITS = 5;
 
-    /** The caller's. */
+    /** Returns the terminal of the session's client. */
     public static Screen of(CommandSession session) {
         int rows = number(session.get("terminal_rows"));
         int columns = number(session.get("terminal_columns"));

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Rows of text in columns as wide as their widest cell; numbers stand at the right. */
+/** Formats rows in columns that are as wide as their widest cell. Numeric columns are right-aligned. */
 public final class TextTable {
     private static final String GAP = "  ";
 
@@ -36,13 +36,13 @@ public final class TextTable {
         return this;
     }
 
-    /** The lines, without newline behind the last. */
+    /** Returns the table without colours and without a final newline. */
     @Override
     public String toString() {
         return text(false);
     }
 
-    /** The lines, where wanted with colours. */
+    /** Returns the table, with colours if requested. */
     public String text(boolean colours) {
         int columns = rows.get(0).size();
         StringBuilder text = new StringBuilder();

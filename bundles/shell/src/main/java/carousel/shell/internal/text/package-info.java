@@ -1,4 +1,4 @@
-/** Tables, colours and JSON. */
+/** Terminal output: tables and colours. */
 @NullMarked
 package carousel.shell.internal.text;
 

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A bundle that was dropped into the node's folder deploy, or installed otherwise while it runs.
+ * A bundle that was copied into the node's {@code deploy} directory or otherwise installed at run time.
  *
- * @param from where the framework read it
- * @param changedAt when it was installed, or replaced the last time
+ * @param from the location from which the framework read it
+ * @param changedAt when it was installed or last replaced
  */
 record DeployedBundle(String name, String version, long id, String state, String from, Instant changedAt) {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
 
-    /** For programs; the time by ISO 8601, in UTC. */
+    /** Formats the bundles as JSON. Times are ISO 8601 in UTC. */
     static List<JsonObject> json(List<DeployedBundle> bundles) {
         return bundles.stream()
                 .map(bundle -> new JsonObject()
@@ -29,7 +29,7 @@ record DeployedBundle(String name, String version, long id, String state, String
                 .toList();
     }
 
-    /** A table for people, empty when there is nothing to tell. */
+    /** Formats the bundles as text. Returns an empty string if there are none. */
     static String text(List<DeployedBundle> bundles, ZoneId zone) {
         if (bundles.isEmpty()) {
             return "";

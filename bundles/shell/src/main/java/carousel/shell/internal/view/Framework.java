@@ -2,19 +2,22 @@ package carousel.shell.internal.view;
 
 import java.util.List;
 
-/** What the commands ask of the OSGi framework. */
+/** The queries that commands make of the OSGi framework. */
 public interface Framework {
-    /** Every provider of an installed bundle, by kind and name. */
+    /** Returns the providers of all installed bundles, sorted by kind and name. */
     List<Provider> providers();
 
-    /** Every cluster service of an installed bundle, by id and in the order in which they came; those without id last, by name. */
+    /**
+     * Returns the cluster services of all installed bundles, sorted by id and then registration order. Unregistered
+     * services have no id and come last, sorted by name.
+     */
     List<InstalledService> clusterServices();
 
-    /** Bundles that did not come with the distribution, by id. */
+    /** Returns the bundles that are not part of the distribution, sorted by id. */
     default List<DeployedBundle> deployed() {
         return List.of();
     }
 
-    /** Symbolic names of all bundles. */
+    /** Returns the symbolic names of all bundles. */
     List<String> bundleNames();
 }

@@ -5,11 +5,11 @@ package carousel.shell.internal.view;
  *
  * @param id 0 to 63, or {@link #UNKNOWN}
  * @param name its name
- * @param description what logs call it, empty when unknown
- * @param bundle symbolic name of its bundle
+ * @param description its name in the log; empty if unknown
+ * @param bundle the symbolic name of its bundle
  * @param version the bundle's version
  * @param bundleId the bundle's id
- * @param registered whether its service is registered; without it nothing but its name and its bundle is known
+ * @param registered whether its OSGi service is registered; if not, only its name and bundle are known
  */
 record InstalledService(
         int id, String name, String description, String bundle, String version, long bundleId, boolean registered) {

@@ -7,14 +7,17 @@ import carousel.shell.internal.command.Sentences;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Links by their words: {@code 2} or {@code node2} for all links to a node, {@code 2/0} or {@code node2/0} for one of them. */
+/**
+ * Selects links by command argument: {@code 2} or {@code node2} for all links to a node, and {@code 2/0} or {@code
+ * node2/0} for one link.
+ */
 public final class LinkChoice {
     private LinkChoice() {}
 
     /**
-     * The links that one of the words means, in the node's order; all without words.
+     * Returns the links that match any argument, in the node's order. Returns all links if there are no arguments.
      *
-     * @throws CommandFailure when a word means none
+     * @throws CommandFailure if an argument matches no link
      */
     static List<LinkStatus> of(NodeStatus status, List<String> words) throws CommandFailure {
         for (String word : words) {
@@ -28,7 +31,7 @@ public final class LinkChoice {
                 .toList();
     }
 
-    /** Every word that means a link of the node. */
+    /** Returns every argument that selects one of the node's links. */
     public static List<String> words(NodeStatus status) {
         return status.links().stream()
                 .flatMap(link -> names(status, link).stream())
@@ -36,7 +39,7 @@ public final class LinkChoice {
                 .toList();
     }
 
-    /** A node's name as links are shown with. */
+    /** Returns the display name of the node at the other end of a link. */
     static String nodeName(NodeStatus status, LinkStatus link) {
         return status.nodeNames().getOrDefault(link.hostId(), link.hostName());
     }

@@ -18,7 +18,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** {@code carousel:links}. */
+/** The shell command {@code carousel:links}. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = LinksCommand.class,
@@ -30,7 +30,7 @@ public final class LinksCommand {
             policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Node node;
 
-    /** The command. */
+    /** Runs the command. */
     @Descriptor(Usage.LINKS)
     public String links(CommandSession session, @Descriptor("options, nodes, links") String[] arguments)
             throws CommandFailure, InterruptedException {

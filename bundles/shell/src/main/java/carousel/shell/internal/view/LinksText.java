@@ -9,7 +9,7 @@ import carousel.text.Json.JsonObject;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Links of a node as a table. */
+/** Formats a node's links as a table or as JSON. */
 final class LinksText {
     private LinksText() {}
 
@@ -56,7 +56,10 @@ final class LinksText {
         return table;
     }
 
-    /** Why links have no transport although there is one, a line each; the links of a node share its address. */
+    /**
+     * Returns the reasons why links could not use their transport, one per line. Duplicates are removed, because a
+     * node's links share its local address.
+     */
     static String problems(List<LinkStatus> links) {
         return links.stream()
                 .map(LinkStatus::problem)
@@ -66,12 +69,12 @@ final class LinksText {
                 .collect(Collectors.joining());
     }
 
-    /** The same for programs. */
+    /** Formats the links as a JSON object. */
     static JsonObject json(NodeStatus status, List<LinkStatus> links) {
         return new JsonObject().with("links", list(status, links));
     }
 
-    /** An object a link. */
+    /** Returns one JSON object per link. */
     static List<JsonObject> list(NodeStatus status, List<LinkStatus> links) {
         return links.stream().map(link -> json(status, link)).toList();
     }
@@ -100,7 +103,7 @@ final class LinksText {
                 .with("problem", link.problem());
     }
 
-    /** Whether it carries what it should. */
+    /** Returns the link's state, coloured by whether it is connected. */
     static Paint.Painted state(LinkStatus link) {
         if (!link.enabled()) {
             return Paint.verdict(false, "no transport");

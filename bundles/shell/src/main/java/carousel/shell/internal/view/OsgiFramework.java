@@ -85,7 +85,7 @@ public final class OsgiFramework implements Framework {
         each(type, (service, bundle) -> found.add(provider(kind, name.apply(service), bundle, true)));
     }
 
-    /** Every registered service of a type with its bundle, in the order in which they were registered. */
+    /** Visits every registered service of a type with its bundle, in registration order. */
     private <T> void each(Class<T> type, BiConsumer<T, Bundle> action) {
         try {
             List<ServiceReference<T>> references = new ArrayList<>(context.getServiceReferences(type, null));
@@ -103,7 +103,10 @@ public final class OsgiFramework implements Framework {
         }
     }
 
-    /** What a bundle says it has, where no service is there: the bundle is stopped, or its component not satisfied. */
+    /**
+     * Adds the providers that a bundle declares but has not registered, because it is stopped or its component is
+     * unsatisfied.
+     */
     private static void unregistered(
             Kind kind, String namespace, String attribute, Bundle bundle, List<Provider> found) {
         BundleRevision revision = bundle.adapt(BundleRevision.class);
@@ -132,7 +135,7 @@ public final class OsgiFramework implements Framework {
                 registered);
     }
 
-    /** The launcher installs the distribution's bundles by reference; others come from elsewhere. */
+    /** Relies on the launcher installing exactly the distribution's bundles by {@code reference:} location. */
     @Override
     public List<DeployedBundle> deployed() {
         return Stream.of(context.getBundles())

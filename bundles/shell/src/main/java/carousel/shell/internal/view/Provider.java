@@ -3,19 +3,19 @@ package carousel.shell.internal.view;
 import java.util.Locale;
 
 /**
- * Something that a bundle plugs into the node.
+ * An extension that a bundle provides to the node.
  *
- * @param kind which plug
+ * @param kind the extension point
  * @param name its name or model
- * @param bundle symbolic name of its bundle
+ * @param bundle the symbolic name of its bundle
  * @param version the bundle's version
  * @param bundleId the bundle's id
- * @param state the bundle's state; without a service the provider cannot be used
- * @param registered whether its service is registered
+ * @param state the bundle's state
+ * @param registered whether its OSGi service is registered; if not, the provider cannot be used
  */
 record Provider(
         Kind kind, String name, String bundle, String version, long bundleId, String state, boolean registered) {
-    /** The plugs of a node. */
+    /** The extension points of a node. */
     enum Kind {
         /** A link transport. */
         TRANSPORT,
@@ -26,7 +26,7 @@ record Provider(
         /** A cluster service. */
         SERVICE;
 
-        /** As it stands in a table. */
+        /** Returns the name shown in tables. */
         String title() {
             return name().toLowerCase(Locale.ROOT);
         }

@@ -21,7 +21,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** {@code carousel:providers} and {@code carousel:services}. */
+/** The shell commands {@code carousel:providers} and {@code carousel:services}. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = ProvidersCommand.class,
@@ -35,7 +35,7 @@ public final class ProvidersCommand {
 
     private final Framework framework;
 
-    /** Looks at the framework of a bundle. */
+    /** Creates the commands for the framework of this bundle. */
     @Activate
     public ProvidersCommand(BundleContext context) {
         this(new OsgiFramework(context));
@@ -45,7 +45,7 @@ public final class ProvidersCommand {
         this.framework = framework;
     }
 
-    /** What bundles plug into the node. */
+    /** Lists the providers of all installed bundles. */
     @Descriptor(Usage.PROVIDERS)
     public String providers(CommandSession session, @Descriptor("options") String[] arguments)
             throws CommandFailure, InterruptedException {
@@ -64,7 +64,7 @@ public final class ProvidersCommand {
                                 + DeployedBundle.text(framework.deployed(), ZoneId.systemDefault()));
     }
 
-    /** Cluster services alone, with their ids. */
+    /** Lists only the cluster services, with their ids. */
     @Descriptor(Usage.SERVICES)
     public String services(CommandSession session, @Descriptor("options") String[] arguments)
             throws CommandFailure, InterruptedException {
@@ -83,13 +83,13 @@ public final class ProvidersCommand {
     private String shown(TextOfStatus text) throws CommandFailure, InterruptedException {
         Node running = node;
         if (running == null) {
-            // What is there helps to find out why no node runs; the failure says the rest.
+            // Print the list anyway: it helps to find out why no node is running. The failure follows below.
             ToolOutput.ofCommand().line(text.of(null));
         }
         return text.of(Answers.status(running));
     }
 
-    /** Text that needs a node's status, but can do without. */
+    /** Formats output with the node's status, or without it if no node is running. */
     private interface TextOfStatus {
         String of(@Nullable NodeStatus status);
     }

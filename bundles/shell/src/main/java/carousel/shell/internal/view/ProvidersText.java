@@ -13,19 +13,19 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Providers, with what the node uses of them. */
+/** Formats the providers and shows which of them the node uses. */
 final class ProvidersText {
     private static final String NONE = "none";
     private static final String LOOPBACK = "loopback";
 
-    /** What the node makes of a provider. */
+    /** How the node uses a provider. */
     private enum Use {
         IN_USE("in use"),
-        /** Another one of its name is in use. */
+        /** Another provider with the same name is in use. */
         STANDING_BY("standing by"),
         UNUSED("-"),
         NO_SERVICE("no service"),
-        /** The node is configured for a provider that is not there. */
+        /** The configuration names a provider that is not installed. */
         MISSING("configured, no provider");
 
         private final String words;
@@ -34,21 +34,20 @@ final class ProvidersText {
             this.words = words;
         }
 
-        /** For programs. */
+        /** Returns the value for JSON output. */
         String word() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** A line of the table. */
     private record Row(Kind kind, String name, @Nullable Provider provider, Use use) {}
 
     private ProvidersText() {}
 
     /**
-     * The table.
+     * Formats the providers as a table.
      *
-     * @param status null when no node runs: nothing is in use then
+     * @param status null if no node is running, in which case no provider is in use
      */
     static TextTable of(List<Provider> providers, @Nullable NodeStatus status) {
         TextTable table = new TextTable("KIND", "NAME", "BUNDLE", "VERSION", "ID", "STATE", "USE");
@@ -75,7 +74,7 @@ final class ProvidersText {
         return table;
     }
 
-    /** The same for programs; what is missing has no bundle. */
+    /** Formats the providers as JSON. A missing provider has no bundle members. */
     static JsonObject json(List<Provider> providers, @Nullable NodeStatus status) {
         return new JsonObject()
                 .with(
@@ -114,7 +113,7 @@ final class ProvidersText {
                 } else if (missing.remove(provider.name())) {
                     use = Use.IN_USE;
                 } else {
-                    // The node takes the first; a second one of the same name stands by.
+                    // The node uses the first provider of a name. Any others are on standby.
                     use = wanted.contains(provider.name()) ? Use.STANDING_BY : Use.UNUSED;
                 }
                 rows.add(new Row(kind, provider.name(), provider, use));
@@ -141,7 +140,7 @@ final class ProvidersText {
         return names;
     }
 
-    /** The model stands before its settings. */
+    /** Returns the model name, which precedes its settings. */
     private static String firstWord(String text) {
         int blank = text.indexOf(' ');
         return blank < 0 ? text : text.substring(0, blank);

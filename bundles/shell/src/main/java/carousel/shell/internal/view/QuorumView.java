@@ -12,15 +12,15 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Quorum at one moment.
+ * A snapshot of the quorum state.
  *
- * @param state what was decided
- * @param votes null when no votes are counted
+ * @param state the quorum decision
+ * @param votes null if votequorum is not in use
  */
 record QuorumView(QuorumState state, @Nullable VotequorumInfo votes) {
     private static final int TIMEOUT_SECONDS = 1;
 
-    /** Null where nothing decides on quorum. */
+    /** Takes a snapshot. Returns null if there is no quorum service. */
     static @Nullable QuorumView of(@Nullable Quorum quorum, @Nullable Votequorum votequorum)
             throws InterruptedException {
         return quorum == null ? null : new QuorumView(quorum.state(), votes(votequorum));
@@ -33,11 +33,11 @@ record QuorumView(QuorumState state, @Nullable VotequorumInfo votes) {
         try {
             return votequorum.info(0).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            return null; // another provider, or the node is about to go: then its status says so
+            return null; // another provider is in use, or the node is stopping, which its status shows
         }
     }
 
-    /** On one line. */
+    /** Formats the state on one line. */
     String text() {
         if (!state.provided()) {
             return "no provider: every node may go on";
@@ -50,7 +50,7 @@ record QuorumView(QuorumState state, @Nullable VotequorumInfo votes) {
                         + known.quorum() + " needed";
     }
 
-    /** For programs. */
+    /** Formats the state as JSON. */
     JsonObject json() {
         JsonObject json = new JsonObject().with("provided", state.provided()).with("quorate", state.quorate());
         VotequorumInfo known = votes;

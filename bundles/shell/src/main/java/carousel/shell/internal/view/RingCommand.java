@@ -14,7 +14,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** {@code carousel:ring}. */
+/** The shell command {@code carousel:ring}. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = RingCommand.class,
@@ -26,7 +26,7 @@ public final class RingCommand {
             policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Node node;
 
-    /** The command. */
+    /** Runs the command. */
     @Descriptor(Usage.RING)
     public String ring(@Descriptor("options") String[] arguments) throws CommandFailure, InterruptedException {
         ViewOptions options = ViewOptions.parse("ring", arguments);

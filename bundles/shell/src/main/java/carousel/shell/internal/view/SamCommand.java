@@ -16,13 +16,13 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** {@code carousel:sam}. */
+/** The shell command {@code carousel:sam}. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = SamCommand.class,
         property = {"osgi.command.scope=carousel", "osgi.command.function=sam"})
 public final class SamCommand {
-    /** What can be done with an application. */
+    /** The actions on an application. */
     public static final List<String> ACTIONS = List.of("start", "stop", "fail");
 
     private static final String TOO_LATE =
@@ -34,7 +34,7 @@ public final class SamCommand {
             policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Sam sam;
 
-    /** The command. */
+    /** Runs the command. */
     @Descriptor(Usage.SAM)
     public String sam(@Descriptor("options") String[] arguments) throws CommandFailure, InterruptedException {
         ViewOptions options = ViewOptions.parseWithOperands("sam", arguments);

@@ -6,7 +6,7 @@ import carousel.text.Json.JsonObject;
 import java.util.List;
 import java.util.Locale;
 
-/** Applications as text. */
+/** Formats the supervised applications as a table or as JSON. */
 final class SamText {
     private SamText() {}
 
@@ -25,7 +25,6 @@ final class SamText {
         return table.toString();
     }
 
-    /** The same for programs. */
     static JsonObject json(List<ApplicationStatus> applications) {
         return new JsonObject()
                 .with(

@@ -7,17 +7,17 @@ import carousel.shell.internal.command.Sentences;
 import java.util.List;
 
 /**
- * What a command that shows something is asked for.
+ * The parsed options of a command that displays state.
  *
  * @param usage {@code -h}
  * @param json {@code --json}
- * @param operands what to show, where the command lets one choose
+ * @param operands the items to show, if the command takes any
  */
 record ViewOptions(boolean usage, boolean json, List<String> operands) {
-    private static final char JSON = 'j'; // has no letter of its own
+    private static final char JSON = 'j'; // has no short form
     private static final List<LongOption> NAMES = List.of(new LongOption("json", JSON), new LongOption("help", 'h'));
 
-    /** Of a command that shows everything. */
+    /** Parses the arguments of a command that takes no operands. */
     static ViewOptions parse(String command, String... arguments) throws CommandFailure {
         ViewOptions options = parseWithOperands(command, arguments);
         if (!options.operands.isEmpty()) {
@@ -27,7 +27,7 @@ record ViewOptions(boolean usage, boolean json, List<String> operands) {
         return options;
     }
 
-    /** Of a command that takes operands. */
+    /** Parses the arguments of a command that takes operands. */
     static ViewOptions parseWithOperands(String command, String... arguments) throws CommandFailure {
         Getopt getopt = Getopt.parse(command, "h", NAMES, List.of(arguments));
         return new ViewOptions(isGiven(getopt, 'h'), isGiven(getopt, JSON), getopt.operands());

@@ -12,11 +12,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows a node again and again: on a terminal one page that is drawn anew, at each interval and when something changes; elsewhere a
- * page for each interval, or a line of JSON.
+ * Displays a node's status repeatedly. On a terminal it redraws one page at each interval and on each change. Otherwise
+ * it prints one page, or one line of JSON, per interval.
  */
 final class Watch {
-    /** A change is seen this soon. */
+    /** The polling interval for changes. */
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final String CLEAR = "\u001b[2J";
@@ -24,24 +24,24 @@ final class Watch {
     private static final String REST_OF_LINE = "\u001b[K";
     private static final String REST_OF_SCREEN = "\u001b[J";
 
-    /** Where the pages come from. */
+    /** The source of the snapshots. */
     interface Source {
-        /** The node and its quorum now. */
+        /** Returns the current state of the node and its quorum. */
         Snapshot take() throws CommandFailure, InterruptedException;
     }
 
-    /** Time as a watch needs it. */
+    /** The clock of a watch. */
     interface Pace {
-        /** For durations. */
+        /** Returns a monotonic time for measuring durations. */
         long nanos();
 
-        /** For who reads. */
+        /** Returns the wall-clock time for display. */
         Instant now();
 
-        /** Waits. */
+        /** Sleeps for the given time. */
         void await(long nanos) throws InterruptedException;
 
-        /** The time of this machine. */
+        /** The system clock. */
         Pace REAL = new Pace() {
             @Override
             public long nanos() {
@@ -98,7 +98,7 @@ final class Watch {
         return source.take();
     }
 
-    /** Looks more often than the interval says, and shows what changed at once. */
+    /** Waits for the end of the interval, polling meanwhile and redrawing immediately on a change. */
     private Snapshot awaitAndLook(Snapshot now, @Nullable Snapshot before) throws CommandFailure, InterruptedException {
         long end = now.nanos() + options.interval().toNanos();
         List<Object> shown = now.essence();
@@ -134,7 +134,7 @@ final class Watch {
             output.line("");
         }
         if (output.out().checkError()) {
-            throw new CommandFailure(""); // nobody reads any more
+            throw new CommandFailure(""); // the reader has closed the output
         }
     }
 

@@ -20,7 +20,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** {@code carousel:watch}. */
+/** The shell command {@code carousel:watch}. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = WatchCommand.class,
@@ -44,7 +44,7 @@ public final class WatchCommand {
             policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Votequorum votequorum;
 
-    /** The command. */
+    /** Runs the command. */
     @Descriptor(Usage.WATCH)
     public void watch(CommandSession session, @Descriptor("options") String[] arguments)
             throws CommandFailure, InterruptedException {

@@ -8,15 +8,15 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What {@code carousel:watch} is asked for.
+ * The parsed options of {@code carousel:watch}.
  *
  * @param usage {@code -h}
  * @param json {@code --json}
  * @param interval {@code --interval}
- * @param count {@code --count}: how many intervals to show before it ends
+ * @param count {@code --count}: the number of intervals after which the command exits
  */
 record WatchOptions(boolean usage, boolean json, Duration interval, long count) {
-    private static final char JSON = 'j'; // these have no letters of their own
+    private static final char JSON = 'j'; // this option and the next two are documented only in long form
     private static final char INTERVAL = 'i';
     private static final char COUNT = 'c';
 

@@ -22,25 +22,25 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A node at one moment, on one page. */
+/** Formats a snapshot of a node as one page. */
 final class WatchText {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
     private static final String LOOPBACK = "loopback";
 
     /**
-     * What the page is made of.
+     * The data for one page.
      *
-     * @param time when it was taken
-     * @param nanos the same on a clock for durations
-     * @param status the node
-     * @param quorum null where nothing decides on it
+     * @param time the wall-clock time of the snapshot
+     * @param nanos the monotonic time of the snapshot
+     * @param status the node's status
+     * @param quorum null if there is no quorum service
      */
     record Snapshot(
             Instant time,
             long nanos,
             NodeStatus status,
             @Nullable QuorumView quorum) {
-        /** What is worth a new page at once; counters are not. */
+        /** Returns the values whose change causes an immediate redraw. Counters are excluded. */
         List<Object> essence() {
             List<Object> essence = new ArrayList<>();
             essence.add(status.ring().state());
@@ -66,16 +66,16 @@ final class WatchText {
     }
 
     /**
-     * The page's lines.
+     * Returns the lines of the page.
      *
-     * @param before for what happens in a second; null at first
-     * @param zone for the time
+     * @param before the previous snapshot, for computing rates; null for the first page
+     * @param zone the time zone for the displayed time
      */
     static List<String> page(Snapshot now, @Nullable Snapshot before, ZoneId zone, boolean colours) {
         return new WatchText(now, before, colours).lines(zone);
     }
 
-    /** The same for programs, with counters in the place of rates. */
+    /** Formats a snapshot as JSON, with counters instead of rates. */
     static JsonObject json(Snapshot now) {
         NodeStatus status = now.status();
         JsonObject json = new JsonObject()
@@ -197,7 +197,7 @@ final class WatchText {
                         .orElse(null);
     }
 
-    /** Per second; a dash when nothing is known from before, or the counter began again. */
+    /** Returns the rate per second, or a dash if there is no previous value or the counter was reset. */
     private String rate(long count, @Nullable Long past) {
         if (past == null || past > count) {
             return "-";

@@ -1,4 +1,4 @@
-/** The node at a glance: ring, links, providers, services, and all of it live. */
+/** Commands that show the node's ring, links, providers and services, once or continuously. */
 @NullMarked
 package carousel.shell.internal.view;
 
