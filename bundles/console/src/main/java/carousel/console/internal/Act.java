@@ -5,9 +5,9 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * What an operator wants of a node.
+ * An action that an operator requests on a node.
  *
- * @param subject a level, a link's number or a bundle's id; empty where the kind says it all
+ * @param subject a log level, link number or bundle id; empty if the kind needs none
  */
 record Act(Kind kind, int node, String subject) {
     private static final Pattern SUBJECT = Pattern.compile("\\w{0,16}");
@@ -29,10 +29,10 @@ record Act(Kind kind, int node, String subject) {
         STOP_BUNDLE
     }
 
-    /** What the operator is told first. */
+    /** The impact preview that the operator must confirm. */
     record Forecast(String title, String effect, Votes.Outcome quorum) {}
 
-    /** An act with the forecast that was agreed to. */
+    /** An action with the impact preview that the operator confirmed. */
     record Confirmed(Act act, Forecast forecast) {
         Confirmed {
             Objects.requireNonNull(act);
@@ -40,7 +40,7 @@ record Act(Kind kind, int node, String subject) {
         }
     }
 
-    /** @param who user and address, as the node with the page knows them */
+    /** A confirmed action. {@code who} is the user and address, as authenticated by the node that serves the page. */
     record Signed(Confirmed confirmed, String who) {}
 
     @Override

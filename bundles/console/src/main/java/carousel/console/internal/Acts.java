@@ -6,7 +6,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Does acts on this node, one at a time, if what was foretold still holds; and keeps the record of them. */
+/** Performs actions on this node one at a time, if their impact preview is still accurate, and records them. */
 final class Acts {
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
 
@@ -23,7 +23,7 @@ final class Acts {
         return plans.apply(act).forecast();
     }
 
-    /** @param through the node that serves the page */
+    /** Performs a confirmed action. {@code through} is the id of the node that serves the page. */
     void perform(Act.Signed order, int through) {
         if (!turn.tryAcquire()) {
             throw new Refusal("Another act is under way on this node.");
@@ -34,7 +34,7 @@ final class Acts {
             if (!plan.forecast().equals(order.confirmed().forecast())) {
                 throw new Refusal("The cluster has changed since you were asked, so nothing is done. Ask again.");
             }
-            note(false, plan.forecast().title() + by); // first: the deed may end the node
+            note(false, plan.forecast().title() + by); // record first: the action may stop the node
             plan.deed().run();
         } catch (Refusal e) {
             note(true, "Not done: " + order.confirmed().act() + by + ": " + e.getMessage());

@@ -33,7 +33,10 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** The console without its web server: answers for this node, and asks the others. Begins when the node is ready, so that it delays no start. */
+/**
+ * The console without its web server. It responds to queries about this node and queries the other nodes. It activates
+ * when the node is ready, so it does not delay startup.
+ */
 @Component(service = ClusterConsole.class, immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class ClusterConsole {
     private static final int ANSWERING_THREADS = 3;
@@ -63,7 +66,6 @@ public final class ClusterConsole {
     private final Lookout lookout;
     private final List<ServiceRegistration<QuorumListener>> listening;
 
-    /** Called by DS. */
     @Activate
     public ClusterConsole(
             BundleContext context, @Reference(target = "(" + Node.READY + "=true)") Node node, @Reference Cpg cpg) {
@@ -105,7 +107,7 @@ public final class ClusterConsole {
         feed.endStreams();
     }
 
-    /** A page that has just been opened is not to wait for the next second. */
+    /** Streams views to a page. The first view is sent without waiting for the next tick. */
     void stream(OutputStream page, BooleanSupplier wanted) throws IOException, InterruptedException {
         feed.stream(page, wanted, lookout::hurry);
     }
@@ -114,7 +116,10 @@ public final class ClusterConsole {
         return services.stateFolder();
     }
 
-    /** JSON of a node's {@link NodeReport.Details}. All pages want them at the same moment, and the ring carries them once. */
+    /**
+     * Returns a node's {@link NodeReport.Details} as JSON. All pages request them at the same moment, so they share one
+     * request over the ring.
+     */
     byte[] details(int nodeId) {
         FutureTask<byte[]> call = new FutureTask<>(() -> peers.call(nodeId, Peers.Kind.DETAILS, NOTHING));
         Fetched fresh = new Fetched(
@@ -129,7 +134,7 @@ public final class ClusterConsole {
         return Waiting.result(shared.details());
     }
 
-    /** JSON of an {@link Act.Forecast}. */
+    /** Returns the {@link Act.Forecast} of an action as JSON. */
     byte[] forecast(Act act) {
         return peers.call(act.node(), Peers.Kind.FORECAST, JsonBytes.of(act));
     }

@@ -13,10 +13,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a page is sent each second: the cluster as the serving node sees it, with what the others report.
+ * The view sent to a page every second: the cluster as the serving node sees it, with the other nodes' reports.
  *
- * @param settled false while a ring is being formed or synchronised
- * @param groupCount how many there are; {@code groups} may have fewer
+ * @param settled false while a ring is forming or synchronising
+ * @param groupCount the total number of groups; {@code groups} may be truncated
  */
 record ClusterView(
         long epochMillis,
@@ -34,9 +34,9 @@ record ClusterView(
     /**
      * A node of the nodelist.
      *
-     * @param ifGone null when it is no member
-     * @param console whether it has the console's bundle
-     * @param report null when it has not told anything lately
+     * @param ifGone the effect on quorum if the node left; null if it is not a member
+     * @param console whether it runs the console bundle
+     * @param report null if it has not reported recently
      */
     record ListedNode(
             int id,
@@ -79,7 +79,7 @@ record ClusterView(
                 groups.size());
     }
 
-    /** Programs in C often count the zero at the end of a name. */
+    /** Escapes NUL bytes, because C clients often include the terminator in a group name. */
     private static Group group(GroupName name, List<GroupMember> members) {
         return new Group(
                 name.toString().replace("\0", "\\x00"),
@@ -87,7 +87,7 @@ record ClusterView(
                 members.subList(0, Math.min(members.size(), MAX_MEMBERS)));
     }
 
-    /** Of the nodelist, and of members that a ring by multicast has besides. */
+    /** Returns the names of the nodes in the nodelist, and of any unlisted members of a multicast ring. */
     static SortedMap<Integer, String> names(NodeStatus status) {
         SortedMap<Integer, String> names = new TreeMap<>(status.nodeNames());
         status.ring().members().forEach(id -> names.putIfAbsent(id, "node " + Integer.toUnsignedString(id)));

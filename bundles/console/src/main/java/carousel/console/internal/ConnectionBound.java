@@ -8,12 +8,13 @@ import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 
 /**
- * Bounds the connections at a port: their memory and descriptors are the node's. Felix HTTP has no setting for it, and shows its server only to factories of
- * connectors; so the bound comes with a connector that listens nowhere.
+ * Limits the connections to a port, because they use the node's memory and file descriptors. Felix HTTP has no setting
+ * for this and exposes its server only to connector factories. The limit is therefore installed through a connector
+ * that does not listen on any port.
  */
 record ConnectionBound(int port) implements ConnectorFactory {
     private static final int MAX_CONNECTIONS = 256;
-    /** While they are all taken, idle ones make room. */
+    /** The idle timeout while the limit is reached, so that idle connections make way for new ones. */
     private static final long CROWDED_IDLE_MILLIS = 3000;
 
     @Override
@@ -24,7 +25,7 @@ record ConnectionBound(int port) implements ConnectorFactory {
                 NetworkConnectionLimit limit = new NetworkConnectionLimit(MAX_CONNECTIONS, connector);
                 limit.setEndPointIdleTimeout(CROWDED_IDLE_MILLIS);
                 carrier.addManaged(limit);
-                // A connector looks for such listeners only at its start, which is over.
+                // A connector looks for such listeners only when it starts, and this one has already started.
                 network.getSelectorManager().addEventListener(limit);
             }
         }

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The page's files, and the addresses below {@code /api} that it calls. */
-@SuppressWarnings("serial") // a servlet of the whiteboard is never stored
+/** Serves the page's static files and the endpoints under {@code /api}. */
+@SuppressWarnings("serial") // a whiteboard servlet is never serialized
 final class ConsoleServlet extends HttpServlet {
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
     private static final int MAX_BODY_BYTES = 8192;

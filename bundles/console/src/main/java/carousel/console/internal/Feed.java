@@ -10,7 +10,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Hands the newest view to the open pages. It becomes bytes once for all of them; a slow page misses views and holds up nobody. */
+/**
+ * Streams the latest view to the open pages. A view is encoded once for all pages. A slow page skips views and does not
+ * delay the others.
+ */
 final class Feed {
     static final int MAX_PAGES = 32;
     private static final int TOO_MANY_REQUESTS = 429;
@@ -18,7 +21,10 @@ final class Feed {
 
     private final Set<BlockingQueue<byte[]>> pages = new HashSet<>();
 
-    /** Writes a line for each view, while the page is there and is wanted. Ends when views do not come, which the page then shows. */
+    /**
+     * Writes one line per view while the page is connected and {@code wanted} is true. Returns if views stop arriving,
+     * which the page then displays.
+     */
     void stream(OutputStream page, BooleanSupplier wanted, Runnable opened) throws IOException, InterruptedException {
         BlockingQueue<byte[]> views = open();
         try {

@@ -15,7 +15,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 
-/** {@code carousel:incident}. */
+/** The shell command {@code carousel:incident}. */
 @Component(
         service = IncidentCommand.class,
         configurationPolicy = ConfigurationPolicy.IGNORE,
@@ -31,13 +31,12 @@ public final class IncidentCommand {
 
     private final ClusterConsole console;
 
-    /** Called by DS. */
     @Activate
     public IncidentCommand(@Reference ClusterConsole console) {
         this.console = console;
     }
 
-    /** The command. */
+    /** Runs the command. */
     @Descriptor(USAGE)
     public String incident(CommandSession session, String[] words) {
         if (words.length == 1 && words[0].matches("-h|--help")) {
@@ -46,7 +45,7 @@ public final class IncidentCommand {
         if (words.length > 1 || (words.length == 1 && words[0].startsWith("-"))) {
             throw new Refusal("Expected: " + USAGE);
         }
-        // The shell's client tells the caller's folder when it stands for a program.
+        // The shell client passes the caller's directory when it runs as a standalone tool.
         Path folder = Path.of(Objects.toString(
                 session.get("tool_directory"), console.stateFolder().toString()));
         Path place = words.length == 0 ? console.stateFolder() : folder.resolve(words[0]);

@@ -10,10 +10,10 @@ import org.osgi.framework.Constants;
 import org.osgi.framework.wiring.BundleRevision;
 
 /**
- * A bundle of a node.
+ * A bundle installed on a node.
  *
- * @param provides for instance {@code transport udp}
- * @param vital whether the console ends with it, and so could not start it again
+ * @param provides its providers, such as {@code transport udp}
+ * @param vital whether stopping it would stop the console, which then could not restart it
  */
 record InstalledBundle(long id, String name, String version, String state, List<String> provides, boolean vital) {
     private static final Pattern VITAL = Pattern.compile(

@@ -5,19 +5,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.gson.Gson;
 import java.util.Objects;
 
-/** Records as they travel to browsers and to other nodes. */
+/** Converts records to and from the JSON that is exchanged with browsers and other nodes. */
 final class JsonBytes {
     private static final Gson GSON = new Gson();
     private static final int BAD_REQUEST = 400;
 
     private JsonBytes() {}
 
-    /** One line. */
+    /** Encodes a value on one line. */
     static byte[] of(Object value) {
         return GSON.toJson(value).getBytes(UTF_8);
     }
 
-    /** A member that is missing becomes null, so records that others send check theirs. */
+    /**
+     * Decodes a record. Missing members become null, so records received from outside must validate their components.
+     */
     static <T> T read(byte[] json, Class<T> type) {
         try {
             return Objects.requireNonNull(GSON.fromJson(new String(json, UTF_8), type));

@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** One link over its last samples: how many heartbeats went unanswered, and when it came and went. */
+/** Tracks one link over its recent samples: its heartbeat loss and its state changes. */
 final class LinkHistory {
     static final int SAMPLES = 30;
 
@@ -53,14 +53,14 @@ final class LinkHistory {
         return link.connected() ? "up" : "down";
     }
 
-    /** Takes the counters as they are now. */
+    /** Adds the current counters as a sample, and returns the heartbeat loss over the recent samples. */
     int lossPercent(long pings, long pongs) {
         if (!heartbeats.isEmpty() && pings < heartbeats.getLast().pings()) {
-            heartbeats.clear(); // somebody cleared the counters
+            heartbeats.clear(); // the counters were cleared
         }
         heartbeats.add(new Heartbeats(pings, pongs));
         Heartbeats first = heartbeats.size() > SAMPLES ? heartbeats.removeFirst() : heartbeats.getFirst();
-        long due = pings - first.pings() - 1; // the last one may be on its way
+        long due = pings - first.pings() - 1; // the last ping may still be in flight
         long lost = due - (pongs - first.pongs());
         return due <= 0 || lost <= 0 ? 0 : (int) (100 * lost / due);
     }

@@ -18,8 +18,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may look and who may act. Passwords are made here, of 144 random bits: nobody guesses one or finds it from its hash, so neither a slow hash nor a lockout is
- * needed, both of which strangers could turn against the node.
+ * Authenticates viewers and operators. Passwords are generated here from 144 random bits, so they cannot be guessed or
+ * recovered from their hashes. Neither a slow hash nor a lockout is needed, and an unauthenticated client could abuse
+ * either for denial of service.
  */
 final class Logins {
     static final Duration TICKET_LIFE = Duration.ofMinutes(5);
@@ -35,7 +36,7 @@ final class Logins {
 
     private final Map<String, Account> accounts;
     private final InstantSource clock;
-    // By the hashes of their secrets, so that the time of a lookup tells nothing.
+    // Keyed by the hash of the secret, so that lookup timing reveals nothing.
     private final Map<String, Grant> tickets = new LinkedHashMap<>();
     private final Map<String, Grant> sessions = new LinkedHashMap<>();
 
@@ -58,7 +59,7 @@ final class Logins {
         }
     }
 
-    /** Good for one login, since it stays in the histories of terminal and browser. */
+    /** Issues a login ticket. It is valid for one login, because it remains in the terminal and browser histories. */
     synchronized String ticket(User user) {
         return grant(tickets, user, TICKET_LIFE);
     }
@@ -75,7 +76,7 @@ final class Logins {
                 .map(account -> new User(name, account.operator()));
     }
 
-    /** Begins a session, and answers its token. */
+    /** Starts a session and returns its token. */
     synchronized String logIn(User user) {
         return grant(sessions, user, SESSION_LIFE);
     }
@@ -84,7 +85,7 @@ final class Logins {
         return valid(sessions.get(hash(token)));
     }
 
-    /** Tells whether a session still lasts; cheap enough for each view. */
+    /** Returns a check for whether the session is still valid. It is cheap enough to run for each view. */
     BooleanSupplier lasting(String token) {
         String key = hash(token);
         return () -> {

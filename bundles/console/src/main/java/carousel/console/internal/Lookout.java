@@ -17,13 +17,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks at the node each second, and while a page is open at the others, too. All of it happens on one thread. */
+/** Samples this node every second, and polls the other nodes while a page is open. The work runs on one thread. */
 final class Lookout implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
     private static final long PERIOD_MILLIS = 1000;
-    /** What is not there by then is in the next view. */
+    /** How long to wait for reports before publishing. Later ones appear in the next view. */
     private static final long REPORTS_MILLIS = 50;
-    /** Every other tick, and once for the pages of all nodes: a message sets an idle token turning, which costs more than all the rest. */
+    /**
+     * Limits polls and reports to every other tick, shared by the pages of all nodes. A message makes an idle token
+     * rotate, which costs more than all the other work.
+     */
     private static final long ASK_PAUSE_MILLIS = 1500;
 
     private static final long STALE_MILLIS = 5000;
@@ -78,12 +81,12 @@ final class Lookout implements AutoCloseable {
             asking = peers.tell(Peers.Kind.LOOK, new byte[0]);
         }
         if (isWithin(lookedAtMillis, STALE_MILLIS) && sampler.revision() != reportedRevision) {
-            report(); // news does not wait to be asked for
+            report(); // send changes without waiting for a poll
         }
         hurry();
     }
 
-    /** Has the pages told in a moment. */
+    /** Schedules a view to be published shortly. */
     void hurry() {
         if (feed.isWatched() && !hurried.getAndSet(true)) {
             var unused = thread.schedule(guarded(this::publish), REPORTS_MILLIS, TimeUnit.MILLISECONDS);
@@ -107,7 +110,7 @@ final class Lookout implements AutoCloseable {
                 reports));
     }
 
-    /** Another node has a page open. */
+    /** Handles a poll from a node that has a page open. */
     void lookedAt() {
         lookedAtMillis = clock.millis();
         if (!reportWanted.getAndSet(true)) {
@@ -136,12 +139,12 @@ final class Lookout implements AutoCloseable {
         }
     }
 
-    /** That of another node's last report. */
+    /** Returns the revision in another node's latest report. */
     Optional<Long> revisionOf(int nodeId) {
         return Optional.ofNullable(heard.get(nodeId)).map(one -> one.report().revision());
     }
 
-    /** In either direction: the clock may have been set back. */
+    /** Compares in both directions, because the clock may have been set back. */
     private boolean isWithin(long epochMillis, long millis) {
         return Math.abs(clock.millis() - epochMillis) < millis;
     }

@@ -3,11 +3,11 @@ package carousel.console.internal;
 import java.util.List;
 
 /**
- * What a node tells while somebody looks.
+ * The report that a node sends while a console page is open.
  *
  * @param debug {@code logging.debug}
- * @param traffic the last few seconds, the oldest first
- * @param revision another one whenever its {@link Details} are worth asking for again
+ * @param traffic the samples of the last few seconds, oldest first
+ * @param revision changes whenever the node's {@link Details} should be fetched again
  */
 record NodeReport(int id, String debug, List<Link> links, List<Traffic> traffic, long revision) {
     NodeReport {
@@ -17,7 +17,7 @@ record NodeReport(int id, String debug, List<Link> links, List<Traffic> traffic,
         links = List.copyOf(links);
     }
 
-    /** @param state {@code up}, {@code down}, or {@code out} when it is switched off or has no transport */
+    /** A link. Its state is {@code up}, {@code down}, or {@code out} if it is disabled or has no transport. */
     record Link(
             int peer,
             int number,
@@ -29,9 +29,9 @@ record NodeReport(int id, String debug, List<Link> links, List<Traffic> traffic,
             int lossPercent,
             int mtuBytes) {}
 
-    /** Messages that the node sent to the ring, and bytes that it sent on its links. */
+    /** The rates of messages sent to the ring and of bytes sent on the links. */
     record Traffic(long epochMillis, long messagesPerSecond, long bytesPerSecond) {}
 
-    /** What is long and changes seldom. */
+    /** The large, rarely changing data, which is fetched on demand. */
     record Details(List<InstalledBundle> bundles, List<Timeline.Event> events, List<Traffic> traffic) {}
 }

@@ -10,7 +10,10 @@ import java.util.function.Function;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 
-/** What the console asks of its node. Most of it may come and go while the page is open, so it is looked up for each use. */
+/**
+ * The console's access to the node's services. Most can start and stop while a page is open, so they are looked up for
+ * each use.
+ */
 record NodeServices(BundleContext context, Node node, Cpg cpg) {
     NodeStatus status() {
         return Waiting.result(node.status());
@@ -24,7 +27,7 @@ record NodeServices(BundleContext context, Node node, Cpg cpg) {
         return Path.of(context.getProperty("carousel.state"));
     }
 
-    /** @throws Refusal when there is no such service */
+    /** Calls a service. Throws {@link Refusal} if no such service is registered. */
     <S, T> T use(Class<S> type, Function<S, T> use) {
         ServiceReference<S> reference = context.getServiceReference(type);
         S service = reference == null ? null : context.getService(reference);
@@ -38,7 +41,7 @@ record NodeServices(BundleContext context, Node node, Cpg cpg) {
         }
     }
 
-    /** Waits for the answer. */
+    /** Calls a service and blocks for its result. */
     <S, T> T ask(Class<S> type, Function<S, Future<T>> question) {
         return use(type, service -> Waiting.result(question.apply(service)));
     }

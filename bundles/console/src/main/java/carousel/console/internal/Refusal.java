@@ -2,7 +2,7 @@ package carousel.console.internal;
 
 import java.util.Objects;
 
-/** What was asked for is not done; the message is a sentence for who asked. */
+/** Thrown when a request is rejected or fails. The message is meant for the user. */
 final class Refusal extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private static final int CONFLICT = 409;
@@ -22,7 +22,7 @@ final class Refusal extends RuntimeException {
         return httpStatus;
     }
 
-    /** What any failure says, or its kind. */
+    /** Returns the failure's message, or its class name if it has none. */
     static String sentence(Throwable failure) {
         return Objects.requireNonNullElse(
                 failure.getMessage(), failure.getClass().getSimpleName());

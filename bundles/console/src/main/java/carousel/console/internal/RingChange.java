@@ -20,24 +20,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of membership, put together from what the nodes recorded.
+ * One membership change, reconstructed from the nodes' recordings.
  *
- * @param epochMicros of its first join message
+ * @param epochMicros the time of its first join message
  */
 record RingChange(long epochMicros, List<Row> rows) {
     static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS 'UTC'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
     private static final int MAX_CHANGES = 5;
-    /** Joins follow each other sooner, and the nodes' clocks are taken to be closer. */
+    /**
+     * The gap that separates two changes. Joins of one change are closer together, and clock skew is assumed to be
+     * smaller.
+     */
     private static final long GAP_MICROS = 500_000;
 
     /**
-     * A datagram with its repetitions, or an event.
+     * A datagram with its retransmissions, or an event.
      *
-     * @param node the sender, or where it happened
+     * @param node the sender, or the node where the event occurred
      * @param kind null for an event
-     * @param target 0 for all, and where the sender has no record
-     * @param receivers those whom it is known to have reached
+     * @param target 0 for a broadcast, or if the sender has no record of it
+     * @param receivers the nodes that are known to have received it
      */
     record Row(
             long epochMicros,
@@ -48,7 +51,7 @@ record RingChange(long epochMicros, List<Row> rows) {
             Set<Integer> receivers,
             int times) {}
 
-    /** One node's record of one thing. */
+    /** One node's record of one datagram or event. */
     private record Sighting(int witness, Row row) {
         long epochMicros() {
             return row.epochMicros();
@@ -57,7 +60,7 @@ record RingChange(long epochMicros, List<Row> rows) {
 
     private record Subject(int node, String text) {}
 
-    /** The last ones, the newest first. */
+    /** Returns the most recent changes, newest first. */
     static List<RingChange> find(
             Map<Integer, List<RingDatagram>> datagrams, Map<Integer, List<Timeline.Event>> events) {
         List<Sighting> all = sightings(datagrams, events);
@@ -112,12 +115,12 @@ record RingChange(long epochMicros, List<Row> rows) {
                         1);
     }
 
-    /** At the end of its millisecond, so that it stands behind what caused it. */
+    /** Places an event at the end of its millisecond, so that it sorts after the datagram that caused it. */
     private static Row row(int witness, Timeline.Event event) {
         return new Row(event.epochMillis() * 1000 + 999, witness, null, event.text(), 0, Set.of(), 1);
     }
 
-    /** Begins with the first datagram: earlier events are in the time line. */
+    /** Merges duplicate records into rows. Skips events before the first datagram; the timeline shows those. */
     private static List<Row> fold(Stream<Sighting> sightings) {
         Map<Subject, List<Sighting>> same = sightings
                 .dropWhile(one -> one.row().kind() == null)
@@ -130,7 +133,9 @@ record RingChange(long epochMicros, List<Row> rows) {
         return rows;
     }
 
-    /** A token has reached who sends the next one, also when that is a daemon or kept no record. */
+    /**
+     * Infers that the sender of the next token received the previous one, even if it runs Corosync or kept no record.
+     */
     private static void inferArrivals(List<Row> rows) {
         List<Row> tokens = rows.stream()
                 .filter(row -> row.kind() == Kind.TOKEN || row.kind() == Kind.COMMIT)

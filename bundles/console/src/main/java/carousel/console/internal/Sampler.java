@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Makes rates and events of a node's counters. Runs while nobody looks, too: a page is opened after something has happened. */
+/**
+ * Derives rates and events from the node's counters. It runs even with no page open, because users open the page after
+ * something has happened.
+ */
 final class Sampler {
     private static final int KEPT_SAMPLES = 300;
     private static final int REPORTED_SAMPLES = 3;
@@ -62,12 +65,12 @@ final class Sampler {
         }
     }
 
-    /** Counters can be cleared, and clocks set back. */
+    /** Returns 0 if the counters were cleared or the clock was set back. */
     private static long perSecond(long count, long millis) {
         return count <= 0 || millis <= 0 ? 0 : Math.round(count * 1000.0 / millis);
     }
 
-    /** By the last sample. */
+    /** Returns a report of the latest sample. */
     synchronized NodeReport report(ClusterConfiguration configuration) {
         return new NodeReport(
                 configuration.local().nodeId(),

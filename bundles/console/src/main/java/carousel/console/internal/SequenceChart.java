@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Draws a change of membership as SVG: a line down for each node, a row for each datagram, an arrow to each of its receivers. */
+/**
+ * Draws a membership change as an SVG sequence chart: a vertical line for each node, a row for each datagram, and an
+ * arrow to each receiver.
+ */
 final class SequenceChart {
     private static final int MAX_ROWS = 400;
     private static final int MAX_NOTE_CHARACTERS = 70;
@@ -131,7 +134,7 @@ final class SequenceChart {
         add("<text x='%d' y='%d' text-anchor='%s' fill='%s'>%s</text>", x, y, anchor, colour, escaped);
     }
 
-    @SuppressWarnings("AnnotateFormatMethod") // that annotation would be a dependency
+    @SuppressWarnings("AnnotateFormatMethod") // that annotation would add a dependency
     private void add(String format, Object... values) {
         svg.append(String.format(Locale.ROOT, format, values)).append('\n');
     }

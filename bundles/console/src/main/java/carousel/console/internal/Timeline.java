@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.BundleListener;
 
-/** What changed when, on one node. May be used from any thread. */
+/** The recent events of one node. Thread-safe. */
 final class Timeline implements QuorumListener, BundleListener {
     static final int MAX_EVENTS = 200;
     private static final int MAX_TEXT_CHARACTERS = 500;
@@ -40,7 +40,7 @@ final class Timeline implements QuorumListener, BundleListener {
 
     Timeline(InstantSource clock) {
         this.clock = clock;
-        revision = clock.millis(); // none that the process before this one had
+        revision = clock.millis(); // avoids reusing a revision of the previous process
     }
 
     synchronized void add(Kind kind, boolean trouble, String text) {
@@ -98,7 +98,7 @@ final class Timeline implements QuorumListener, BundleListener {
         }
     }
 
-    /** Notes reloads, whoever asked for them, until the track is closed. */
+    /** Records every reload, whichever node requested it, until the returned track is closed. */
     CmapTrack followReloads(Cmap cmap) {
         return cmap.track(CmapMap.ICMAP, "config.reload_in_progress", Set.of(CmapEvent.Kind.MODIFY), event -> {
             if (CmapValue.unsigned8(0).equals(event.newValue())) {

@@ -13,12 +13,12 @@ import java.util.TreeMap;
 import java.util.concurrent.Future;
 
 /**
- * Quorum as a node sees it, and what would become of it.
+ * A node's view of quorum, with predictions of how changes would affect it.
  *
- * @param members votes by node id
- * @param device votes that a quorum device casts
- * @param tieBreaker the node whose half goes on, 0 for none
- * @param downscale whether a node that leaves in order may lower what is expected
+ * @param members the votes by node id
+ * @param device the votes that a quorum device casts
+ * @param tieBreaker the node whose half wins an even split; 0 for none
+ * @param downscale whether a node that leaves cleanly may lower the expected votes
  */
 record Votes(
         Basis basis,
@@ -29,16 +29,16 @@ record Votes(
         long expected,
         int tieBreaker,
         boolean downscale) {
-    /** What quorum rests on. */
+    /** How quorum is decided. */
     enum Basis {
         VOTES,
-        /** Every node may go on. */
+        /** Every node is quorate. */
         NO_PROVIDER,
-        /** YKD, or the quorum bundle does not run. */
+        /** The provider is YKD, or the quorum bundle is not running. */
         UNCOUNTED
     }
 
-    /** @param danger whether quorum is, or may be, missing afterwards */
+    /** A prediction. {@code danger} is whether quorum would or might be missing afterwards. */
     record Outcome(boolean danger, String sentence) {}
 
     static Votes of(NodeServices services, QuorumConfiguration rules) {
@@ -99,7 +99,7 @@ record Votes(
                 false, "Quorum is not touched" + (basis == Basis.VOTES ? ": " + tally(present(), needed) : "") + ".");
     }
 
-    /** What the others are left with when a member goes. */
+    /** Predicts the quorum of the remaining members if a member leaves. */
     Outcome without(int nodeId) {
         if (basis != Basis.VOTES) {
             return withoutCount();
@@ -126,7 +126,7 @@ record Votes(
                 "Quorum would be lost" + (downscale ? ", unless allow_downscale lowers it" : "") + ": " + tally + ".");
     }
 
-    /** What the present members have under other rules. */
+    /** Predicts the quorum of the current members under another configuration. */
     Outcome under(QuorumConfiguration next) {
         if (basis != Basis.VOTES) {
             return withoutCount();

@@ -7,13 +7,13 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The console's threads wait for the node, never the node for them. */
+/** Blocking calls and threads for the console. Console threads wait for the node; the node never waits for them. */
 final class Waiting {
     private static final long LOCAL_SECONDS = 10;
 
     private Waiting() {}
 
-    /** The answer of a service of this node, or a {@link Refusal}. */
+    /** Waits for the result of a local service. Throws {@link Refusal} on failure or timeout. */
     static <T> T result(Future<T> coming) {
         return result(coming, LOCAL_SECONDS, "The node");
     }

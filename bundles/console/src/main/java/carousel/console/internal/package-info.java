@@ -1,4 +1,4 @@
-/** The web console: the cluster on one page, acts on its nodes, and archives of incidents. */
+/** The web console: a cluster overview page, actions on nodes, and incident archives. */
 @NullMarked
 package carousel.console.internal;
 
