@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What a command was called with.
+ * The parsed arguments of an administration command.
  *
- * @param values of the options that have one, by their names
+ * @param values the option values, by option name
  */
 record Arguments(String command, boolean help, boolean json, Map<String, String> values, List<String> operands) {
-    /** @param valued names of the options that have a value */
+    /** Parses the arguments. {@code valued} names the options that take a value. */
     static Arguments parse(String command, String[] words, String... valued) throws Refusal {
         Set<String> flags = new HashSet<>();
         Map<String, String> values = new HashMap<>();

@@ -15,9 +15,9 @@ import java.util.zip.ZipException;
 import org.osgi.framework.Constants;
 import org.osgi.framework.Version;
 
-/** A jar that is to be deployed. */
+/** A bundle jar to deploy. */
 record BundleFile(String name, String version, ByteBuffer content) {
-    /** Every node holds it in memory while it travels. */
+    /** The size limit. Every node holds the jar in memory during the transfer. */
     static final int MAX_BYTES = 16 * 1024 * 1024;
 
     static BundleFile read(Path file) throws Refusal {

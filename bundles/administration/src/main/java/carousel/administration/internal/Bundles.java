@@ -4,15 +4,15 @@ import carousel.administration.internal.Entry.Deployed;
 import java.util.List;
 import java.util.Map;
 
-/** The bundles that the cluster has deployed on this node. */
+/** Manages the cluster-deployed bundles on this node. */
 interface Bundles {
-    /** Refuses a bundle that may not run here or would not resolve. Runs none of its code. */
+    /** Rejects a bundle that is not allowed on this node or would not resolve. Runs none of its code. */
     void check(Deployed bundle) throws Refusal;
 
     /**
-     * Runs these and removes all others.
+     * Runs these bundles and removes all other cluster-deployed bundles.
      *
-     * @return what went wrong, by the name of the bundle that suffers from it
+     * @return the errors, by name of the affected bundle
      */
     Map<String, String> run(List<Deployed> wanted) throws InterruptedException;
 

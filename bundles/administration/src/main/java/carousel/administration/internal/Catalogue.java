@@ -11,14 +11,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What all nodes are to have. Catalogues that have merged the same entries are equal, in whatever order they did. */
+/**
+ * The desired state of all nodes: deployed bundles and shared settings. Catalogues that have merged the same entries
+ * are equal, whatever the order of merging.
+ */
 final class Catalogue {
-    /** So that it travels as one message. */
+    /** The size limit, so that the catalogue fits in one message. */
     static final int MAX_BYTES = 256 * 1024;
 
     private final SortedMap<String, Entry> entries = new TreeMap<>();
 
-    /** Takes what is later than its own, and returns that. */
+    /** Adopts the entries that are newer than the known ones, and returns them. */
     synchronized List<Entry> merge(List<? extends Entry> offered) {
         List<Entry> news = new ArrayList<>();
         for (Entry entry : offered) {
@@ -31,12 +34,12 @@ final class Catalogue {
         return news;
     }
 
-    /** With what was removed. */
+    /** Returns all entries, including those that mark removals. */
     synchronized List<Entry> entries() {
         return List.copyOf(entries.values());
     }
 
-    /** A copy that has merged the changes. */
+    /** Returns a copy with the changes merged in. */
     Catalogue with(List<? extends Entry> changes) {
         Catalogue copy = new Catalogue();
         copy.merge(entries());
@@ -59,7 +62,7 @@ final class Catalogue {
                 .orElse(0);
     }
 
-    /** In the order in which they were deployed. */
+    /** Returns the deployed bundles in order of deployment. */
     List<Deployed> bundles() {
         return present(Deployed.class)
                 .sorted(Comparator.comparingLong(bundle -> bundle.revision().millis()))
@@ -76,7 +79,7 @@ final class Catalogue {
         return present(Setting.class).toList();
     }
 
-    /** Properties by PID for a node in these groups, of which the later overrides the earlier. */
+    /** Returns the properties by PID for a node in these groups. Later groups override earlier ones. */
     Map<String, Map<String, String>> configurations(List<String> groups) {
         Map<String, Map<String, String>> configurations = new TreeMap<>();
         for (String group : groups) {

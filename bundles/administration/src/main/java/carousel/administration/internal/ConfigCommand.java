@@ -16,7 +16,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 
-/** {@code carousel:config}. */
+/** The shell command {@code carousel:config}. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = ConfigCommand.class,
@@ -52,14 +52,13 @@ public final class ConfigCommand {
     private final Administration administration;
     private final Node node;
 
-    /** Called by DS. */
     @Activate
     public ConfigCommand(@Reference Administration administration, @Reference Node node) {
         this.administration = administration;
         this.node = node;
     }
 
-    /** The command. */
+    /** Runs the command. */
     @Descriptor(USAGE)
     public void config(@Descriptor("options") String[] words) throws Refusal, InterruptedException {
         Arguments arguments = Arguments.parse("config", words, GROUP);

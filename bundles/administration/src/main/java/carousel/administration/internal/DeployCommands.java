@@ -16,7 +16,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 
-/** {@code carousel:deploy} and {@code carousel:undeploy}. */
+/** The shell commands {@code carousel:deploy} and {@code carousel:undeploy}. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = DeployCommands.class,
@@ -41,14 +41,13 @@ public final class DeployCommands {
     private final Administration administration;
     private final Node node;
 
-    /** Called by DS. */
     @Activate
     public DeployCommands(@Reference Administration administration, @Reference Node node) {
         this.administration = administration;
         this.node = node;
     }
 
-    /** Deploys or lists. */
+    /** Deploys a bundle to all nodes, or lists the deployed bundles if no file is given. */
     @Descriptor(USAGE)
     public void deploy(CommandSession session, @Descriptor("options") String[] words)
             throws Refusal, InterruptedException {
@@ -71,7 +70,7 @@ public final class DeployCommands {
         BundleFile file =
                 BundleFile.read(callersFolder.resolve(arguments.operands().get(0)));
         Outcome outcome = initiator.deploy(file, member -> report.line(member, "started"));
-        // A new report: the ring may have changed meanwhile.
+        // Create a new report, because the ring may have changed meanwhile.
         Report.of(node, arguments.json())
                 .outcome(
                         file.name() + " " + file.version(),
@@ -80,7 +79,7 @@ public final class DeployCommands {
                         outcome);
     }
 
-    /** Removes. */
+    /** Removes a deployed bundle from all nodes. */
     @Descriptor(USAGE)
     public void undeploy(@Descriptor("options") String[] words) throws Refusal, InterruptedException {
         Arguments arguments = Arguments.parse("undeploy", words);

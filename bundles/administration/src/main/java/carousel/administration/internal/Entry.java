@@ -5,9 +5,12 @@ import java.util.Collection;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** One fact of the catalogue. What is removed keeps an entry, or a node that was away would bring it back. */
+/**
+ * One entry of the catalogue. A removal leaves a tombstone entry; otherwise a node that was offline would restore the
+ * item.
+ */
 sealed interface Entry {
-    /** Of entries with the same subject, the one of the latest revision holds. */
+    /** Returns the entry's key. Among entries with the same subject, the latest revision wins. */
     String subject();
 
     Revision revision();
@@ -16,7 +19,7 @@ sealed interface Entry {
 
     Wire write(Wire wire);
 
-    /** A bundle for all nodes; its digest names the jar, and is empty when it is undeployed. */
+    /** A bundle for all nodes. The digest identifies the jar, and is empty if the bundle is undeployed. */
     record Deployed(Revision revision, String name, String version, String digest) implements Entry {
         @Override
         public String subject() {
@@ -34,14 +37,14 @@ sealed interface Entry {
         }
     }
 
-    /** A property of a configuration for the nodes of a group. */
+    /** A configuration property for the nodes of a group. The value is null if the property is removed. */
     record Setting(
             Revision revision,
             String group,
             String pid,
             String key,
             @Nullable String value) implements Entry {
-        /** Config Admin takes keys that differ in case for the same. */
+        /** Ignores the case of the key, as Config Admin does. */
         @Override
         public String subject() {
             return group + " " + pid + " " + key.toLowerCase(Locale.ROOT);

@@ -23,7 +23,10 @@ import org.osgi.framework.Constants;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.wiring.FrameworkWiring;
 
-/** Deployed bundles in the OSGi framework. Their location has the digest of their jar, so the framework itself knows what runs. */
+/**
+ * Installs deployed bundles in the OSGi framework. A bundle's location contains its jar's digest, so the framework
+ * itself records which jar is running.
+ */
 final class FrameworkBundles implements Bundles {
     private static final String SCHEME = "cluster:";
 
@@ -33,10 +36,10 @@ final class FrameworkBundles implements Bundles {
     private final UnaryOperator<String> signatures;
     private final Function<Bundle, Optional<String>> componentFailure;
 
-    /** Bundles that ran until what they need was removed; they are started when it is back. */
+    /** Bundles that were active until a dependency was removed. They are restarted when it is back. */
     private final Set<Bundle> deprived = new HashSet<>();
 
-    /** @param signatures why a file may not run, empty when it may */
+    /** Creates the manager. {@code signatures} returns why a file may not run, or an empty string if it may. */
     FrameworkBundles(
             BundleContext context,
             Store store,
@@ -86,11 +89,11 @@ final class FrameworkBundles implements Bundles {
             }
         }
         uninstall(going, problems);
-        // All are installed before the first starts, so that each finds what it imports.
+        // Install all bundles before starting any, so that each can resolve its imports.
         Set<Bundle> starting = new TreeSet<>(install(coming, problems));
         refresh(going);
         deprived.removeIf(bundle -> bundle.getState() == Bundle.UNINSTALLED);
-        // A bundle that an administrator has stopped on this node stays so.
+        // A bundle that an administrator has stopped on this node stays stopped.
         Stream.concat(deployed().stream(), deprived.stream())
                 .filter(bundle -> bundle.adapt(BundleStartLevel.class).isPersistentlyStarted())
                 .forEach(starting::add);
@@ -106,7 +109,7 @@ final class FrameworkBundles implements Bundles {
                 .toList();
     }
 
-    /** Asked before every installation: a node that was away has had no say in the deployment. */
+    /** Checks a bundle before every installation, because a node that was offline could not veto its deployment. */
     private void admit(Deployed bundle) throws Refusal {
         if (!store.has(bundle.digest())) {
             throw new Refusal("its jar is missing or damaged");
@@ -168,7 +171,7 @@ final class FrameworkBundles implements Bundles {
                             ? TrialResolution.whyUnresolved(wiring, bundle)
                             : "it does not start: " + reason(e));
         } finally {
-            Thread.interrupted(); // the node interrupts a start that hangs, which is not meant for what follows
+            Thread.interrupted(); // the node interrupts a start that hangs; clear the flag for what follows
         }
     }
 

@@ -14,9 +14,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** What an administrator orders from this node. Each call waits for the outcome. */
+/** Runs an administrator's commands from this node across the cluster. Each call blocks until the outcome is known. */
 final class Initiator {
-    /** For a reply to come back behind a command's own time. */
+    /** Added to a command's timeout to allow for the reply's transit. */
     private static final int TRAVEL_SECONDS = 10;
 
     private final Peers peers;
@@ -40,7 +40,7 @@ final class Initiator {
         return catalogue;
     }
 
-    /** Who takes part now. */
+    /** Returns the nodes that currently take part in administration. */
     List<GroupMember> nodes() throws Refusal {
         List<GroupMember> nodes = peers.all();
         if (!nodes.contains(self())) {
@@ -77,7 +77,7 @@ final class Initiator {
         return adopt(changes);
     }
 
-    /** @param keys none for all */
+    /** Removes the given keys from a configuration, or all of its keys if the list is empty. */
     Outcome unset(String group, String pid, List<String> keys) throws Refusal, InterruptedException {
         Revision revision = nextRevision();
         Map<String, String> present = catalogue.configurations(List.of(group)).get(pid);
@@ -112,7 +112,10 @@ final class Initiator {
         return new Outcome(true, peers.ask(nodes(), new Request.Adopt(changes), patience));
     }
 
-    /** Asks the peers, so that a change wins over all that they know, however wrong this node's clock is. */
+    /**
+     * Returns a revision later than any that the peers know, so that the change wins even if this node's clock is
+     * wrong.
+     */
     private Revision nextRevision() throws Refusal, InterruptedException {
         long latestMillis = peers.ask(nodes(), new Request.Latest(), patience).values().stream()
                 .filter(Reply::isDone)

@@ -14,10 +14,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
- * The nodes of the cluster as an administrator calls them.
+ * Maps between node ids and the names that an administrator uses.
  *
- * @param names of all configured nodes, by id
- * @param ring ids of those in the ring
+ * @param names the names of all configured nodes, by id
+ * @param ring the ids of the ring members
  */
 record NodeNames(SortedMap<Integer, String> names, List<Integer> ring) {
     private static final int PATIENCE_SECONDS = 10;
@@ -36,7 +36,7 @@ record NodeNames(SortedMap<Integer, String> names, List<Integer> ring) {
         return name.isEmpty() ? Integer.toUnsignedString(nodeId) : name;
     }
 
-    /** The nodes that are not among the peers. */
+    /** Returns the configured nodes and ring members that are not among the peers. */
     List<Integer> others(Collection<GroupMember> peers) {
         Set<Integer> others = new TreeSet<>(names.keySet());
         others.addAll(ring);
@@ -48,7 +48,7 @@ record NodeNames(SortedMap<Integer, String> names, List<Integer> ring) {
         return ring.contains(nodeId) ? "takes no part (a Corosync daemon, or without this key)" : "is not in the ring";
     }
 
-    /** @param words names and ids, with commas between */
+    /** Resolves a comma-separated list of node names and ids to peers. */
     List<GroupMember> choose(String words, List<GroupMember> peers) throws Refusal {
         Set<GroupMember> chosen = new TreeSet<>();
         for (String word : words.strip().split("\\s*,\\s*", -1)) {

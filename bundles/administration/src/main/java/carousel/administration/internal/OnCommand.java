@@ -12,7 +12,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 
-/** {@code carousel:on}. */
+/** The shell command {@code carousel:on}. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = OnCommand.class,
@@ -38,14 +38,13 @@ public final class OnCommand {
     private final Administration administration;
     private final Node node;
 
-    /** Called by DS. */
     @Activate
     public OnCommand(@Reference Administration administration, @Reference Node node) {
         this.administration = administration;
         this.node = node;
     }
 
-    /** The command. */
+    /** Runs the command. */
     @Descriptor(USAGE)
     public void on(@Descriptor("options") String[] words) throws Refusal, InterruptedException {
         Arguments arguments = Arguments.parse("on", words, "--timeout");

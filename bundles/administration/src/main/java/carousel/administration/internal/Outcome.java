@@ -4,9 +4,9 @@ import carousel.api.cpg.GroupMember;
 import java.util.SortedMap;
 
 /**
- * What came of a change.
+ * The result of a cluster-wide change.
  *
- * @param isAdopted whether it is in the catalogue; if not, it was taken back
- * @param replies of each node that took part: its problems, or that it had none
+ * @param isAdopted whether the change is in the catalogue; if not, it was rolled back
+ * @param replies the reply of each participating node, with any errors
  */
 record Outcome(boolean isAdopted, SortedMap<GroupMember, Reply> replies) {}

@@ -25,10 +25,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out what peers ask, and keeps this node as the catalogue says.
+ * Executes the requests of peers and keeps this node in the state that the catalogue describes.
  *
- * <p>A change of a bundle is on trial until it is adopted. A trial is in memory alone and ends with its initiator, so every failure, a crash too, leads back to
- * the catalogue. A peer is told the whole catalogue when it arrives and all news after that, so catalogues converge whatever was lost in a partition.
+ * <p>A bundle change is on trial until it is adopted. A trial exists only in memory and ends if its initiator leaves,
+ * so any failure, including a crash, rolls back to the catalogue. A peer receives the whole catalogue when it joins and
+ * every change after that, so catalogues converge after a partition.
  */
 final class Participant implements Peers.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("ADMIN");
@@ -49,9 +50,9 @@ final class Participant implements Peers.Listener, AutoCloseable {
         return thread;
     });
 
-    // All the worker's.
+    // These fields are confined to the worker thread.
     private @Nullable Trial trial;
-    /** The change on trial, once it is this node's turn. */
+    /** The change on trial once this node has applied it; otherwise empty. */
     private List<Deployed> applied = List.of();
 
     private Map<String, String> bundleProblems = Map.of();
@@ -66,7 +67,7 @@ final class Participant implements Peers.Listener, AutoCloseable {
         this.lines = lines;
     }
 
-    /** Brings back what the node had, without waiting for a ring, and joins the others. */
+    /** Restores the stored bundles and configurations without waiting for a ring, and joins the peers. */
     void start() throws Refusal {
         catalogue.merge(store.open());
         later(() -> {
@@ -80,7 +81,7 @@ final class Participant implements Peers.Listener, AutoCloseable {
         return catalogue;
     }
 
-    /** Tries again what has failed, and restores shared configurations. */
+    /** Retries failed bundles and restores the shared configurations. */
     void retry() {
         later(() -> {
             configure();
@@ -94,7 +95,7 @@ final class Participant implements Peers.Listener, AutoCloseable {
             peers.tell(List.of(peer), new Request.Adopt(catalogue.entries()));
             return Reply.DONE;
         });
-        retry(); // it may have a jar that is missing here
+        retry(); // the peer may have a jar that is missing here
     }
 
     @Override
@@ -110,7 +111,7 @@ final class Participant implements Peers.Listener, AutoCloseable {
         } else if (request instanceof Request.Cancel cancel) {
             lines.cancel(sender, cancel.number());
         } else if (request instanceof Request.Fetch fetch) {
-            // Not by the worker: two nodes may fetch from each other.
+            // Not on the worker: two nodes that fetch from each other would deadlock.
             reply.accept(attempt(() -> Reply.of(store.piece(fetch.digest(), fetch.offset()))));
         } else {
             later(() -> answer(sender, request), reply);
@@ -148,7 +149,7 @@ final class Participant implements Peers.Listener, AutoCloseable {
             throw new Refusal("node " + Integer.toUnsignedString(trial.initiator.nodeId()) + " is changing "
                     + trial.change.name() + "; try again when that is over");
         }
-        save(); // a disk that cannot keep the outcome is found now
+        save(); // detect early if the disk cannot store the outcome
         trial = new Trial(initiator, change, new ByteArrayOutputStream());
         LOG.info(
                 "Member {} {} {} {}",
@@ -187,7 +188,7 @@ final class Participant implements Peers.Listener, AutoCloseable {
                 save();
             }
         } finally {
-            follow(news); // also with a full disk: after a restart the others tell it again
+            follow(news); // apply even if the disk is full: peers resend the entries after a restart
         }
         Set<String> problems = new TreeSet<>();
         for (Entry entry : entries) {
@@ -228,10 +229,13 @@ final class Participant implements Peers.Listener, AutoCloseable {
         logNew(before, configurationProblems);
     }
 
-    /** Fails by new problems alone: an old one of another bundle is no reason to take a change back. */
+    /**
+     * Runs the wanted bundles and reports only new errors. An existing error in another bundle must not cause a
+     * rollback.
+     */
     private Reply runBundles() throws InterruptedException {
         List<Deployed> wanted = catalogue.with(applied).bundles();
-        // First, since a full disk may be why the earlier version has to come back.
+        // Delete unused jars first, because a full disk may be the reason for the rollback.
         if (trial == null && isSaved) {
             try {
                 store.retain(wanted);
@@ -264,7 +268,7 @@ final class Participant implements Peers.Listener, AutoCloseable {
         return news;
     }
 
-    /** Takes a jar from the first peer that has it whole, or says why not. */
+    /** Fetches a jar from the first peer that has an intact copy. Returns the reason on failure. */
     private Optional<String> fetch(String digest) throws InterruptedException {
         String problem = "no node in reach has its jar";
         for (GroupMember peer : peers.all()) {
@@ -314,7 +318,7 @@ final class Participant implements Peers.Listener, AutoCloseable {
         }
     }
 
-    /** Leaves the group, which takes back what is on trial. Deployed bundles go on. */
+    /** Leaves the group, which rolls back any change on trial. Deployed bundles keep running. */
     @Override
     public void close() {
         peers.close();

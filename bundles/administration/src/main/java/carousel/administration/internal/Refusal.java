@@ -1,6 +1,6 @@
 package carousel.administration.internal;
 
-/** Something cannot be done; the message is for the administrator. */
+/** Thrown when an administration request is rejected or fails. The message is meant for the administrator. */
 public final class Refusal extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -5,11 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 
 /**
- * What a node answers.
+ * A node's reply to a request.
  *
- * @param status 0 when the request was carried out, as in a shell
- * @param content what was asked for
- * @param problem why not; of a command, its standard error
+ * @param status 0 on success, like a shell's exit status
+ * @param content the requested data
+ * @param problem the error message; for a command, its standard error
  */
 record Reply(int status, ByteBuffer content, String problem) {
     static final Reply DONE = of(ByteBuffer.allocate(0));
@@ -22,7 +22,7 @@ record Reply(int status, ByteBuffer content, String problem) {
         return new Reply(1, ByteBuffer.allocate(0), problem);
     }
 
-    /** Done when there are no problems. */
+    /** Returns success if there are no problems, otherwise a failure that lists them. */
     static Reply ofProblems(Collection<String> problems) {
         return problems.isEmpty() ? DONE : failed(String.join("; ", problems));
     }

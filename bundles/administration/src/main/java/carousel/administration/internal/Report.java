@@ -10,13 +10,13 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/** Prints what nodes have replied: lines for people, or one object for programs. */
+/** Prints the nodes' replies as lines of text or as one JSON object. */
 record Report(NodeNames names, boolean json) {
     static Report of(Node node, boolean json) throws Refusal, InterruptedException {
         return new Report(NodeNames.of(node), json);
     }
 
-    /** Keeps what others have sent from steering the terminal. */
+    /** Replaces control characters, so that text from other nodes cannot control the terminal. */
     static String printable(String text) {
         return text.replaceAll("[\\p{Cc}&&[^\t]]", "?");
     }
@@ -54,7 +54,7 @@ record Report(NodeNames names, boolean json) {
         return nodes;
     }
 
-    /** Tells which nodes were not asked, so that nobody takes them for done. */
+    /** Reports the nodes that did not take part, so that the user does not assume that they succeeded. */
     List<JsonObject> absent(Collection<GroupMember> asked) {
         List<Integer> others = names.others(asked);
         others.forEach(nodeId -> error(nodeId, names.whyAbsent(nodeId)));
@@ -64,9 +64,9 @@ record Report(NodeNames names, boolean json) {
     }
 
     /**
-     * Ends a command that changes something.
+     * Prints the outcome of a change, and throws if it was rolled back or failed on any node.
      *
-     * @param participle what has become of the subject if all went well
+     * @param participle the word for success, such as "deployed"
      */
     void outcome(String subject, String participle, JsonObject object, Outcome outcome) throws Refusal {
         Map<GroupMember, Reply> replies = outcome.replies();
@@ -81,7 +81,7 @@ record Report(NodeNames names, boolean json) {
         line(subject + " is " + participle + ".");
     }
 
-    /** @param sentence is followed by the nodes that have failed */
+    /** Throws if any node failed. The message is {@code sentence} followed by the names of those nodes. */
     void requireDone(String sentence, Map<GroupMember, Reply> replies) throws Refusal {
         List<String> failed = replies.entrySet().stream()
                 .filter(reply -> !reply.getValue().isDone())
@@ -92,7 +92,7 @@ record Report(NodeNames names, boolean json) {
         }
     }
 
-    /** In UTF-8, whatever the node's locale is. */
+    /** Prints a line in UTF-8, whatever the node's locale. */
     static void print(PrintStream stream, String line) {
         stream.writeBytes((line + "\n").getBytes(StandardCharsets.UTF_8));
         stream.flush();

@@ -3,8 +3,8 @@ package carousel.administration.internal;
 /**
  * Orders the changes of an entry.
  *
- * @param millis the initiator's clock, or just above the latest revision of its peers if that is higher
- * @param nodeId the initiator, which decides a tie
+ * @param millis the initiator's clock, or just above its peers' latest revision if that is higher
+ * @param nodeId the initiator's id, which breaks ties
  */
 record Revision(long millis, int nodeId) {
     boolean isAfter(Revision other) {

@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The steps of one change of a bundle, as its initiator takes them. */
+/** Drives one bundle change through its steps, on the initiating node. */
 final class Rollout {
     private final Peers peers;
     private final Duration patience;
@@ -19,7 +19,7 @@ final class Rollout {
     private final List<GroupMember> nodes;
     private final SortedMap<GroupMember, Reply> replies = new TreeMap<>();
 
-    /** @param patience for each step */
+    /** Prepares a rollout. {@code patience} is the timeout of each step. */
     Rollout(Peers peers, List<GroupMember> nodes, Duration patience, Deployed change) {
         this.peers = peers;
         this.nodes = nodes;
@@ -27,7 +27,7 @@ final class Rollout {
         this.change = change;
     }
 
-    /** @param progress told of each node that has applied the change */
+    /** Runs the rollout, and calls {@code progress} for each node that has applied the change. */
     Outcome run(ByteBuffer jar, BooleanSupplier isQuorate, Consumer<GroupMember> progress) throws InterruptedException {
         Request end = new Request.End(change.revision().millis());
         boolean isAdopted;
@@ -58,7 +58,7 @@ final class Rollout {
 
     private boolean applyInTurn(Consumer<GroupMember> progress) throws InterruptedException {
         for (GroupMember node : nodes) {
-            // The bundle may be what has killed a node before: then it gets no further one.
+            // The bundle may have crashed an earlier node. Check all nodes after each step, and stop if one fails.
             if (!step(List.of(node), new Request.Apply()) || !step(nodes, new Request.Latest())) {
                 return false;
             }
@@ -67,7 +67,7 @@ final class Rollout {
         return true;
     }
 
-    /** Quorum may go with nodes that take no part. */
+    /** Checks quorum again, because it can be lost through nodes that do not take part in the rollout. */
     private boolean isStillQuorate(BooleanSupplier isQuorate) {
         if (isQuorate.getAsBoolean()) {
             return true;

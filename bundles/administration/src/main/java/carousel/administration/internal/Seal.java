@@ -17,9 +17,12 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/** Encrypts messages and binds them to their sender (AES-GCM), since anybody who reaches a node may join a group, listen and send. */
+/**
+ * Encrypts messages and binds them to their sender with AES-GCM. Any client of a node can join the group, read its
+ * messages and send to it.
+ */
 final class Seal {
-    /** What {@code carousel keygen} writes. */
+    /** The key sizes that {@code carousel keygen} can write. */
     private static final int MIN_KEY_BYTES = 128;
 
     private static final int MAX_KEY_BYTES = 4096;
@@ -70,7 +73,7 @@ final class Seal {
         }
     }
 
-    /** Null for what this sender has not sealed with this key. */
+    /** Decrypts a message. Returns null unless this sender encrypted it with this key. */
     @Nullable
     ByteBuffer open(GroupMember sender, ByteBuffer sealed) {
         if (sealed.remaining() < NONCE_BYTES + TAG_BYTES) {

@@ -22,17 +22,20 @@ import org.osgi.service.cm.ConfigurationListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes shared configurations to Config Admin. One that the node has of its own, from a file in etc for instance, is left alone. */
+/**
+ * Writes shared configurations to Config Admin. A node's local configuration, such as a file in {@code etc}, is never
+ * overwritten.
+ */
 final class SharedConfigurations implements Configurations {
     /** Marks a configuration as shared. */
     static final String MARK = "carousel.shared";
 
-    /** A configuration that is deleted only for the sake of its event. */
+    /** The PID of a dummy configuration, which is deleted only to produce an event. */
     static final String BARRIER_PID = Settings.PID + ".barrier";
 
     private static final int BARRIER_SECONDS = 10;
 
-    /** For whichever bundle asks. */
+    /** The multi-location that makes a configuration available to any bundle. */
     private static final String ANY_LOCATION = "?";
 
     private static final Logger LOG = LoggerFactory.getLogger("ADMIN");
@@ -101,8 +104,9 @@ final class SharedConfigurations implements Configurations {
     }
 
     /**
-     * Lets the component runtime hear of a deletion before the PID is used again. Otherwise it takes the new configuration, whose change count begins anew,
-     * for an outdated one, and components keep the deleted values. Felix delivers all events on one thread.
+     * Waits until the component runtime has processed any deletion before a PID is reused. Otherwise it treats the new
+     * configuration, whose change count restarts, as outdated, and components keep the deleted values. This works
+     * because Felix delivers all events on one thread.
      */
     private void awaitEarlierEvents() throws IOException {
         CountDownLatch delivered = new CountDownLatch(1);

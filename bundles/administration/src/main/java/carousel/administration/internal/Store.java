@@ -17,9 +17,12 @@ import java.util.List;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/** The folder that outlives a restart: the catalogue, and each jar under its digest. A file has its name only when it is whole. */
+/**
+ * Persists the catalogue, and each jar under its digest, in a directory. Files are written under a temporary name and
+ * renamed when complete.
+ */
 final class Store {
-    /** Small enough for other groups' messages to pass between two. */
+    /** The chunk size for jar transfers. It is small so that other groups' messages can pass between chunks. */
     static final int PIECE_BYTES = 128 * 1024;
 
     private final Path folder;
@@ -30,7 +33,7 @@ final class Store {
         this.catalogue = folder.resolve("catalogue");
     }
 
-    /** Makes the folder if need be, and reads the catalogue. */
+    /** Creates the directory if necessary, and reads the catalogue. */
     List<Entry> open() throws Refusal {
         try {
             Files.createDirectories(
@@ -52,7 +55,7 @@ final class Store {
 
     void save(List<Entry> entries) throws Refusal {
         try {
-            // Compressed for the sake of the checksum.
+            // gzip is used for its checksum.
             try (OutputStream file = Files.newOutputStream(partOf(catalogue));
                     OutputStream content = new GZIPOutputStream(file)) {
                 content.write(Wire.array(Entry.encode(entries)));
@@ -70,7 +73,7 @@ final class Store {
         return folder.resolve(digest + ".jar");
     }
 
-    /** Whether the jar is there and undamaged. */
+    /** Returns whether the jar exists and matches its digest. */
     boolean has(String digest) {
         try {
             return BundleFile.digest(Files.readAllBytes(jar(digest))).equals(digest);
@@ -100,7 +103,7 @@ final class Store {
         }
     }
 
-    /** Deletes all other jars, and what a full disk or a crash has left. */
+    /** Deletes the jars of all other bundles, and partial jars left by a full disk or a crash. */
     void retain(List<Deployed> bundles) throws Refusal {
         List<Path> wanted = bundles.stream().map(bundle -> jar(bundle.digest())).toList();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*.{jar,jar.part}")) {

@@ -20,8 +20,8 @@ import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.FrameworkWiring;
 
 /**
- * Asks the framework's own resolver whether a jar would resolve in the place of its earlier version. The jar is installed for that moment but not started, and
- * hooks keep every other bundle from wiring to it.
+ * Uses the framework's resolver to test whether a jar would resolve as a replacement for its earlier version. The jar
+ * is installed briefly but not started, and hooks prevent other bundles from wiring to it.
  */
 final class TrialResolution implements ResolverHook {
     private final String name;
@@ -35,7 +35,7 @@ final class TrialResolution implements ResolverHook {
     static void check(BundleContext context, FrameworkWiring wiring, String name, Path jar)
             throws Refusal, BundleException {
         TrialResolution trial = new TrialResolution(name, jar);
-        // A snapshot has the version of the one that it replaces.
+        // A snapshot build has the same version as the bundle that it replaces.
         CollisionHook sameVersion = (operation, installer, collisions) ->
                 collisions.removeIf(other -> installer.equals(context.getBundle()));
         ResolverHookFactory apart = triggers -> trial;

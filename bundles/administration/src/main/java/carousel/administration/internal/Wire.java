@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** The fields of messages and files, in network order. Bytes and texts have their length before them. */
+/** Encodes and decodes the fields of messages and files, big endian. Byte arrays and strings are length-prefixed. */
 final class Wire {
     private final ByteArrayOutputStream written = new ByteArrayOutputStream();
 

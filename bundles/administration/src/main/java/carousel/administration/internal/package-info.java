@@ -1,6 +1,7 @@
 /**
- * Bundles, commands and configuration for all nodes at once. An {@code Initiator} gives orders to the {@code Peers}, the nodes that have the key; on each a
- * {@code Participant} carries them out and keeps the node as the {@code Catalogue} says.
+ * Cluster-wide bundle deployment, commands and configuration. An {@code Initiator} sends requests to the {@code Peers},
+ * the nodes that have the key. On each, a {@code Participant} executes them and keeps the node in the state that the
+ * {@code Catalogue} describes.
  */
 @NullMarked
 package carousel.administration.internal;
