@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the node answers to a question of monitoring, which does not wait for ever. */
+/** Waits for the node's response to a monitoring query, with a timeout. */
 final class Answer {
     private static final Logger LOG = LoggerFactory.getLogger("METRICS");
     private static final long PATIENCE_SECONDS = 5;
@@ -16,10 +16,10 @@ final class Answer {
     private Answer() {}
 
     /**
-     * Waits for it.
+     * Waits for the result.
      *
-     * @param subject what was asked for, for the log
-     * @return null when there is none: no node runs, or it has no such thing
+     * @param subject the name of the requested data, for the log
+     * @return null on failure or timeout, for example if no node is running or it lacks the data
      */
     static <T> @Nullable T to(CompletableFuture<T> question, String subject) {
         try {

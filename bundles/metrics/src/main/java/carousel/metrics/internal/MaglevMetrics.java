@@ -6,7 +6,10 @@ import io.prometheus.metrics.model.snapshots.Unit;
 import java.util.List;
 import java.util.Map;
 
-/** The rules for what the load balancer counts, which Corosync has nothing like. Names of backends may have dots, those of addresses and pools have none. */
+/**
+ * The metric rules for the load balancer, which has no counterpart in Corosync. Backend names may contain dots; address
+ * and pool names may not.
+ */
 final class MaglevMetrics {
     private static final double MICROS = 1e6;
     private static final String PREFIX = "stats\\.maglev\\.";

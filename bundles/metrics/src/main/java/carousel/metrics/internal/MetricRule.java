@@ -10,17 +10,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How keys of a map become one metric.
+ * A rule that turns matching map keys into one metric.
  *
- * @param map where the keys are
- * @param key matches them whole; its groups are the values of the labels
- * @param kind what the metric is
- * @param name its name in the conventions of Prometheus, without unit and {@code _total}
- * @param unit null when it is a mere number
- * @param perUnit by what a value is divided to be in the unit
- * @param help one line for a person
- * @param labels names of the labels, one a group
- * @param words what texts count as, for keys that are texts
+ * @param map the map that has the keys
+ * @param key must match the whole key; its groups are the label values
+ * @param kind the metric type
+ * @param name the Prometheus name, without the unit and {@code _total}
+ * @param unit null for a dimensionless number
+ * @param perUnit the divisor that converts a value to the unit
+ * @param help the one-line description
+ * @param labels the label names, one for each group
+ * @param words the numeric value of each string, for keys with string values
  */
 record MetricRule(
         CmapMap map,
@@ -35,7 +35,7 @@ record MetricRule(
 
     /** Kinds of metrics. */
     enum Kind {
-        /** Only grows, until it is cleared. */
+        /** Only increases, until it is cleared. */
         COUNTER,
         /** Goes up and down. */
         GAUGE
@@ -57,7 +57,7 @@ record MetricRule(
         return new MetricRule(map, key, kind, name, unit, perUnit, help, labels, newWords);
     }
 
-    /** The labels of a key's value, null when the rule is not about the key. */
+    /** Returns the labels for a key, or null if the rule does not match it. */
     @Nullable
     Labels labelsOf(String candidate) {
         Matcher matcher = key.matcher(candidate);

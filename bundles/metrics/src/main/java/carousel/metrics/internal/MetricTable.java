@@ -19,14 +19,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Which keys become which metrics (services reference 5.4, 5.5). Left out are sums that a query can make ({@code tx_total_*}), the minima
- * of what was never measured, and what comes and goes with each program ({@code stats.ipcs.serviceN}).
+ * The table that maps keys to metrics (services reference 5.4, 5.5). It omits sums that a query can compute ({@code
+ * tx_total_*}), minima without any sample, and the short-lived keys of each client ({@code stats.ipcs.serviceN}).
  */
 final class MetricTable {
     private static final double MILLIS = 1e3;
     private static final double MICROS = 1e6;
     private static final double NANOS = 1e9;
-    /** libknet's and Corosync's smallest value so far when there was none. */
+    /** The value that libknet and Corosync report as a minimum before the first sample. */
     private static final long NEVER_32 = 0xffff_ffffL;
 
     private static final long NEVER_64 = -1;
@@ -346,7 +346,7 @@ final class MetricTable {
 
     private MetricTable() {}
 
-    /** The metrics that a map has now, in the order of the table. */
+    /** Returns the metrics for a map's current entries, in table order. */
     static List<MetricSnapshot> snapshots(CmapMap map, Map<String, CmapValue> entries) {
         List<MetricSnapshot> snapshots = new ArrayList<>();
         for (MetricRule rule : ALL) {
@@ -395,7 +395,7 @@ final class MetricTable {
         return builder.build();
     }
 
-    /** NaN when there is nothing to show. */
+    /** Converts a value to a number. Returns NaN if it should be omitted. */
     private static double number(MetricRule rule, String key, CmapValue value) {
         if (value instanceof IntegerValue integer) {
             boolean never = key.endsWith("_min") && (integer.number() == NEVER_32 || integer.number() == NEVER_64);

@@ -5,7 +5,7 @@ import com.sun.net.httpserver.HttpHandler;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/** What the web server answers beside metrics: whether the node is ready, and which addresses there are. */
+/** Serves the HTTP pages other than the metrics: the readiness check and the index of endpoints. */
 final class NodePages implements HttpHandler {
     private static final int OK = 200;
     private static final int NOT_FOUND = 404;

@@ -10,7 +10,10 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Whether this node may go on and, when votes decide it, how many there are; asked each time. Nothing without the quorum bundle. */
+/**
+ * Reports on each scrape whether this node is quorate and, with votequorum, the vote counts. Reports nothing without
+ * the quorum bundle.
+ */
 final class QuorumCollector implements MultiCollector {
     private static final String KIND = "kind";
 

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Whether the cluster can be worked with at this node: it is in a ring, its services are synchronised, and it is quorate. */
+/** Checks whether the node is ready for clients: it is in a ring, its services are synchronised, and it is quorate. */
 final class Readiness {
     private static final long PATIENCE_SECONDS = 2;
 
@@ -23,7 +23,7 @@ final class Readiness {
         this.quorum = quorum;
     }
 
-    /** What stands in the way, in a sentence; null when nothing does. */
+    /** Returns why the node is not ready, or null if it is ready. */
     @Nullable
     String obstacle() {
         try {

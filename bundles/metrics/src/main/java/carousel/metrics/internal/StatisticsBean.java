@@ -21,8 +21,8 @@ import javax.management.MBeanInfo;
 import javax.management.ReflectionException;
 
 /**
- * The keys below one prefix of the statistics map as attributes of a bean: {@code stats.srp.orf_token_tx} is {@code OrfTokenTx}. Read
- * when they are asked for.
+ * Exposes the statistics keys under one prefix as MBean attributes: {@code stats.srp.orf_token_tx} becomes {@code
+ * OrfTokenTx}. Values are read on demand.
  */
 final class StatisticsBean implements DynamicMBean {
     private static final long PATIENCE_SECONDS = 5;
@@ -30,7 +30,7 @@ final class StatisticsBean implements DynamicMBean {
     private final Cmap cmap;
     private final String prefix;
 
-    /** Guarded by this: attribute to key. */
+    /** The key of each attribute. Guarded by this. */
     private final SortedMap<String, String> keys = new TreeMap<>();
 
     StatisticsBean(Cmap cmap, String prefix) {
@@ -42,7 +42,7 @@ final class StatisticsBean implements DynamicMBean {
         keys.put(attributeName(key), key);
     }
 
-    /** Answers whether keys are left. */
+    /** Removes a key and returns whether any keys remain. */
     synchronized boolean remove(String key) {
         keys.remove(attributeName(key));
         return !keys.isEmpty();
@@ -109,7 +109,7 @@ final class StatisticsBean implements DynamicMBean {
                 }
             }
         } catch (MBeanException | AttributeNotFoundException e) {
-            return found; // what is not there is left out, says the contract
+            return found; // the DynamicMBean contract omits attributes that cannot be read
         }
         return found;
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has a JMX bean for each part of the statistics map, as long as the part is there. */
+/** Registers an MBean for each section of the statistics map while that section exists. */
 final class StatisticsBeans implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("METRICS");
     private static final Pattern LINK = Pattern.compile("(stats\\.knet\\.node(\\d+)\\.link(\\d+)\\.).*");
@@ -33,7 +33,7 @@ final class StatisticsBeans implements AutoCloseable {
     private final MBeanServer server;
     private final String node;
     private final CmapTrack track;
-    /** Keys that were there before; fails when no node runs yet, and then the track tells. */
+    /** Adds the keys that already exist. It fails if no node is running yet; the track then reports the keys later. */
     private final CompletableFuture<Void> firstLook;
 
     /** Guarded by this. */
@@ -43,9 +43,9 @@ final class StatisticsBeans implements AutoCloseable {
     private boolean closed;
 
     /**
-     * Begins to follow the map.
+     * Starts tracking the map.
      *
-     * @param node the instance's name, part of each bean's name: several nodes may be in one virtual machine in tests
+     * @param node the instance name, which is part of each MBean's name because tests run several nodes in one JVM
      */
     StatisticsBeans(Cmap cmap, MBeanServer server, String node) {
         this.cmap = cmap;
@@ -75,7 +75,7 @@ final class StatisticsBeans implements AutoCloseable {
                 return new Place(other.getKey(), other.getValue());
             }
         }
-        return null; // what comes and goes with each program
+        return null; // short-lived keys, such as those of each client, get no MBean
     }
 
     private synchronized void add(String key) {

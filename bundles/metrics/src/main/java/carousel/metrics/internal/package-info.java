@@ -1,4 +1,4 @@
-/** A node's statistics in the forms that monitoring asks for: OpenMetrics text and JMX. */
+/** Exports a node's statistics for monitoring, as OpenMetrics text and through JMX. */
 @NullMarked
 package carousel.metrics.internal;
 
