@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Requests and what came of them in frames: a number for the kind, then its fields. */
+/** Encodes and decodes calls and their results: a kind byte, followed by that kind's fields. */
 final class CallFields {
     private static final int LEAST_ENTRY_BYTES = 6;
     private static final int LEAST_NODE_BYTES = 25;

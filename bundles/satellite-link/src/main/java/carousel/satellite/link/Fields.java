@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToIntFunction;
 
-/** Fields that several frames have. What is read is checked: a frame comes from another machine. */
+/** Encodes and decodes the field types that frames share. Input is validated, because it comes from another machine. */
 final class Fields {
     private Fields() {}
 
@@ -31,7 +31,10 @@ final class Fields {
         return bytes;
     }
 
-    /** A number of things that are each at least so long, and so must be there. */
+    /**
+     * Reads an element count, and checks that so many elements of at least {@code leastBytes} fit in the remaining
+     * bytes.
+     */
     static int count(ByteBuf in, int leastBytes) {
         int count = in.readInt();
         if (count < 0 || count > in.readableBytes() / leastBytes) {
@@ -85,7 +88,7 @@ final class Fields {
         };
     }
 
-    /** The constant with this number; another version may have more. */
+    /** Returns the constant with this number. Throws for an unknown number, which another version may send. */
     static <T> T constant(T[] constants, ToIntFunction<T> numberOf, int number) {
         for (T constant : constants) {
             if (numberOf.applyAsInt(constant) == number) {

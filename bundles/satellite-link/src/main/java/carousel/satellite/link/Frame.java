@@ -8,31 +8,32 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * What a satellite and its parent say to each other.
+ * A frame of the protocol between a satellite and its parent.
  *
  * <pre>
- * parent                                satellite
- * Standby                          -->                        if it is not the parent yet
- * ParentHello                      -->
- *                                  <--  Refusal, or SatelliteHello, the joins of its processes (Multicast), Ready
- * Ring, Delivered (members), RingDone -->                     once the ring knows its processes, and with each ring
- * Delivered, Quorum, Membership    -->
- *                                  <--  Multicast, Request
- * Answer, MapChange                -->
- * Ping                             <->  Ping                  when nothing else was said for a while
+ * parent                                   satellite
+ * Standby                             -->  (if the caller is not the parent yet)
+ * ParentHello                         -->
+ *                                     <--  Refusal, or SatelliteHello, its processes' joins (Multicast), Ready
+ * Ring, Delivered (members), RingDone -->  (once the ring knows those processes, and for each new ring)
+ * Delivered, Quorum, Membership       -->
+ *                                     <--  Multicast, Request
+ * Answer, MapChange                   -->
+ * Ping                                <->  Ping (when the connection has been idle for a while)
  * </pre>
  */
 public sealed interface Frame {
-    /** Of this protocol. An earlier one is refused; a later one may only add. */
+    /** The protocol version. Earlier versions are rejected. Later versions may only add to the protocol. */
     int VERSION = 2;
 
     /**
-     * The parent's first word.
+     * The parent's greeting.
      *
      * @param cluster the cluster's name
-     * @param satelliteId the satellite that it wants to talk to
-     * @param quorate whether the parent may go on: of two parents in different rings a satellite follows that one
-     * @param ring the parent's ring, by which a satellite knows which of two parents is out of date
+     * @param satelliteId the id of the satellite that the parent expects
+     * @param quorate whether the parent is quorate; of two parents in different rings, a satellite picks the quorate
+     *     one
+     * @param ring the parent's ring, from which a satellite can tell which of two parents is out of date
      */
     record ParentHello(
             int version,
@@ -44,48 +45,48 @@ public sealed interface Frame {
             List<Integer> members)
             implements Frame {}
 
-    /** The caller keeps the connection for the day that the satellite's parent dies. */
+    /** Marks a standby connection, which the caller keeps open in case the satellite's parent fails. */
     record Standby() implements Frame {}
 
-    /** The satellite's answer. */
+    /** The satellite's response to {@link ParentHello}. */
     record SatelliteHello(int version, String cluster, int nodeId, String name) implements Frame {}
 
-    /** Whoever says it closes the connection; a sentence. */
+    /** Rejects the connection with an error message. The sender then closes it. */
     record Refusal(String reason) implements Frame {}
 
-    /** The satellite has said which of its processes are in groups. */
+    /** The satellite has sent the joins of all its processes. */
     record Ready() implements Frame {}
 
-    /** The ring changes; what is delivered until {@link RingDone} are its members' lists. */
+    /** Starts a ring change. The messages delivered until {@link RingDone} are the member lists of the groups. */
     record Ring(List<Integer> transitional, List<Integer> members, RingId ring) implements Frame {}
 
-    /** The groups are up to date with the ring. */
+    /** Ends a ring change. The groups are now up to date. */
     record RingDone() implements Frame {}
 
-    /** A message of the cpg service in the order of the ring; valid only while it is looked at. */
+    /** A CPG message in ring order. The buffer is valid only while the frame is being handled. */
     record Delivered(int senderNodeId, ByteBuffer message) implements Frame {}
 
-    /** A message of the satellite's cpg service for the ring; valid only while it is looked at. */
+    /** A CPG message from the satellite for the ring. The buffer is valid only while the frame is being handled. */
     record Multicast(ByteBuffer message) implements Frame {}
 
-    /** The satellite wants ring and members told anew. */
+    /** Asks the parent to resend the ring and the group members. */
     record TellAgain() implements Frame {}
 
-    /** A sign of life. */
+    /** A keepalive. */
     record Ping() implements Frame {}
 
-    /** Quorum was decided. */
+    /** The parent's quorum state. */
     record Quorum(QuorumState state) implements Frame {}
 
-    /** Who is in the ring, before quorum is decided. */
+    /** A ring membership change, sent before quorum is decided. */
     record Membership(MembershipChange change) implements Frame {}
 
-    /** The satellite asks something; answers come by its number, in any order. */
+    /** A request from the satellite. Responses carry its number and may arrive in any order. */
     record Request(int number, Call call) implements Frame {}
 
-    /** The answer to a request. */
+    /** The response to a request. */
     record Answer(int number, Result result) implements Frame {}
 
-    /** A key changed that the satellite follows. */
+    /** A change of a key that the satellite tracks. */
     record MapChange(int track, CmapEvent event) implements Frame {}
 }

@@ -10,11 +10,11 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frames as bytes, big endian: the length of what follows (u32), a number for the kind (u8), the kind's fields. Messages of the cpg service go as they are in
- * the ring.
+ * Encodes and decodes frames, big endian: the length of the rest (u32), the kind (u8), and that kind's fields. CPG
+ * messages keep their ring format.
  */
 public final class FrameCodec {
-    /** Bytes of the length. */
+    /** The size of the length field. */
     static final int LENGTH_BYTES = 4;
 
     private static final int PARENT_HELLO = 1;
@@ -36,14 +36,14 @@ public final class FrameCodec {
 
     private FrameCodec() {}
 
-    /** The bytes of a frame; the caller's to release. */
+    /** Encodes a frame into a new buffer, which the caller must release. */
     public static ByteBuf encode(ByteBufAllocator allocator, Frame frame) {
         ByteBuf out = allocator.buffer(firstCapacity(frame));
         append(out, frame);
         return out;
     }
 
-    /** Writes a frame behind others. */
+    /** Appends an encoded frame to a buffer. */
     public static void append(ByteBuf out, Frame frame) {
         int start = out.writerIndex();
         put(out.writeInt(0), frame);
@@ -125,10 +125,10 @@ public final class FrameCodec {
     }
 
     /**
-     * The frame in these bytes, which begin behind the length.
+     * Decodes a frame from the bytes after its length field.
      *
-     * @throws IllegalArgumentException when there is none
-     * @throws IndexOutOfBoundsException when it ends too early
+     * @throws IllegalArgumentException if the frame is malformed
+     * @throws IndexOutOfBoundsException if the frame is truncated
      */
     static Frame decode(ByteBuf in) {
         byte kind = in.readByte();

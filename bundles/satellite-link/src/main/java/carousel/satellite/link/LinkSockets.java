@@ -10,19 +10,19 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 
-/** TCP sockets of the kind that a thread of Netty serves. */
+/** Selects the TCP channel class, epoll or NIO, that matches a Netty event loop group. */
 public final class LinkSockets {
-    /** The port of a satellite that has none in its configuration: the one of links. */
+    /** A satellite's default port, which is the same as for cluster links. */
     public static final int PORT = 5405;
 
     private LinkSockets() {}
 
-    /** For the end that listens. */
+    /** Returns the channel class for listening. */
     public static Class<? extends ServerSocketChannel> server(EventLoopGroup thread) {
         return isEpoll(thread) ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
     }
 
-    /** For the end that connects. */
+    /** Returns the channel class for connecting. */
     public static Class<? extends SocketChannel> client(EventLoopGroup thread) {
         return isEpoll(thread) ? EpollSocketChannel.class : NioSocketChannel.class;
     }

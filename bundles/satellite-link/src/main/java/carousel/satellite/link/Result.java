@@ -8,24 +8,24 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.NavigableMap;
 
-/** What came of a {@link Call}. */
+/** The result of a {@link Call}. */
 public sealed interface Result {
-    /** It was refused, for the reason that the parent's service gave. */
+    /** The parent's service rejected the call, with this status and reason. */
     record Refused(CorosyncStatus status, String reason) implements Result {}
 
-    /** It is done. */
+    /** The call succeeded and has no return value. */
     record Done() implements Result {}
 
     /** A value of the map. */
     record Value(CmapValue value) implements Result {}
 
-    /** Keys of the map. */
+    /** Entries of the map. */
     record Keys(NavigableMap<String, CmapValue> entries) implements Result {}
 
-    /** Votes of a node and of the cluster. */
+    /** The votes of a node and of the cluster. */
     record Votes(VotequorumInfo info) implements Result {}
 
-    /** All nodes that vote. */
+    /** The votes of all nodes. */
     record Nodes(List<NodeVotes> nodes) implements Result {}
 
     /** The addresses of a node. */

@@ -7,7 +7,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Quorum and votes in frames. */
+/** Encodes and decodes the quorum state and votes in frames. */
 final class VoteFields {
     private VoteFields() {}
 

@@ -1,4 +1,4 @@
-/** The connection between a satellite and its parent: how they know each other, and what they say. */
+/** The connection between a satellite and its parent: mutual authentication and the frame protocol. */
 @NullMarked
 package carousel.satellite.link;
 
