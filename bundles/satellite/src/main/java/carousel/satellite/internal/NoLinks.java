@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The link manager of a node without links: its parent connects to it, and no other node. What is set has nothing to act on. */
+/** A link manager that does nothing. A satellite has no cluster links; only its parent connects to it. */
 final class NoLinks implements Knet {
     @Override
     public void addHost(int hostId, String name) {}
@@ -64,7 +64,7 @@ final class NoLinks implements Knet {
     @Override
     public void unicast(int hostId, ByteBuffer message) {}
 
-    /** Nobody is there to hear it. */
+    /** Returns a channel that discards all messages. */
     @Override
     public Channel openChannel(int number, ChannelListener listener) {
         return new Channel() {

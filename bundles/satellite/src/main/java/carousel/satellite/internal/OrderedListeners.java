@@ -7,14 +7,14 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Listeners, each called in order and one call at a time on the JVM's common pool. May be used from any thread. */
+/** A thread-safe set of listeners. Each is called in order, one call at a time, on the common pool. */
 final class OrderedListeners<L> {
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
 
-    /** The call of each listener that was made last. */
+    /** The most recently queued call of each listener. */
     private final IdentityHashMap<L, CompletableFuture<Void>> lines = new IdentityHashMap<>();
 
-    /** Adds a listener; the first call tells it how things stand. */
+    /** Adds a listener. The call {@code first} gives it the current state. */
     synchronized void add(L listener, Consumer<? super L> first) {
         lines.put(listener, call(CompletableFuture.completedFuture(null), listener, first));
     }

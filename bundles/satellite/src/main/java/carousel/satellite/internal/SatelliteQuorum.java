@@ -17,7 +17,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** Quorum as the parent has it; without one nobody may go on. */
+/** Mirrors the parent's quorum state. A satellite without a parent is not quorate. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = Quorum.class, immediate = true)
 public final class SatelliteQuorum implements Quorum, ParentLink.Follower {
     private final ParentLink parent;
@@ -26,14 +26,12 @@ public final class SatelliteQuorum implements Quorum, ParentLink.Follower {
     /** Set on the loop, read by any thread. */
     private volatile QuorumState state = QuorumState.UNDECIDED;
 
-    /** Called by DS. */
     @Activate
     public SatelliteQuorum(@Reference SatelliteComponent satellite) {
         parent = satellite.parent();
         parent.follow(this);
     }
 
-    /** Called by DS. */
     @Deactivate
     void deactivate() {
         parent.unfollow(this);

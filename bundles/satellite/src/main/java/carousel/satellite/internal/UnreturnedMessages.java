@@ -5,25 +5,26 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Consumer;
 
-/** What this node has said to its parent, and has not heard in the order of the ring yet. */
+/** The messages that this satellite has sent to its parent and that the ring has not delivered back yet. */
 final class UnreturnedMessages {
     private final Queue<ByteBuffer> messages = new ArrayDeque<>();
 
     /**
-     * It was said.
+     * Records a sent message.
      *
-     * @param message kept, and not to be changed any more
+     * @param message retained; must not be modified afterwards
      */
     void add(ByteBuffer message) {
         messages.add(message);
     }
 
     /**
-     * Whether a message in this node's name is one of them; it is not from now on, nor are those before it. A parent of before may have brought others into the ring
-     * late, which this node has heard when it was alone; or it has said in this node's name that its processes left, which the parent of now puts right.
+     * Returns whether a delivered message with this node's id is pending, and if so removes it and all earlier ones.
+     * Other such messages can come from a previous parent. It may have sent late messages that this node already
+     * delivered while it was alone, or announced that this node's processes left, which the current parent corrects.
      */
     boolean take(ByteBuffer message) {
-        int before = 0; // mostly none
+        int before = 0; // usually stays 0
         for (ByteBuffer said : messages) {
             if (said.equals(message)) {
                 break;

@@ -1,4 +1,4 @@
-/** A node outside of the ring, which takes part through a parent. */
+/** A satellite: a node outside the ring that takes part in the cluster through a parent. */
 @NullMarked
 package carousel.satellite.internal;
 
