@@ -7,9 +7,12 @@ import carousel.totem.internal.wire.RingIdField;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Proposes the agreed members as a ring, by a commit token that collects what each of them has (K rules of totem-protocol 8). */
+/**
+ * Proposes the agreed members as a new ring. The commit token collects each member's state of its old ring (K rules of
+ * totem-protocol 8).
+ */
 final class Commitment {
-    /** How much a new ring's sequence is above every other's. */
+    /** A new ring's sequence is the highest known sequence plus this step. */
     private static final int RING_SEQUENCE_STEP = 4;
 
     private final RingContext context;
@@ -22,7 +25,7 @@ final class Commitment {
         this.gathering = gathering;
     }
 
-    /** Creates the token, at the representative (K-1). */
+    /** Creates the commit token. Only the representative does this (K-1). */
     ByteBuffer create(NodeSet members) {
         RingId ringId = new RingId(context.nodeId, context.ringSequenceMax + RING_SEQUENCE_STEP);
         ByteBuffer token = context.lastToken.begin(CommitToken.length(members.size()));
@@ -31,7 +34,7 @@ final class Commitment {
         return token;
     }
 
-    /** Takes a commit token: what it does depends on the state, and on how far round it has been (K-4, K-6, K-8). */
+    /** Handles a commit token according to the ring state and the token's round (K-4, K-6, K-8). */
     void received(ByteBuffer token, int at) {
         switch (states.current()) {
             case OPERATIONAL -> {}
@@ -42,19 +45,23 @@ final class Commitment {
                 }
             }
             case COMMIT -> {
-                if (isOfThisRing(token, at) && isFilled(token, at)) { // K-6
+                if (isOfThisRing(token, at) && isFilled(token, at)) { // K-6: every member has filled its entry
                     states.recover(token, at);
                 }
             }
             case RECOVERY -> {
-                if (isOfThisRing(token, at) && isFilled(token, at) && hasMadeTwoRounds(token, at)) { // K-8
+                // K-8: every member has entered RECOVERY
+                if (isOfThisRing(token, at) && isFilled(token, at) && hasMadeTwoRounds(token, at)) {
                     states.originateToken();
                 }
             }
         }
     }
 
-    /** Whether it names whom we would have, is newer than our ring, and this node is the next to fill its entry (K-4). */
+    /**
+     * Returns whether the token lists exactly our candidates, is newer than our ring, and has this node's entry next to
+     * fill (K-4).
+     */
     private boolean isForThisRound(ByteBuffer token, int at) {
         int entries = CommitToken.addrEntries(token, at);
         int index = CommitToken.membIndex(token, at);
@@ -84,12 +91,15 @@ final class Commitment {
         return CommitToken.membIndex(token, at) == CommitToken.addrEntries(token, at);
     }
 
-    /** Whether it comes from the second round. The hop counter tells (K-3): a late copy from the end of the first does not count. */
+    /**
+     * Returns whether the token has completed its second round. The hop counter (K-3) distinguishes it from a late copy
+     * from the end of the first round.
+     */
     private static boolean hasMadeTwoRounds(ByteBuffer token, int at) {
         return CommitToken.tokenSeq(token, at) == 2 * CommitToken.addrEntries(token, at);
     }
 
-    /** Writes into the token what this node has of its old ring, and returns the id of the new one (K-2). */
+    /** Writes this node's state of the old ring into the token and returns the new ring's id (K-2). */
     RingId fillEntry(ByteBuffer token) {
         int entries = CommitToken.addrEntries(token, 0);
         int index = CommitToken.membIndex(token, 0);
@@ -108,7 +118,10 @@ final class Commitment {
         return RingIdField.get(token, CommitToken.RING_OFFSET);
     }
 
-    /** Stores the sequence of a ring before anybody hears of it (K-2.5); a member that cannot has stopped when this returns false. */
+    /**
+     * Persists the ring sequence before any other node learns of it (K-2.5). If that fails, stops the member and
+     * returns false.
+     */
     boolean store(RingId ringId) {
         try {
             context.store.store(ringId.sequence());
@@ -119,7 +132,7 @@ final class Commitment {
         }
     }
 
-    /** Sends the token to the next member, which is the target of all tokens of this ring. */
+    /** Sends the token to the next member, which receives all tokens that this node sends on this ring. */
     void send(ByteBuffer token) {
         int length = CommitToken.length(CommitToken.addrEntries(token, 0));
         context.lastToken.finish(length, context.nodeId, context.newMembers.next(context.nodeId));
@@ -127,7 +140,7 @@ final class Commitment {
         context.statistics.count(RingCounter.MEMB_COMMIT_TOKEN_TX);
     }
 
-    /** Marks, of the members that come from our ring, whoever has less than another (K-2.3). */
+    /** Clears the received flag of each member of our old ring whose aru is lower than another's (K-2.3). */
     private void markWhoMissesSomething(ByteBuffer token, int lastIndex) {
         int highest = context.ringWindow.aru();
         for (int i = 0; i <= lastIndex; i++) {
@@ -146,7 +159,7 @@ final class Commitment {
         }
     }
 
-    /** Sends the token on in its second round (K-7). */
+    /** Forwards the token in its second round (K-7). */
     void passOn(ByteBuffer received, int at) {
         int length = CommitToken.length(CommitToken.addrEntries(received, at));
         ByteBuffer token = context.lastToken.begin(received, at, length);

@@ -16,7 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Takes datagrams from the network: tests them, and hands each to the part that its type asks for (totem-protocol 5).
+ * Validates incoming datagrams and dispatches them by type and ring state (totem-protocol 5).
  *
  * <pre>
  *                           OPERATIONAL        GATHER              COMMIT              RECOVERY
@@ -29,11 +29,12 @@ import java.nio.ByteOrder;
  * hold cancel               TokenPassing       TokenPassing        TokenPassing        TokenPassing
  * </pre>
  *
- * <p>"-" is ignored, "if new" means a sender that is no candidate yet; a token, a merge detect and a hold cancel that are not named
- * otherwise count for their own ring only. {@link RingStates} has what gather, commit and recover do.
+ * <p>"-" means that the datagram is ignored. "If new" means that the sender is not yet a candidate. Tokens and hold
+ * cancels from other rings are ignored, as are merge detects from this ring. {@link RingStates} implements the gather,
+ * commit and recover transitions.
  */
 final class DatagramIntake {
-    /** Sender id used when the network cannot tell the sender. */
+    /** The sender id to use when the network cannot identify the sender. */
     static final int ANY_SENDER = 0;
 
     private final RingContext context;
@@ -54,7 +55,7 @@ final class DatagramIntake {
         this.pauseDetection = pauseDetection;
     }
 
-    /** Takes a datagram, whatever is in it; a member that breaks over it stops. */
+    /** Handles a datagram, which may be malformed. An unexpected exception stops the member. */
     void received(int senderNodeId, ByteBuffer datagram) {
         if (!context.running) {
             return;
@@ -63,7 +64,7 @@ final class DatagramIntake {
         datagram.order(ByteOrder.LITTLE_ENDIAN);
         try {
             dispatch(senderNodeId, datagram, datagram.position(), datagram.remaining());
-        } catch (RuntimeException | OutOfMemoryError broken) { // what was begun is half done
+        } catch (RuntimeException | OutOfMemoryError broken) { // the state may be inconsistent now
             context.fail(broken);
         } finally {
             datagram.order(order);
@@ -117,11 +118,11 @@ final class DatagramIntake {
         };
     }
 
-    /** Rejects datagrams for other nodes, from a false sender, or from a second node with our id. */
+    /** Rejects datagrams that are for another node, name the wrong sender, or come from a second node with our id. */
     private Verdict validateAddresses(int senderNodeId, ByteBuffer datagram, int at) {
         int target = Header.target(datagram, at);
         if (target != 0 && target != context.nodeId) {
-            return Verdict.NOT_FOR_US; // N-2: what Corosync's filter of knet lets through
+            return Verdict.NOT_FOR_US; // N-2: Corosync's knet filter applies the same test
         }
         MessageType type = Header.type(datagram, at);
         int claimed = Header.nodeId(datagram, at);
@@ -133,8 +134,8 @@ final class DatagramIntake {
     }
 
     /**
-     * Whether a second node with our id sent it: our own merge detections do not come back, and our tokens go to somebody else
-     * unless we are alone.
+     * Returns whether a second node with our id sent the datagram. Our own merge detects are not looped back, and our
+     * tokens go to another node unless this node is the only member.
      */
     private boolean isFromOurDouble(MessageType type, int claimed, ByteBuffer datagram, int at) {
         if (claimed != context.nodeId) {
@@ -149,7 +150,7 @@ final class DatagramIntake {
         };
     }
 
-    /** Stores a message in its window and delivers what is now without a gap (D-1). */
+    /** Stores a message in its window and delivers all messages up to the next gap (D-1). */
     private void messageReceived(ByteBuffer datagram, int at, int length) {
         if (!RingIdField.matches(datagram, at + Mcast.RING_OFFSET, context.ringId)) {
             gathering.foreignHeard(
@@ -164,12 +165,12 @@ final class DatagramIntake {
         MessageWindow window;
         if (Header.encapsulated(datagram, at) == Header.ENCAPSULATED) {
             if (!states.is(RingState.RECOVERY)) {
-                return; // a late copy: every member had it when the ring was installed
+                return; // a late copy: every member had the message when the ring was installed
             }
             window = context.recoveryWindow;
         } else {
             if (!context.ringId.equals(context.installedRingId)) {
-                return; // nobody sends before the ring is installed
+                return; // no member sends regular messages before the ring is installed
             }
             window = context.ringWindow;
         }

@@ -2,7 +2,7 @@ package carousel.totem.internal;
 
 import carousel.totem.internal.wire.Mcast;
 
-/** Delivers the messages of a ring in the order of their numbers (D-3 of totem-protocol 12). */
+/** Delivers the messages of a ring in sequence order (D-3 of totem-protocol 12). */
 final class Delivery {
     private final RingContext context;
     private final MessageUnpacker unpacker;
@@ -25,7 +25,10 @@ final class Delivery {
         }
     }
 
-    /** Delivers the rest of the old ring, as far as it is from members that come along (I-5). */
+    /**
+     * Delivers the remaining messages of the old ring. Skips gaps and messages from nodes that are not in {@code
+     * originators} (I-5).
+     */
     void deliverBehindGaps(MessageWindow window, NodeSet originators) {
         while (context.running && SequenceNumber.precedes(context.highDelivered, window.highSeq())) {
             int seq = context.highDelivered + 1;
@@ -38,7 +41,7 @@ final class Delivery {
         }
     }
 
-    /** Drops what a node that left did not finish (D-5). */
+    /** Discards the partly reassembled messages of a node that has left (D-5). */
     void forget(int nodeId) {
         unpacker.forget(nodeId);
     }

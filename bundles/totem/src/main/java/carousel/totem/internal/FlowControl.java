@@ -3,29 +3,29 @@ package carousel.totem.internal;
 import carousel.totem.internal.wire.OrfToken;
 import java.nio.ByteBuffer;
 
-/** How much a member may send per visit of the token (F-1, F-2). All numbers are unsigned and may wrap. */
+/** Limits how many messages a member may send per token visit (F-1, F-2). All numbers are unsigned and may wrap. */
 final class FlowControl {
     private final RingContext context;
-    /** trc: sent at the last visit. */
+    /** Messages sent at the previous visit (Corosync's trc). */
     private int sentLastVisit;
-    /** pbl: queue length at the last visit. */
+    /** Queue length at the previous visit (Corosync's pbl). */
     private int previousBacklog;
 
     FlowControl(RingContext context) {
         this.context = context;
     }
 
-    /** Begins with a new ring (K-2.6). */
+    /** Resets the state for a new ring (K-2.6). */
     void reset() {
         sentLastVisit = 0;
         previousBacklog = 0;
     }
 
     /**
-     * How many messages this member may send at this visit (F-1). With more than a window on the way only max_messages counts, as in
-     * Corosync: a count that went wrong would stall the ring otherwise.
+     * Returns how many messages this member may send at this visit (F-1). If more than window_size messages are in
+     * flight, only max_messages applies, as in Corosync. Otherwise a single wrong count could stall the ring.
      *
-     * @param queueLength cbl: what waits now
+     * @param queueLength the current queue length (Corosync's cbl)
      */
     int allowed(ByteBuffer token, int queueLength) {
         int windowSize = context.settings.windowSize();
@@ -42,7 +42,7 @@ final class FlowControl {
         return allowed;
     }
 
-    /** Writes into the token what this member sent, and what still waits (F-2). */
+    /** Updates the token's flow control count and backlog with this member's figures (F-2). */
     void account(ByteBuffer token, int queueLength, int sentAndRetransmitted) {
         OrfToken.fcc(token, 0, OrfToken.fcc(token, 0) + sentAndRetransmitted - sentLastVisit);
         OrfToken.backlog(token, 0, OrfToken.backlog(token, 0) + queueLength - previousBacklog);

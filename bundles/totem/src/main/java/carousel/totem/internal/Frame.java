@@ -4,11 +4,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * A datagram in memory of the pool: built or received once, kept for retransmission, and delivered from. It has one owner at
- * a time.
+ * A pooled buffer that holds one datagram. The same buffer is used to build or receive the datagram, to retransmit it
+ * and to deliver it. A frame has one owner at a time.
  */
 final class Frame {
-    /** For absolute access; position and limit are never moved. */
+    /** Use absolute access only: position and limit never change. */
     final ByteBuffer bytes;
 
     final FrameSize size;
@@ -16,9 +16,9 @@ final class Frame {
     private final ByteBuffer view;
     /** Where the datagram begins in {@link #bytes}. */
     int start;
-    /** Bytes of the datagram. */
+    /** Length of the datagram in bytes. */
     int length;
-    /** The node outside of the ring in whose name a message is sent, 0 for this node's own. */
+    /** The node outside the ring on whose behalf the message is sent, or 0 for this node's own messages. */
     int foreignSender;
 
     Frame(FrameSize size) {
@@ -28,12 +28,12 @@ final class Frame {
         view = bytes.asReadOnlyBuffer().order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** The datagram, for the network. */
+    /** Returns the datagram as a buffer that is ready to send. */
     ByteBuffer datagram() {
         return wire.limit(start + length).position(start);
     }
 
-    /** A piece of {@link #bytes} to show to the listener; valid until the next call. */
+    /** Returns a read-only range of {@link #bytes} for the listener. It is valid until the next call. */
     ByteBuffer view(int at, int bytesInView) {
         return view.order(ByteOrder.LITTLE_ENDIAN).limit(at + bytesInView).position(at);
     }

@@ -6,8 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recycles frames. It grows on demand; {@link #trim} gives back to the garbage collector what was not needed since the last
- * call, so that an idle node stays small.
+ * Recycles frames. The pool grows on demand. To keep an idle node small, {@link #trim} releases the frames that have
+ * not been used since its previous call.
  */
 final class FramePool {
     private final Map<FrameSize, Shelf> shelves = new EnumMap<>(FrameSize.class);
@@ -25,7 +25,7 @@ final class FramePool {
         shelves.values().forEach(Shelf::trim);
     }
 
-    /** Bytes in frames that nobody uses. */
+    /** Returns the total capacity of the free frames in bytes. */
     long freeBytes() {
         long bytes = 0;
         for (Map.Entry<FrameSize, Shelf> shelf : shelves.entrySet()) {

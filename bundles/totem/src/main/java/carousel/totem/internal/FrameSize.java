@@ -4,13 +4,14 @@ import carousel.totem.internal.wire.Mcast;
 import carousel.totem.internal.wire.PackedMessages;
 
 /**
- * The sizes in which frames are pooled. A frame that is being packed keeps room in front of its data for all headers, because
- * the number of parts, and with it the length of the packing header, is known only in the end.
+ * The size classes of pooled frames. A frame that is being packed reserves space for all headers before its data,
+ * because the length of the packing header depends on the number of parts, which is only known when the frame is
+ * complete.
  */
 enum FrameSize {
     TINY(512, 16),
     SMALL(4096, 128),
-    /** Room for a message of 16 KiB with all its headers. */
+    /** Fits a message of 16 KiB with all its headers. */
     MEDIUM(20_480, 512),
     LARGE(69_632, 2048);
 
@@ -28,17 +29,17 @@ enum FrameSize {
         return capacity;
     }
 
-    /** Most parts that can be packed into such a frame. */
+    /** Returns the maximum number of parts in a frame of this size. */
     int maxParts() {
         return maxParts;
     }
 
-    /** Where data begin in a frame that is being packed. */
+    /** Returns the offset of the data in a frame that is being packed. */
     int headroom() {
         return Mcast.LENGTH + PackedMessages.headerLength(maxParts);
     }
 
-    /** The smallest for a datagram of this length. */
+    /** Returns the smallest size that fits a datagram of this length. */
     static FrameSize forDatagram(int length) {
         for (FrameSize size : ALL) {
             if (length <= size.capacity) {
@@ -48,7 +49,7 @@ enum FrameSize {
         throw new IllegalStateException("a datagram of " + length + " bytes was accepted");
     }
 
-    /** The smallest for so many parts with so many bytes together. */
+    /** Returns the smallest size that fits the given number of parts and their total length. */
     static FrameSize forPacking(int dataBytes, int parts) {
         for (FrameSize size : ALL) {
             if (parts <= size.maxParts && dataBytes <= size.capacity - size.headroom()) {

@@ -1,6 +1,6 @@
 package carousel.totem.internal;
 
-/** Why the members are being gathered, with Corosync's numbers and texts. */
+/** The reasons for entering GATHER. Numbers up to 15 are Corosync's; the rest are Carousel's own. */
 enum GatherReason {
     CONSENSUS_TIMEOUT(0, "consensus timeout"),
     TOKEN_LOST_IN_OPERATIONAL(2, "The token was lost in the OPERATIONAL state."),

@@ -10,9 +10,15 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Random;
 
-/** Finds the members of the next ring: candidates, failed nodes and consensus (G and J rules of totem-protocol 6 and 7). */
+/**
+ * Agrees on the members of the next ring by tracking candidates, failed nodes and consensus (G and J rules of
+ * totem-protocol 6 and 7).
+ */
 final class Gathering {
-    /** Each has a join for each other: from twice so many candidates on they are sent less often (G-9). */
+    /**
+     * Every candidate sends joins to every other, so joins are sent less often from twice this number of candidates
+     * (G-9).
+     */
     private static final int FEW_CANDIDATES = 6;
 
     private final RingContext context;
@@ -34,7 +40,9 @@ final class Gathering {
     private final LoopTimer delayedJoin;
     private ByteBuffer joinBuffer =
             ByteBuffer.allocateDirect(Join.length(16, 16)).order(ByteOrder.LITTLE_ENDIAN);
-    /** The FAILED mark (T-12): this node forms a ring alone as soon as the others agree. */
+    /**
+     * The FAILED mark (T-12). When set, this node forms a ring of its own as soon as the others agree to exclude it.
+     */
     private boolean failedToReceive;
 
     Gathering(RingContext context, RingStates states, TokenTimers tokenTimers) {
@@ -47,7 +55,7 @@ final class Gathering {
         delayedJoin = context.newTimer(this::broadcastJoin);
     }
 
-    /** Begins a round: sends a join, and waits for those of the others (G-1). */
+    /** Starts a gather round: sends a join and waits for the joins of the other nodes (G-1). */
     void begin() {
         proc.add(context.nodeId);
         consensus.setTo(context.nodeId);
@@ -56,14 +64,17 @@ final class Gathering {
         context.start(consensusTimer, context.settings.consensusMillis());
     }
 
-    /** Ends the round: the members are agreed, and the commit token decides from here on (K-2). */
+    /** Ends the round when the members have agreed and the commit token takes over (K-2). */
     void stop() {
         joinTimer.cancel();
         consensusTimer.cancel();
         delayedJoin.cancel();
     }
 
-    /** Begins anew with the members of the ring that is being installed (I-7). Consensus of this round must not count in the next one. */
+    /**
+     * Resets the candidates to the members of the ring being installed (I-7). Clears the consensus so that it does not
+     * carry over to the next round.
+     */
     void installed() {
         proc.setTo(context.newMembers);
         failed.clear();
@@ -72,14 +83,14 @@ final class Gathering {
         context.statistics.continuousGather = 0;
     }
 
-    /** Asks the others to go on without this node, which gets no messages though it gets the token (T-12). */
+    /** Asks the other members to exclude this node, because it receives the token but no messages (T-12). */
     void giveUpReceiving() {
         failedToReceive = true;
         failed.add(context.nodeId);
         states.gather(GatherReason.FAILED_TO_RECEIVE);
     }
 
-    /** Takes a node whose process has ended for failed, so that nobody waits for the token or its consensus (G-8). */
+    /** Marks a node whose process has exited as failed, which avoids the token and consensus timeouts (G-8). */
     void memberGone(int nodeId) {
         boolean isWanted = switch (states.current()) {
             case OPERATIONAL -> context.members.contains(nodeId);
@@ -97,7 +108,10 @@ final class Gathering {
         }
     }
 
-    /** Takes the sender of another ring's message or merge detection for a candidate, if it is new here (totem-protocol 5). */
+    /**
+     * Adds the sender of a message or merge detect from another ring to the candidates and enters GATHER. In GATHER,
+     * ignores senders that are already candidates (totem-protocol 5).
+     */
     void foreignHeard(int sender, GatherReason whenOperational, GatherReason whenGather) {
         if (sender == 0 || sender == context.nodeId) {
             return;
@@ -119,13 +133,13 @@ final class Gathering {
         return true;
     }
 
-    /** The members of the next ring if all agree: proc without failed. The set is valid until the next call. */
+    /** Returns the proposed members of the next ring: proc minus failed. The set is valid until the next call. */
     NodeSet candidates() {
         candidates.setToDifference(proc, failed);
         return candidates;
     }
 
-    /** Takes a join: unless it is an old one, compares its sets with ours (J-0 to J-4). */
+    /** Handles a join: ignores it if it is stale, and otherwise compares its sets with ours (J-0 to J-4). */
     void joinReceived(ByteBuffer join, int at) {
         int sender = Join.systemFrom(join, at);
         long ringSequence = Join.ringSequence(join, at);
@@ -154,14 +168,19 @@ final class Gathering {
         boolean isOld = Long.compareUnsigned(ringSequence, context.ringId.sequence()) < 0;
         return switch (states.current()) {
             case OPERATIONAL ->
-                !theirFailed.contains(context.nodeId) && !(isOld && context.members.contains(sender)); // J-1
+                // J-1: ignore a join that lists this node as failed, and a member's late join from before this ring.
+                !theirFailed.contains(context.nodeId) && !(isOld && context.members.contains(sender));
             case GATHER -> true;
-            case COMMIT -> (!isOld || namesFurtherCandidate()) && context.newMembers.contains(sender); // J-2, J-6
-            case RECOVERY -> !isOld && context.newMembers.contains(sender); // J-2
+            // J-2, J-6: only joins from the new ring's members count, and stale ones only if they add a candidate.
+            case COMMIT -> (!isOld || namesFurtherCandidate()) && context.newMembers.contains(sender);
+            case RECOVERY -> !isOld && context.newMembers.contains(sender); // J-2: current joins of new members only
         };
     }
 
-    /** Whether the sender has heard of one more since it agreed: it will refuse the commit token, which nobody need wait for then (J-6). */
+    /**
+     * Returns whether the sender has learned of another candidate since it agreed. It will then reject the commit
+     * token, so there is no point in waiting for the token timeout (J-6).
+     */
     private boolean namesFurtherCandidate() {
         for (int i = 0; i < theirProc.size(); i++) {
             if (!proc.contains(theirProc.get(i)) && !theirFailed.contains(theirProc.get(i))) {
@@ -171,7 +190,7 @@ final class Gathering {
         return false;
     }
 
-    /** Counts a sender that agrees for the consensus, or takes over what it knows (J-3). */
+    /** Adds the sender to the consensus if its sets equal ours, or merges its sets if they contain new nodes (J-3). */
     private void process(int sender, boolean isLeave, GatherReason reason) {
         if (theirProc.sameAs(proc) && theirFailed.sameAs(failed)) {
             if (!isLeave) {
@@ -182,7 +201,7 @@ final class Gathering {
                 return;
             }
         } else if (!(proc.containsAll(theirProc) && failed.containsAll(theirFailed))
-                && !failed.contains(sender)) { // G-7
+                && !failed.contains(sender)) { // G-7: joins from failed nodes are not merged
             merge(sender);
             return;
         }
@@ -206,9 +225,9 @@ final class Gathering {
     }
 
     /**
-     * Takes over what the sender knows and we do not (J-3d). When that is nothing, because a stranger's failed list is not taken
-     * over, a gathering goes on without a new join: else strangers that disagree would answer each join with a join, more and
-     * more of them, and their consensus timers would never run out.
+     * Merges the sender's sets into ours (J-3d). This may add nothing, because the failed list of a non-member is not
+     * merged. In that case a running gather round continues without a new join. Otherwise non-members that disagree
+     * would answer each join with another, the traffic would grow, and their consensus timers would never expire.
      */
     private void merge(int sender) {
         int known = proc.size() + failed.size();
@@ -227,12 +246,15 @@ final class Gathering {
         }
     }
 
-    /** Whether every candidate that has not failed agrees with us (G-4). */
+    /** Returns whether every candidate that has not failed agrees with this node (G-4). */
     private boolean isAgreed() {
         return consensus.containsAll(candidates());
     }
 
-    /** Ends a round by the consensus timer: all agree and a commit token is to come, or some are silent (G-5, G-6). */
+    /**
+     * Handles the consensus timeout. Waits for the commit token if all candidates agree (G-5), and otherwise marks the
+     * missing ones as failed (G-6).
+     */
     private void roundEnded() {
         countRound();
         if (isAgreed()) {
@@ -243,7 +265,7 @@ final class Gathering {
         }
     }
 
-    /** Begins a new round, because all agreed but no commit token came (G-5). */
+    /** Starts a new round because the commit token did not arrive after all candidates had agreed (G-5). */
     void tokenTimedOut() {
         countRound();
         if (isAgreed()) {
@@ -253,7 +275,7 @@ final class Gathering {
         }
     }
 
-    /** Takes every candidate without consensus for failed, and begins a new round (G-6). */
+    /** Marks every candidate that has not agreed as failed and starts a new round (G-6). */
     private void giveUpOnTheSilent() {
         context.statistics.count(RingCounter.CONSENSUS_TIMEOUTS);
         for (int i = 0; i < proc.size(); i++) {
@@ -264,7 +286,7 @@ final class Gathering {
         states.gather(GatherReason.CONSENSUS_TIMEOUT);
     }
 
-    /** Counts a round, and warns the operator of a node that gathers in vain (P-3). */
+    /** Counts a round and logs a warning if too many rounds in a row have not formed a ring (P-3). */
     private void countRound() {
         if (++context.statistics.continuousGather > Statistics.MAX_QUIET_ROUNDS) {
             RingContext.MAIN_LOG.warn(
@@ -280,13 +302,17 @@ final class Gathering {
         context.start(joinTimer, joinMillis());
     }
 
-    /** Sends a join, by chance a little later (G-3). The delay is a timer: nothing on the loop may sleep (totem-protocol 20). */
+    /**
+     * Sends a join, immediately or after a delay (G-3). The delay uses a timer because the event loop must not sleep
+     * (totem-protocol 20).
+     */
     private void sendJoin() {
         long longest = context.settings.sendJoinMillis();
         if (longest == 0 && crowding() < 2) {
             broadcastJoin();
         } else if (!delayedJoin.isRunning()) {
-            context.start(delayedJoin, longest == 0 ? joinMillis() / 8 : random.nextInt((int) longest)); // G-9
+            // G-9: in a large ring, a short delay lets one join carry several changes.
+            context.start(delayedJoin, longest == 0 ? joinMillis() / 8 : random.nextInt((int) longest));
         }
     }
 
@@ -294,13 +320,16 @@ final class Gathering {
         return proc.size() / FEW_CANDIDATES;
     }
 
-    /** Time between joins: what a node receives of them does not grow with the ring, and a round still has ten (G-9). */
+    /**
+     * Returns the interval between joins. It grows with the number of candidates so that the rate of received joins
+     * stays constant, but only up to a tenth of the consensus timeout (G-9).
+     */
     private long joinMillis() {
         long configured = context.settings.joinMillis();
         return Math.max(configured, Math.min(configured * crowding(), context.settings.consensusMillis() / 10));
     }
 
-    /** Says goodbye with a join in which the sender is the last of the failed. */
+    /** Sends the leave message: a join with this node as the last entry of the failed list. */
     void sendLeave() {
         NodeSet self = new NodeSet();
         self.setTo(context.nodeId);

@@ -5,8 +5,9 @@ import carousel.api.loop.LoopTimer;
 import carousel.api.totem.TotemSettings;
 
 /**
- * Takes the token for lost before its own time is over; off by default. Any token that comes is a sign of life, and some of
- * them in a row must be missing (B rules of totem-protocol 11).
+ * Detects token loss before the token timeout expires. Disabled by default. Every token, even a duplicate, counts as a
+ * heartbeat, and the token is considered lost after several heartbeats in a row are missed (B rules of totem-protocol
+ * 11).
  */
 final class Heartbeat {
     private final RingContext context;
@@ -15,7 +16,7 @@ final class Heartbeat {
     Heartbeat(RingContext context, RingStates states) {
         this.context = context;
         timer = context.newTimer(
-                () -> { // B-3
+                () -> { // B-3: expiry is handled like a token loss
                     RingContext.LOG.info(
                             Priority.NOTICE,
                             "HeartBeat Timer expired Invoking token loss mechanism in state {} ",
@@ -24,18 +25,18 @@ final class Heartbeat {
                 });
     }
 
-    /** How long the token may stay away (B-1). */
+    /** Returns the heartbeat timeout (B-1). */
     static long timeoutMillis(TotemSettings settings) {
         return settings.heartbeatFailuresAllowed() * settings.tokenRetransmitMillis()
                 + settings.maxNetworkDelayMillis();
     }
 
-    /** Whether it is configured, and would say something before the loss of the token does (B-1). */
+    /** Returns whether the heartbeat is enabled and its timeout is shorter than the token timeout (B-1). */
     static boolean isUsed(TotemSettings settings) {
         return settings.heartbeatFailuresAllowed() > 0 && timeoutMillis(settings) < settings.tokenMillis();
     }
 
-    /** Notes that a token came, and begins to wait for the next one (B-2). */
+    /** Restarts the timer because a token has arrived (B-2). */
     void heard() {
         if (isUsed(context.settings)) {
             context.start(timer, timeoutMillis(context.settings));
@@ -44,7 +45,7 @@ final class Heartbeat {
         }
     }
 
-    /** Stops waiting: this node holds the token, or no ring turns. */
+    /** Stops the timer while this node holds the token or no token is circulating. */
     void cancel() {
         timer.cancel();
     }

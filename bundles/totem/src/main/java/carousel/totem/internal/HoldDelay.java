@@ -3,34 +3,38 @@ package carousel.totem.internal;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long after the last message a representative waits before it holds the token of an idle ring, beyond the visits that T-3 asks
- * for. A fast ring has made those within a few milliseconds: messages that come a hundred times a second would each find the token
- * held, and wait until it is let go. So once another member asks for the token soon after it was held, it goes round longer after
- * each message, until a pause shows that this is of no use.
+ * The minimum time after the last message before the representative holds the token, in addition to the idle visits
+ * that T-3 requires.
+ *
+ * <p>A fast ring completes those visits in a few milliseconds. At about 100 messages per second, every message would
+ * then find the token held and have to wait for its release. So the delay is enabled when another member requests the
+ * token soon after the last message, and disabled again when a request comes after a longer pause.
  */
 final class HoldDelay {
-    /** Pauses up to this long are waited for; longer than a daemon's ring takes for 30 visits, shorter than its hold (T-3). */
+    /**
+     * The delay. It is longer than 30 visits take in a ring of Corosync daemons, and shorter than the hold time (T-3).
+     */
     static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private long trafficNanos;
     private long delayNanos;
 
-    /** Begins without a delay. */
+    /** Disables the delay. */
     void reset() {
         delayNanos = 0;
     }
 
-    /** Notes that there are messages. */
+    /** Records that the ring has carried a new message. */
     void traffic(long nowNanos) {
         trafficNanos = nowNanos;
     }
 
-    /** Whether the token may be held. */
+    /** Returns whether the delay has passed, so that the token may be held. */
     boolean isOver(long nowNanos) {
         return nowNanos - trafficNanos >= delayNanos;
     }
 
-    /** Notes that another member asks for the held token. */
+    /** Records that another member has requested the held token, and enables or disables the delay. */
     void requested(long nowNanos) {
         delayNanos = nowNanos - trafficNanos <= DELAY_NANOS ? DELAY_NANOS : 0;
     }

@@ -10,7 +10,10 @@ import carousel.totem.internal.wire.RingIdField;
 import carousel.totem.internal.wire.Verdict;
 import java.util.List;
 
-/** Ends the old ring and begins the recovered one; {@link RingStates#install} calls the steps in order (I rules of totem-protocol 10). */
+/**
+ * The steps that replace the old ring with the recovered one. {@link RingStates#install} calls them in the required
+ * order (I rules of totem-protocol 10).
+ */
 final class Installation {
     private final RingContext context;
     private final Delivery delivery;
@@ -23,13 +26,16 @@ final class Installation {
         this.delivery = delivery;
     }
 
-    /** Puts the recovered messages into their old places, and delivers what is now without a gap (I-1, I-2). */
+    /** Inserts the recovered messages into the old ring's window and delivers them up to the first gap (I-1, I-2). */
     void deliverRecovered() {
         unwrap();
         delivery.deliverContiguous(context.ringWindow);
     }
 
-    /** Tells the owner who comes along from the old ring, and who does not (I-3, I-4). */
+    /**
+     * Reports the transitional configuration: the old members that move to the new ring, and those that left (I-3,
+     * I-4).
+     */
     void announceTransition(NodeSet transitional) {
         left.setToDifference(context.members, transitional);
         joined.setToDifference(context.newMembers, transitional);
@@ -44,13 +50,13 @@ final class Installation {
         }
     }
 
-    /** Delivers the last messages of the old ring, those of lost members excepted (I-5). */
+    /** Delivers the remaining messages of the old ring, except those from members that left (I-5). */
     void deliverBehindGaps(NodeSet transitional) {
         context.waitingForTransition = true;
         delivery.deliverBehindGaps(context.ringWindow, transitional);
     }
 
-    /** Lets the recovered ring take the place of the old one (I-6, I-7). */
+    /** Makes the recovered ring the current one (I-6, I-7). */
     void changeWindows() {
         MessageWindow old = context.ringWindow;
         context.ringWindow = context.recoveryWindow;
@@ -64,7 +70,7 @@ final class Installation {
         context.transitionalStreams = true;
     }
 
-    /** Forgets the unfinished messages of those who left, and tells the owner of the new ring (I-6, I-8). */
+    /** Discards the partial messages of members that left and reports the regular configuration (I-6, I-8). */
     void announceRing() {
         for (int i = 0; i < left.size(); i++) {
             delivery.forget(left.get(i));
@@ -79,7 +85,7 @@ final class Installation {
         }
     }
 
-    /** Takes the old ring's messages out of those of the recovery (I-1). */
+    /** Decapsulates the old ring's messages from the recovery messages (I-1). */
     private void unwrap() {
         MessageWindow recovered = context.recoveryWindow;
         MessageWindow old = context.ringWindow;

@@ -6,7 +6,7 @@ import carousel.totem.internal.wire.OrfToken;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** The token or commit token sent last, kept to be sent again when it may have been lost (K-5, T-14). */
+/** The most recently sent token or commit token, kept for retransmission (K-5, T-14). */
 final class LastToken {
     private final TotemNetwork network;
     private ByteBuffer bytes = allocate(OrfToken.MAX_LENGTH);
@@ -22,7 +22,7 @@ final class LastToken {
         return ByteBuffer.allocateDirect(capacity).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** Begins a token of this length with zeros. */
+    /** Starts a new token of this length, filled with zeros. */
     ByteBuffer begin(int tokenLength) {
         if (bytes.capacity() < tokenLength) {
             bytes = allocate(tokenLength);
@@ -35,7 +35,7 @@ final class LastToken {
         return bytes;
     }
 
-    /** Begins with the token that was received. */
+    /** Starts a new token as a copy of the received one. */
     ByteBuffer begin(ByteBuffer received, int at, int tokenLength) {
         if (bytes.capacity() < tokenLength) {
             bytes = allocate(Math.max(tokenLength, OrfToken.MAX_LENGTH));
@@ -49,7 +49,7 @@ final class LastToken {
         return bytes;
     }
 
-    /** Sets the final length and to whom it goes. */
+    /** Sets the final length, the sender and the target. */
     void finish(int tokenLength, int nodeId, int targetNodeId) {
         length = tokenLength;
         target = targetNodeId;
@@ -58,7 +58,7 @@ final class LastToken {
         Header.target(bytes, 0, targetNodeId);
     }
 
-    /** Whether it has left: from then on it may only be repeated as it is. */
+    /** Returns whether the token has been sent. After that it may only be retransmitted unchanged. */
     boolean isSent() {
         return isSent;
     }

@@ -8,17 +8,18 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packs messages into frames, and queues the frames until the token comes (totem-wire 10). Small messages share a frame, long
- * ones are cut over several. Each byte goes straight from the caller's buffer into the frame that is later sent and kept.
+ * Packs messages into frames and queues the frames until the token arrives (totem-wire 10). Small messages share a
+ * frame, and long ones are fragmented across several. Data is copied directly from the caller's buffer into the frame
+ * that is later sent and kept for retransmission.
  */
 final class MessagePacker {
-    /** Bytes of a queue in Corosync; divided by the size of a packet it gives the number of slots (totem-wire 14). */
+    /** Size of Corosync's send queue. Dividing it by the packet size gives the number of slots (totem-wire 14). */
     private static final int QUEUE_BYTES = 4 * 1024 * 1024;
     /** Slots that Corosync leaves free. */
     private static final int RESERVED_SLOTS = 2;
-    /** Bytes that the acceptance formula takes off each packet (totem-wire 14). */
+    /** Bytes that Corosync subtracts from each packet when it checks whether a message fits (totem-wire 14). */
     private static final int PACKET_OVERHEAD = 24;
-    /** Room for the length and one byte of the next message; a packet with less is full. */
+    /** Space for the length field and one byte of the next message. A packet with less free space is full. */
     private static final int ROOM_FOR_NEXT = PackedMessages.MSG_LEN_LENGTH + 1;
 
     private static final int MAX_FRAGMENT_NUMBER = 255;
@@ -36,10 +37,10 @@ final class MessagePacker {
     private int foreignSender;
 
     /**
-     * Makes a packer.
+     * Creates a packer.
      *
-     * @param datagramBytes longest datagram; twice the header of a message is kept free, once for the message itself and once
-     *     for its encapsulation in a recovery
+     * @param datagramBytes the maximum datagram size. Space for two message headers is reserved: one for the message
+     *     itself and one for its encapsulation during recovery.
      */
     MessagePacker(FramePool pool, int datagramBytes) {
         this.pool = pool;
@@ -47,17 +48,17 @@ final class MessagePacker {
         usableSlots = QUEUE_BYTES / netMtuBytes - RESERVED_SLOTS;
     }
 
-    /** Frames that wait for the token. */
+    /** Returns the number of queued frames. */
     int size() {
         return queue.size();
     }
 
-    /** Frames that it still has room for. */
+    /** Returns how many more frames the queue can hold. */
     int freeSlots() {
         return Math.max(0, usableSlots - queue.size());
     }
 
-    /** Whether nothing waits, neither in the queue nor in the packet that is being filled. */
+    /** Returns whether both the queue and the packet being filled are empty. */
     boolean isEmpty() {
         return queue.isEmpty() && partCount == 0;
     }
@@ -67,16 +68,17 @@ final class MessagePacker {
         return queue.pollFirst();
     }
 
-    /** Whether a message of this length, group header included, would be taken. */
+    /** Returns whether a message of this length, including its group header, fits into the queue. */
     boolean hasRoomFor(int bytes) {
         int free = usableSlots - queue.size();
         return bytes < (long) (free - 1) * (netMtuBytes - PACKET_OVERHEAD);
     }
 
     /**
-     * Says in whose name the next messages are: receivers put cut messages together by the sender of a frame, so a frame has one alone.
+     * Sets the sender of the following messages. Receivers reassemble fragments by a frame's sender, so a change of
+     * sender starts a new frame.
      *
-     * @param nodeId a node outside of the ring, 0 for this node itself
+     * @param nodeId a node outside the ring, or 0 for this node
      */
     void speakFor(int nodeId) {
         Frame frame = staging;
@@ -86,7 +88,7 @@ final class MessagePacker {
         foreignSender = nodeId;
     }
 
-    /** Adds a message for which there is room; its three parts are copied and left as they were. */
+    /** Adds a message, which must fit. The three parts are copied and are not modified. */
     void add(byte[] group, ByteBuffer header, ByteBuffer payload) {
         int total = group.length + header.remaining() + payload.remaining();
         int done = 0;
@@ -114,7 +116,7 @@ final class MessagePacker {
         }
     }
 
-    /** Queues the packet that is being filled, because the token is here (T-6). */
+    /** Queues the partly filled packet when the token arrives (T-6). */
     void flush() {
         Frame frame = staging;
         if (frame != null && queue.size() < usableSlots) {
@@ -123,8 +125,11 @@ final class MessagePacker {
     }
 
     /**
-     * Ends a message that is partly sent in a frame of its own. Members that have joined since do not know its beginning, and drop the whole frame that ends
-     * it, and all that follows without a break (totem-wire 10): groups would differ when somebody's leave was among it.
+     * Moves the last fragment of a partly sent message into a frame of its own.
+     *
+     * <p>Members that have joined in the meantime lack the start of that message. They drop the whole frame that ends
+     * it, and the following frames up to the first that ends on a message boundary (totem-wire 10). If those frames
+     * contained a process's leave message, the nodes would disagree about group membership.
      */
     void separateBegunMessage() {
         Frame first = queue.peekFirst();
@@ -157,7 +162,7 @@ final class MessagePacker {
         return frame.start + Mcast.LENGTH;
     }
 
-    /** Some parts of a frame in another. */
+    /** Copies the parts {@code from} (inclusive) to {@code to} (exclusive) into a new frame. */
     private Frame copyOf(Frame frame, int from, int to, int fragmented, int continued) {
         int packet = packet(frame);
         int at = packet + PackedMessages.headerLength(PackedMessages.messageCount(frame.bytes, packet));

@@ -10,8 +10,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Takes packets apart and puts cut messages together (totem-wire 10), per sender and in two states: what was unfinished when
- * the configuration changed waits in the normal state while a synchronisation runs (D-5).
+ * Unpacks packets and reassembles fragmented messages (totem-wire 10). Each sender has a normal and a transitional
+ * reassembly state. A message that was incomplete at a configuration change stays in the normal state until
+ * synchronisation has finished (D-5).
  */
 final class MessageUnpacker {
     private final RingContext context;
@@ -22,10 +23,10 @@ final class MessageUnpacker {
         this.context = context;
     }
 
-    /** Delivers what a frame completes (D-4). */
+    /** Delivers the messages that this frame completes (D-4). */
     void unpack(Frame frame) {
         int sender = Header.nodeId(
-                frame.bytes, frame.start); // not the originator: it may speak for a node outside of the ring
+                frame.bytes, frame.start); // not the originator, which may be sending for a node outside the ring
         int packet = frame.start + Mcast.LENGTH;
         ByteBuffer bytes = frame.bytes;
         if (!PackedMessages.isValid(bytes, packet, frame.length - Mcast.LENGTH)) {
@@ -57,7 +58,7 @@ final class MessageUnpacker {
         }
     }
 
-    /** Drops what a node that left did not finish. */
+    /** Discards the partly reassembled messages of a node that has left. */
     void forget(int sender) {
         normal.remove(sender);
         transitional.remove(sender);

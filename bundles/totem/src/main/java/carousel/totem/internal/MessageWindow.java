@@ -4,11 +4,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of one ring by sequence number, from the first that was not released yet (Corosync's sort queue, D-1). Its
- * arrays grow with the distance of the numbers in use, up to the fixed window.
+ * The unreleased messages of one ring, indexed by sequence number (Corosync's sort queue, D-1). The arrays grow with
+ * the range of numbers in use, up to the fixed window size.
  */
 final class MessageWindow {
-    /** Numbers that may be in use at a time (totem-protocol 1). */
+    /** The window size: the maximum range of sequence numbers in use (totem-protocol 1). */
     static final int MAX_MESSAGES = 16_384;
 
     private static final int INITIAL_CAPACITY = 64;
@@ -19,9 +19,9 @@ final class MessageWindow {
     private int lastReleased;
     private int aru;
     private int highSeq;
-    /** Highest number found missing. */
+    /** The highest sequence number that was found missing. */
     private int highMissed;
-    /** Memory of the frames that are held. */
+    /** Total capacity of the stored frames. */
     private long memoryBytes;
 
     MessageWindow(FramePool pool, int start) {
@@ -32,12 +32,12 @@ final class MessageWindow {
         highMissed = start;
     }
 
-    /** Received without a gap up to here. */
+    /** Returns the sequence number up to which all messages have been received ("all received up to"). */
     int aru() {
         return aru;
     }
 
-    /** Highest number received. */
+    /** Returns the highest sequence number received. */
     int highSeq() {
         return highSeq;
     }
@@ -46,7 +46,7 @@ final class MessageWindow {
         return lastReleased;
     }
 
-    /** Memory of the frames that are held, in bytes. */
+    /** Returns the total capacity of the stored frames in bytes. */
     long memoryBytes() {
         return memoryBytes;
     }
@@ -64,7 +64,7 @@ final class MessageWindow {
         return Integer.compareUnsigned(seq - lastReleased - 1, frames.length) < 0 ? frames[index(seq)] : null;
     }
 
-    /** Takes ownership of a frame whose number is in the window and not there yet. */
+    /** Stores a frame and takes ownership of it. The sequence number must be in the window and not yet present. */
     void put(int seq, Frame frame) {
         makeRoomFor(seq);
         int index = index(seq);
@@ -79,7 +79,7 @@ final class MessageWindow {
         }
     }
 
-    /** Counts that a number was found missing, and returns how often by now (T-9). */
+    /** Increments and returns the number of times that this message was found missing (T-9). */
     int countMiss(int seq) {
         makeRoomFor(seq);
         if (SequenceNumber.precedes(highMissed, seq)) {
@@ -92,7 +92,7 @@ final class MessageWindow {
         return missCounts[index];
     }
 
-    /** Gives back all frames up to this number; nothing when it was passed before. */
+    /** Returns all frames up to and including {@code seq} to the pool. Does nothing if they are already released. */
     void releaseThrough(int seq) {
         while (SequenceNumber.precedes(lastReleased, seq)) {
             int index = index(lastReleased + 1);
@@ -126,7 +126,7 @@ final class MessageWindow {
         return frames.length;
     }
 
-    /** Forgets everything and begins anew behind {@code start}. */
+    /** Releases all frames and restarts the window. The first message will be {@code start + 1}. */
     void reset(int start) {
         for (int i = 0; i < frames.length; i++) {
             Frame frame = frames[i];

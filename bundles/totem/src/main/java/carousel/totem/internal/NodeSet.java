@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A set of node ids in ascending order, which is unsigned. Changes in place, so that it need not be made again. */
+/** A set of node ids in ascending unsigned order. It is mutable to avoid allocation. */
 final class NodeSet {
     private static final int INITIAL_CAPACITY = 8;
 
@@ -32,7 +32,7 @@ final class NodeSet {
         return indexOf(id) >= 0;
     }
 
-    /** Index of the id, or {@code -(index where it would be) - 1}. */
+    /** Returns the index of the id, or {@code -(insertion point) - 1} if it is absent. */
     int indexOf(int id) {
         int low = 0;
         int high = size - 1;
@@ -92,7 +92,7 @@ final class NodeSet {
         size = 1;
     }
 
-    /** Becomes {@code from} without {@code without}. */
+    /** Sets this set to {@code from} minus {@code without}. */
     void setToDifference(NodeSet from, NodeSet without) {
         makeRoomFor(from.size);
         size = 0;
@@ -103,14 +103,14 @@ final class NodeSet {
         }
     }
 
-    /** Becomes what stands in a datagram. */
+    /** Sets this set to a list of ids in a datagram. */
     void setTo(ByteBuffer buffer, int at, int entries) {
         makeRoomFor(entries);
         size = 0;
         for (int i = 0; i < entries; i++) {
             int id = buffer.getInt(at + Integer.BYTES * i);
             if (size == 0 || Integer.compareUnsigned(ids[size - 1], id) < 0) {
-                ids[size++] = id; // as members send them
+                ids[size++] = id; // fast path: members send sorted lists
             } else {
                 add(id);
             }
@@ -143,7 +143,7 @@ final class NodeSet {
         }
     }
 
-    /** The following id, wrapping around; the set must not be empty. */
+    /** Returns the next higher id, wrapping around. The set must not be empty. */
     int next(int id) {
         int index = indexOf(id);
         int following = index >= 0 ? index + 1 : -index - 1;

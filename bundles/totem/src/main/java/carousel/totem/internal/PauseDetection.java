@@ -6,8 +6,9 @@ import carousel.totem.internal.wire.MessageType;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Notices that this process was not scheduled for long (P-1; the engine warns of it, P-2). What a paused process finds in its receive queue speaks of
- * a ring that has gone on without it, so a join among it is not answered.
+ * Detects that this process was not scheduled for a long time (P-1; the engine logs the warning of P-2). After such a
+ * pause the receive queue holds stale datagrams from a ring that has continued without this node, so joins among them
+ * must not be processed.
  */
 final class PauseDetection {
     private static final int RECORDS_PER_TOKEN = 5;
@@ -15,7 +16,7 @@ final class PauseDetection {
     private final RingContext context;
     private final LoopTimer record;
     private long recordedNanos;
-    /** Set from the join that came after a pause until the loop has come round to the timers. */
+    /** Set when a join arrives after a pause, and cleared when the event loop next runs the timer. */
     private boolean isFlushing;
 
     PauseDetection(RingContext context) {
@@ -27,7 +28,7 @@ final class PauseDetection {
         record();
     }
 
-    /** Begins anew with the token's new time: what was set by the old one may be later than the new threshold. */
+    /** Restarts the timer with the new token timeout. The old interval may be longer than the new pause threshold. */
     void settingsChanged() {
         if (record.isRunning()) {
             start();
@@ -35,8 +36,9 @@ final class PauseDetection {
     }
 
     /**
-     * Begins to flush when a join comes after a pause (P-1). The receive queue is the network's; it is empty when the loop has
-     * served the overdue timer, so everything is thrown away until then. A join thrown away in vain comes again.
+     * Starts flushing when a join arrives after a pause (P-1). The receive queue belongs to the network and cannot be
+     * drained from here. It is empty once the event loop has run the overdue timer, so all datagrams are discarded
+     * until then. A current join that is discarded by mistake will be retransmitted.
      */
     void received(MessageType type) {
         if (type != MessageType.JOIN || isFlushing) {
@@ -51,7 +53,7 @@ final class PauseDetection {
         isFlushing = true;
     }
 
-    /** Whether datagrams are thrown away unread. */
+    /** Returns whether incoming datagrams are being discarded. */
     boolean isFlushing() {
         return isFlushing;
     }

@@ -6,17 +6,23 @@ import carousel.totem.internal.wire.OrfToken;
 import carousel.totem.internal.wire.RingIdField;
 import java.nio.ByteBuffer;
 
-/** Brings the members of the old ring to the same messages before the new ring is installed (R rules of totem-protocol 9). */
+/**
+ * Ensures that the surviving members of the old ring have the same messages before the new ring is installed (R rules
+ * of totem-protocol 9).
+ */
 final class Recovery {
-    /** Rotations without the flag after which the end of the old messages is known. */
+    /** After this many visits with retrans_flg clear, the token's seq is that of the last recovery message. */
     private static final int QUIET_VISITS_TO_KNOW_END = 2;
-    /** Rotations without the flag from which on it is counted how often everybody had everything. */
+    /** From this many visits with retrans_flg clear, visits count towards installation. */
     private static final int QUIET_VISITS_TO_COUNT = 3;
-    /** Visits at which everybody had everything. */
+    /** Consecutive visits at which all members must have all recovery messages. */
     private static final int ROTATIONS_TO_INSTALL = 2;
 
     private final RingContext context;
-    /** trans: the members of the old ring that come along. Their old messages may be delivered behind a gap (I-5). */
+    /**
+     * The members of the old ring that move to the new one (Corosync's trans, R-2). Their old messages may be delivered
+     * after a gap (I-5).
+     */
     private final NodeSet transitional = new NodeSet();
 
     private final RecoveryQueue queue;
@@ -39,7 +45,10 @@ final class Recovery {
         return queue;
     }
 
-    /** Finds who comes along from the old ring, and queues its messages if one of them misses some. */
+    /**
+     * Computes the transitional members and, if any of them lacks messages of the old ring, queues those messages (R-1
+     * to R-5).
+     */
     void begin(ByteBuffer commit, int at) {
         int startSeq = context.start.messageSeq();
         context.recoveryWindow.reset(startSeq);
@@ -61,13 +70,13 @@ final class Recovery {
                 low = SequenceNumber.min(low, CommitToken.aru(commit, entry));
             }
         }
-        if (isSomethingMissing) {
+        if (isSomethingMissing) { // resend the old messages above the lowest aru
             queue.begin(context.ringWindow, low, context.ringWindow.highSeq());
             RingContext.LOG.debug("Originated {} messages of ring {}.", queue.size(), context.installedRingId);
         }
     }
 
-    /** Makes the first token of the ring; false when it was made already. */
+    /** Builds the ring's first token. Returns false if it has already been built. */
     boolean originateToken() {
         if (hasOriginatedToken) {
             return false;
@@ -83,7 +92,7 @@ final class Recovery {
         return true;
     }
 
-    /** Follows the messages of the old ring at a visit of the token; true when the new ring is to be installed. */
+    /** Tracks the progress of recovery at a token visit. Returns true when the new ring must be installed. */
     boolean visit(ByteBuffer token) {
         if (queue.size() > 0) {
             if (OrfToken.retransFlg(token, 0) == 0) {

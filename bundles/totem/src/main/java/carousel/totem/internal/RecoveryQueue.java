@@ -5,8 +5,8 @@ import carousel.totem.internal.wire.Mcast;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The old ring's messages that this node sends again in a recovery, in order (R-4; Corosync's retrans queue). They stay where
- * they are and are wrapped one by one when the token allows.
+ * The old ring's messages that this node resends during recovery, in sequence order (R-4; Corosync's retrans queue).
+ * The messages stay in their window and are encapsulated one at a time, as flow control allows.
  */
 final class RecoveryQueue {
     private final FramePool pool;
@@ -28,7 +28,7 @@ final class RecoveryQueue {
         size = 0;
     }
 
-    /** Queues what is there in (low, high]. */
+    /** Queues the messages that the window has in the range (low, high]. */
     void begin(MessageWindow window, int low, int high) {
         source = window;
         last = SequenceNumber.precedes(low, window.lastReleased()) ? window.lastReleased() : low;
@@ -41,7 +41,10 @@ final class RecoveryQueue {
         }
     }
 
-    /** The next message, with room in front for the header that wraps it; null when there is none. */
+    /**
+     * Returns a copy of the next message with space for the encapsulating header before it, or null if the queue is
+     * empty.
+     */
     @Nullable
     Frame poll() {
         MessageWindow window = source;

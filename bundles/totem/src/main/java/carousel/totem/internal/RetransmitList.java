@@ -6,7 +6,7 @@ import carousel.totem.internal.wire.OrfToken;
 import carousel.totem.internal.wire.RingIdField;
 import java.nio.ByteBuffer;
 
-/** The token's list of requests: serves others' (T-8) and adds own ones (T-9). */
+/** Processes the token's retransmit list: serves other members' requests (T-8) and adds this node's (T-9). */
 final class RetransmitList {
     private final RingContext context;
 
@@ -14,7 +14,7 @@ final class RetransmitList {
         this.context = context;
     }
 
-    /** Sends again what is asked for and there, and returns how many messages that were. */
+    /** Retransmits the requested messages that this node has, up to {@code allowed}, and returns their number. */
     int serve(ByteBuffer token, MessageWindow window, int allowed) {
         int entries = OrfToken.rtrEntries(token, 0);
         if (entries == 0) {
@@ -44,7 +44,10 @@ final class RetransmitList {
         return sent;
     }
 
-    /** Asks for what was found missing at so many visits that it is hardly on its way any more. */
+    /**
+     * Requests the messages that have been missing for miss_count_const visits and so are unlikely to be still in
+     * flight.
+     */
     void request(ByteBuffer token, MessageWindow window) {
         int entries = OrfToken.rtrEntries(token, 0);
         int last = OrfToken.seq(token, 0);

@@ -15,12 +15,15 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ports, settings and variables that all parts of a member share (totem-protocol 2). {@link RingStates} has the state. */
+/**
+ * The dependencies, settings and protocol variables that all parts of a member share (totem-protocol 2). The ring state
+ * is in {@link RingStates}.
+ */
 final class RingContext {
     static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     static final Logger MAIN_LOG = LoggerFactory.getLogger("MAIN");
 
-    /** The settings now. Nobody keeps a copy, so that a change needs nothing else. */
+    /** The current settings. No other class caches them, so a change takes effect by assigning this field. */
     TotemSettings settings;
 
     final int nodeId;
@@ -36,30 +39,42 @@ final class RingContext {
 
     /** Set between start and stop. */
     boolean running;
-    /** Set while the last messages of a member that leaves wait for the token. */
+    /** Set while this member is leaving and its last messages are waiting for the token. */
     boolean isLeaving;
 
-    /** my_ring: in COMMIT and RECOVERY already the new one, and after a failed one still that. */
+    /**
+     * The current ring id (Corosync's my_ring). In COMMIT and RECOVERY it is already the new ring's id, and it keeps
+     * that value if the ring fails to form (X-4).
+     */
     RingId ringId = RingId.NONE;
-    /** my_old_ring: the ring that was installed last, or the id this node began with. */
+    /** The most recently installed ring, or this node's initial ring id (Corosync's my_old_ring). */
     RingId installedRingId = RingId.NONE;
-    /** Highest ring sequence heard of, unsigned. */
+    /** The highest ring sequence seen, unsigned. */
     long ringSequenceMax;
     /** Members of the installed ring; empty until the first is installed. */
     final NodeSet members = new NodeSet();
     /** Members of the ring being formed, and of the current one once it is installed. */
     final NodeSet newMembers = new NodeSet();
-    /** Members that said goodbye since the last installation (J-4). */
+    /** Members that have sent a leave message since the last installation (J-4). */
     final NodeSet leavers = new NodeSet();
-    /** Messages of the installed ring. Nothing enters once a new ring is being committed, so it is also the saved state. */
+    /**
+     * Messages of the installed ring. None are added once a new ring is being committed, so this also serves as the
+     * saved state of X-4.
+     */
     MessageWindow ringWindow;
     /** Messages of the ring being recovered, which encapsulate those of the old ring. */
     MessageWindow recoveryWindow;
-    /** Number of the message delivered last. */
+    /** Sequence number of the last delivered message. */
     int highDelivered;
-    /** From a transition until the owner has synchronised, new messages go through the transitional send queue (D-6). */
+    /**
+     * Set from the transitional configuration until the owner has synchronised. New messages then use the transitional
+     * send queue (D-6).
+     */
     boolean waitingForTransition;
-    /** From a regular configuration until the owner has synchronised, unfinished messages are those of the transitional state (D-5). */
+    /**
+     * Set from the regular configuration until the owner has synchronised. Reassembly then uses the transitional state
+     * (D-5).
+     */
     boolean transitionalStreams;
 
     private final List<LoopTimer> timers = new ArrayList<>();
@@ -88,14 +103,14 @@ final class RingContext {
         return ringId.representative() == nodeId;
     }
 
-    /** Notes a ring sequence that somebody uses: the next ring's is to be higher (J-0, K-1). */
+    /** Records a ring sequence that is in use, so that the next ring gets a higher one (J-0, K-1). */
     void heardRingSequence(long sequence) {
         if (Long.compareUnsigned(ringSequenceMax, sequence) < 0) {
             ringSequenceMax = sequence;
         }
     }
 
-    /** Makes a timer that is silent once the member has stopped, and stops the member when its task breaks. */
+    /** Creates a timer that does not fire after the member has stopped. If the task throws, the member stops. */
     LoopTimer newTimer(Runnable task) {
         LoopTimer timer = loop.newTimer(() -> guard(task));
         timers.add(timer);
@@ -112,7 +127,7 @@ final class RingContext {
         }
         try {
             task.run();
-        } catch (RuntimeException | OutOfMemoryError broken) { // what was begun is half done
+        } catch (RuntimeException | OutOfMemoryError broken) { // the state may be inconsistent now
             fail(broken);
         }
     }
@@ -124,13 +139,13 @@ final class RingContext {
         }
     }
 
-    /** Counts a datagram or message that cannot be used, and logs it now and then. */
+    /** Counts a dropped datagram or message and logs it at a limited rate. */
     void drop(Verdict verdict, int length) {
         statistics.count(RingCounter.RX_MSG_DROPPED);
         dropLog.dropped(verdict, length, loop.nanoTime());
     }
 
-    /** Stops a member that cannot go on, and tells its owner why. */
+    /** Stops the member after a fatal error and reports the cause to the listener. */
     void fail(Throwable cause) {
         if (!running) {
             return;

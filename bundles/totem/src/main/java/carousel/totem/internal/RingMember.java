@@ -17,8 +17,8 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 
 /**
- * A ring member as its owner sees it: starts, sends, reports and leaves. {@link DatagramIntake} takes what the others send, {@link
- * RingStates} leads from one state to the next.
+ * Implements {@link Totem}: the operations that the owner of a ring member uses to start, send, query and leave. {@link
+ * DatagramIntake} handles incoming datagrams, and {@link RingStates} implements the state transitions.
  */
 final class RingMember implements Totem {
     private final RingContext context;
@@ -29,7 +29,7 @@ final class RingMember implements Totem {
     private final DatagramIntake intake;
     private final LoopTimer leaveTimer;
     private boolean wantTokenSteps;
-    /** Run once this member has left. */
+    /** Runs when this member has left. */
     private Runnable whenLeft = () -> {};
 
     RingMember(
@@ -58,7 +58,7 @@ final class RingMember implements Totem {
             context.fail(notLoaded);
             return;
         }
-        RingId first = new RingId(context.nodeId, stored + 1);
+        RingId first = new RingId(context.nodeId, stored + 1); // start above the last committed ring
         context.ringId = first;
         context.installedRingId = first;
         context.ringSequenceMax = first.sequence();
@@ -205,7 +205,10 @@ final class RingMember implements Totem {
         return context;
     }
 
-    /** Tells the owner what the visit of the token has brought: a step, the end of leaving, room for messages (T-16). */
+    /**
+     * Runs after each token visit (T-16). Calls the listener's token step, completes a pending leave, and reports free
+     * space in the send queue.
+     */
     private void visitEnded() {
         if (context.running && wantTokenSteps && states.is(RingState.OPERATIONAL)) {
             context.listener.tokenSent();

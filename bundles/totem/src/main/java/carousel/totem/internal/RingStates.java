@@ -7,7 +7,7 @@ import carousel.api.totem.RingState;
 import java.nio.ByteBuffer;
 
 /**
- * The state of a member, and every way from one state to the next with all that happens on it, in order.
+ * The state machine of a member. Each transition is a method that lists its steps in order.
  *
  * <pre>
  * start
@@ -20,14 +20,15 @@ import java.nio.ByteBuffer;
  * </pre>
  *
  * <ul>
- *   <li>{@link #commit}: all candidates agree, and the commit token is here;
- *   <li>{@link #recover}: it has come round with what everybody has;
- *   <li>{@link #install}: the members of the old ring have the same of its messages;
- *   <li>{@link #gather}: the token is lost, a node joins or leaves, another ring is heard, some candidate is silent, a member's process
- *       has ended, this node receives nothing, or the owner asks for it. {@link GatherReason} names them all.
+ * <li>{@link #commit}: all candidates agree, and this node has the commit token.
+ * <li>{@link #recover}: the commit token has returned with every member's entry.
+ * <li>{@link #install}: the surviving members of the old ring have the same old messages.
+ * <li>{@link #gather}: the token is lost, a node joins or leaves, another ring is detected, a candidate does not
+ *     respond, a member's process has exited, this node fails to receive messages, or the owner requests it. {@link
+ *     GatherReason} lists all reasons.
  * </ul>
  *
- * <p>{@link DatagramIntake} shows what a datagram does in which state.
+ * <p>{@link DatagramIntake} shows how each datagram is handled in each state.
  */
 final class RingStates {
     private final RingContext context;
@@ -40,9 +41,9 @@ final class RingStates {
     private RingState current = RingState.OPERATIONAL;
 
     /**
-     * Makes the parts of a member.
+     * Creates the parts of a member.
      *
-     * @param visitEnded runs after each visit of the token (T-16)
+     * @param visitEnded runs after each token visit (T-16)
      */
     RingStates(RingContext context, SendStreams streams, Runnable visitEnded) {
         this.context = context;
@@ -78,7 +79,7 @@ final class RingStates {
         return commitment;
     }
 
-    /** From any state to GATHER: looks for the members of the next ring (G-1). */
+    /** Moves from any state to GATHER to find the members of the next ring (G-1). */
     void gather(GatherReason reason) {
         RingContext.LOG.debug("entering GATHER state from {}.", reason);
         moveTo(RingState.GATHER);
@@ -86,15 +87,15 @@ final class RingStates {
         gathering.begin();
     }
 
-    /** Proposes a ring of all who agree, by a commit token that begins at this node (K-1). */
+    /** Proposes the agreed candidates as a ring by creating a commit token (K-1). */
     void propose() {
         commit(commitment.create(gathering.candidates()));
     }
 
     /**
-     * From GATHER to COMMIT: fills this node's entry and sends the token on (K-2).
+     * Moves from GATHER to COMMIT: fills this node's entry and forwards the token (K-2).
      *
-     * @param token in the buffer of the token sent last
+     * @param token the commit token, which must be in the buffer of {@link LastToken}
      */
     void commit(ByteBuffer token) {
         RingId proposed = commitment.fillEntry(token);
@@ -110,7 +111,7 @@ final class RingStates {
         commitment.send(token);
     }
 
-    /** From COMMIT to RECOVERY: the commit token has come round, with everybody's entry (K-6, K-7, R-1). */
+    /** Moves from COMMIT to RECOVERY when the commit token returns with every member's entry (K-6, K-7, R-1). */
     void recover(ByteBuffer commitToken, int at) {
         RingContext.LOG.debug("entering RECOVERY state for ring {}.", context.ringId);
         moveTo(RingState.RECOVERY);
@@ -119,7 +120,10 @@ final class RingStates {
         commitment.passOn(commitToken, at);
     }
 
-    /** In RECOVERY: everybody is there, so the representative sends the first token, once (K-8). */
+    /**
+     * Sends the ring's first token when all members have entered RECOVERY. Only the representative does this, once
+     * (K-8).
+     */
     void originateToken() {
         if (context.isRepresentative() && recovery.originateToken()) {
             context.lastToken.send();
@@ -127,7 +131,7 @@ final class RingStates {
         }
     }
 
-    /** From RECOVERY to OPERATIONAL: ends the old ring and begins the new one; the order matters (I rules). */
+    /** Moves from RECOVERY to OPERATIONAL and replaces the old ring. The order of the steps matters (I rules). */
     void install() {
         installation.deliverRecovered();
         installation.announceTransition(recovery.transitional());
@@ -138,7 +142,7 @@ final class RingStates {
         installation.announceRing();
     }
 
-    /** From every state to GATHER, or there to the next round: the token did not come in time. */
+    /** Handles a token timeout by entering GATHER or, if already in GATHER, by starting the next round. */
     void tokenLost() {
         context.statistics.count(lost(current));
         switch (current) {

@@ -4,12 +4,12 @@ import carousel.api.totem.MessageGroup;
 import carousel.totem.internal.wire.GroupHeader;
 import java.nio.ByteBuffer;
 
-/** The two queues of messages to be sent: one for normal times, one while a synchronisation runs (D-6). */
+/** The two send queues: the normal queue, and the transitional queue that is used during synchronisation (D-6). */
 final class SendStreams {
     private final RingContext context;
     private final MessagePacker normal;
     private final MessagePacker transitional;
-    /** Length of the last message that found no room, 0 when all did. */
+    /** Length of the last message that was rejected because the queue was full, or 0 if no retry is pending. */
     private int noRoomBytes;
 
     private int addedCount;
@@ -21,22 +21,22 @@ final class SendStreams {
         transitional = new MessagePacker(context.pool, datagramBytes);
     }
 
-    /** Returns how many messages were added since the last call, and counts anew. */
+    /** Returns the number of messages added since the previous call and resets the count. */
     int takeAddedCount() {
         int messages = addedCount;
         addedCount = 0;
         return messages;
     }
 
-    /** The queue for new messages. */
+    /** Returns the queue that currently takes new messages. */
     MessagePacker inUse() {
         return context.waitingForTransition ? transitional : normal;
     }
 
     /**
-     * Queues a message, unless there is no room.
+     * Queues a message. Returns false if the queue is full.
      *
-     * @param foreignSender the node outside of the ring in whose name it is sent, 0 for this node's own
+     * @param foreignSender the node outside the ring on whose behalf the message is sent, or 0 for this node
      */
     boolean add(int foreignSender, MessageGroup group, ByteBuffer header, ByteBuffer payload) {
         byte[] groupHeader = GroupHeader.of(group);
@@ -52,17 +52,17 @@ final class SendStreams {
         return true;
     }
 
-    /** Another ring goes on with the messages of normal times. */
+    /** Prepares the normal queue to resume sending on a new ring. */
     void goOn() {
         normal.separateBegunMessage();
     }
 
-    /** Whether the token is wanted: a message waits, or found no room. */
+    /** Returns whether this node needs the token, because a message is queued or was rejected by a full queue. */
     boolean isTokenWanted() {
         return noRoomBytes > 0 || !inUse().isEmpty();
     }
 
-    /** True once, when there is room again for a message that found none. */
+    /** Returns true, once, when the queue has space again for a message that it rejected. */
     boolean takeRetry() {
         if (noRoomBytes == 0 || !inUse().hasRoomFor(noRoomBytes)) {
             return false;
@@ -71,7 +71,7 @@ final class SendStreams {
         return true;
     }
 
-    /** Whether no message waits for the token. */
+    /** Returns whether both queues are empty. */
     boolean isEmpty() {
         return normal.isEmpty() && transitional.isEmpty();
     }

@@ -4,7 +4,7 @@ package carousel.totem.internal;
 final class SequenceNumber {
     private SequenceNumber() {}
 
-    /** Whether {@code a < b}. */
+    /** Returns whether {@code a} comes before {@code b}, allowing for wraparound. */
     static boolean precedes(int a, int b) {
         return a - b < 0;
     }

@@ -1,12 +1,12 @@
 package carousel.totem.internal;
 
 /**
- * Where the numbers of every ring begin. Corosync begins at 0; tests begin just before a wrap.
+ * The initial sequence numbers of every ring. Corosync starts at 0; tests start just before a wraparound.
  *
  * @param tokenSeq hop counter of the first token
- * @param messageSeq the number before the first message's
+ * @param messageSeq one less than the sequence number of the first message
  */
 public record SequenceStart(int tokenSeq, int messageSeq) {
-    /** Numbers as Corosync begins them. */
+    /** The initial numbers that Corosync uses. */
     public static final SequenceStart ZERO = new SequenceStart(0, 0);
 }

@@ -3,11 +3,11 @@ package carousel.totem.internal;
 import carousel.api.totem.TotemSettings;
 import carousel.totem.internal.wire.Header;
 
-/** Refuses settings out of range (totem-protocol 1). */
+/** Rejects settings that are out of range (totem-protocol 1). */
 final class SettingsCheck {
     private static final int MIN_TIMEOUT_MILLIS = 30;
     private static final int MIN_HOLD_MILLIS = 14;
-    /** Headers twice, packing header, and a little room for data. */
+    /** Space for two message headers, the packing header and some data. */
     private static final int MIN_NET_MTU_BYTES = 256;
 
     private static final int MAX_PERCENT = 100;
@@ -42,7 +42,7 @@ final class SettingsCheck {
         atMost("netmtu", settings.netMtuBytes(), Header.MAX_DATAGRAM_BYTES);
     }
 
-    /** Also refuses what only a restart can change (config 4.1). */
+    /** Checks the new settings and also rejects changes that require a restart (config 4.1). */
     static void checkChange(TotemSettings running, TotemSettings next) {
         check(next);
         fixed("nodeid", Integer.toUnsignedLong(running.nodeId()), Integer.toUnsignedLong(next.nodeId()));

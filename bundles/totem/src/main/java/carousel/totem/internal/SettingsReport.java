@@ -3,7 +3,7 @@ package carousel.totem.internal;
 import carousel.api.totem.TotemSettings;
 import org.slf4j.Logger;
 
-/** Tells the operator what the settings come to, in Corosync's words. */
+/** Logs the effective settings in Corosync's wording. */
 final class SettingsReport {
     private static final int PERCENT = 100;
 
@@ -34,7 +34,7 @@ final class SettingsReport {
         }
     }
 
-    /** Says whether the heartbeat is used, and if not why (B-1). */
+    /** Logs whether the heartbeat is in use and, if not, why (B-1). */
     private static void heartbeat(Logger log, TotemSettings settings) {
         long timeoutMillis = Heartbeat.timeoutMillis(settings);
         if (settings.heartbeatFailuresAllowed() == 0) {

@@ -7,22 +7,22 @@ import java.util.Objects;
 
 /** Counters of a member. */
 final class Statistics {
-    /** Rounds of gathering in vain before the operator is warned (P-3). */
+    /** The number of failed gather rounds after which a warning is logged (P-3). */
     static final int MAX_QUIET_ROUNDS = 3;
 
     final TokenTimes tokenTimes = new TokenTimes();
     long messagesDelivered;
     long tokensReceived;
-    /** Rounds of gathering since the last ring (P-3). */
+    /** Gather rounds since the last ring was installed (P-3). */
     int continuousGather;
 
     private final Map<RingCounter, Count> counts = new EnumMap<>(RingCounter.class);
 
     private static final class Count {
-        /** Count since the member was made. */
+        /** Count since the member was created. */
         long total;
 
-        /** Total at the time when the counts were cleared. */
+        /** The value of {@code total} when the counters were last cleared. */
         long cleared;
     }
 
@@ -33,7 +33,7 @@ final class Statistics {
     }
 
     private Count of(RingCounter counter) {
-        return Objects.requireNonNull(counts.get(counter)); // all are there
+        return Objects.requireNonNull(counts.get(counter)); // every counter has an entry
     }
 
     void count(RingCounter counter) {
@@ -44,12 +44,12 @@ final class Statistics {
         of(counter).total += more;
     }
 
-    /** The count since the member was made, whatever was cleared. */
+    /** Returns the count since the member was created. Clearing does not affect it. */
     long total(RingCounter counter) {
         return of(counter).total;
     }
 
-    /** How often the token was lost on its way; not how often a commit token was awaited in vain. */
+    /** Returns the number of token losses. Timeouts in GATHER, while waiting for a commit token, are not included. */
     long tokenLosses() {
         return total(RingCounter.OPERATIONAL_TOKEN_LOST)
                 + total(RingCounter.COMMIT_TOKEN_LOST)
@@ -60,7 +60,7 @@ final class Statistics {
         counts.values().forEach(count -> count.cleared = count.total);
     }
 
-    /** Every counter since it was cleared, 0 for what is measured. */
+    /** Returns every counter's increase since the last clear. Gauges are 0; the caller fills them in. */
     Map<RingCounter, Long> sinceCleared() {
         Map<RingCounter, Long> values = new EnumMap<>(RingCounter.class);
         counts.forEach((counter, count) -> values.put(counter, count.total - count.cleared));

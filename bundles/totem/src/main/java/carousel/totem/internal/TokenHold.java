@@ -8,8 +8,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Whether the ring is idle, so that its representative holds the token for a while instead of passing it on (T-2, T-3 and H rules of
- * totem-protocol 11). Every member finds that out from the token alone; who wants the token then has to ask for it.
+ * Detects an idle ring, in which the representative holds the token for a while instead of forwarding it (T-2, T-3 and
+ * H rules of totem-protocol 11). Each member infers this from the token alone, and must then request the token when it
+ * needs it.
  */
 final class TokenHold {
     private final RingContext context;
@@ -26,7 +27,7 @@ final class TokenHold {
 
     private boolean isHeld;
 
-    /** @param letGo what a hold cancel brings about */
+    /** @param letGo releases the held token, as a received hold cancel does */
     TokenHold(RingContext context, RingStates states, TokenTimers timers, Runnable letGo) {
         this.context = context;
         this.states = states;
@@ -34,7 +35,7 @@ final class TokenHold {
         ownRequest = context.newTimer(letGo);
     }
 
-    /** Begins with a new ring. */
+    /** Resets the state for a new ring. */
     void reset() {
         lastSeq = context.start.messageSeq() - 1;
         seqUnchanged = 0;
@@ -42,7 +43,7 @@ final class TokenHold {
         isHeld = false;
     }
 
-    /** Finds out from the number of the last message whether the ring is idle (T-2, T-3). */
+    /** Determines from the token's message sequence number whether the ring is idle (T-2, T-3). */
     void tokenReceived(int seq) {
         if (seq == lastSeq) {
             timers.startMergeUnlessRunning();
@@ -55,36 +56,36 @@ final class TokenHold {
         }
         lastSeq = seq;
         int limit = context.settings.seqnoUnchangedConst();
-        boolean isAlone = context.newMembers.size() == 1; // the token is there at once when it is wanted
+        boolean isAlone = context.newMembers.size() == 1; // a single member gets the token without delay
         isHeld = context.isRepresentative()
                 ? seqUnchanged > limit && (isAlone || delay.isOver(context.loop.nanoTime()))
                 : seqUnchanged >= limit;
     }
 
-    /** Whether the representative holds the token, as far as this node can tell. */
+    /** Returns whether this node believes that the representative holds the token. */
     boolean isHeld() {
         return isHeld;
     }
 
-    /** Whether this node is the representative, and holds the token. */
+    /** Returns whether this node is the representative and holds the token. */
     boolean isHeldHere() {
         return isHeld && context.isRepresentative();
     }
 
-    /** Lets the token go on: it carries something, or no ring turns. */
+    /** Ends the hold, because there is traffic or no token is circulating. */
     void end() {
         isHeld = false;
     }
 
-    /** Asks the representative for the token, if it is being held (H-2). */
+    /** Requests the token from the representative if it is being held (H-2). */
     void requestToken() {
         if (!isHeld || states.is(RingState.GATHER) || states.is(RingState.COMMIT)) {
             return;
         }
         isHeld = false;
-        if (context.isRepresentative()) { // H-4
-            delay.reset(); // it loses nothing by holding the token that it wants itself
-            ownRequest.start(0); // the messages of this turn of the loop go together
+        if (context.isRepresentative()) { // H-4: the representative sends no hold cancel to itself
+            delay.reset(); // a hold costs nothing when the holder itself is the sender
+            ownRequest.start(0); // deferred, to batch the messages of this event loop iteration
             return;
         }
         HoldCancel.put(holdCancel, 0, context.nodeId, context.ringId);
@@ -92,7 +93,7 @@ final class TokenHold {
         context.network.broadcast(holdCancel, true);
     }
 
-    /** Notes that somebody asks for the token: it makes many rounds before it is held again. */
+    /** Records a request for the token. The count of idle visits restarts, so the token is not held again soon. */
     void tokenRequested() {
         if (isHeldHere()) {
             delay.requested(context.loop.nanoTime());

@@ -3,50 +3,57 @@ package carousel.totem.internal;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long the token rests at a member before it is passed on, when that has sent many small messages that fill little of a frame. On a fast ring each
- * visit would carry a handful of them, and passing the token (three processes that wake each other, in real time) would take the processors from
- * the programs that send: with a short rest more messages share a frame, and several times as many are sent. A member that sends now and then, or much, or on a
- * ring that is not so fast, passes it at once. A token that rests so long is no different from one of a slow member (T-14).
+ * Decides whether a member briefly delays the token so that more small messages share a frame.
+ *
+ * <p>On a fast ring, each visit would carry only a few messages. Passing the token (real-time processes waking each
+ * other) would then take the CPU from the sending applications. A short delay increases throughput several times. The
+ * token is forwarded immediately if the member sends few messages or a lot of data, or if the ring is slow. To the
+ * other members the delay looks like a slow member (T-14).
  */
 final class TokenPace {
-    /** About a whole rotation of a ring of daemons, and far below the shortest time after which a token is sent again, 30 ms. */
+    /**
+     * The delay: about one rotation of a ring of Corosync daemons, and far below the minimum token retransmit timeout
+     * of 30 ms.
+     */
     static final long REST_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
-    /** A ring whose token is away longer than this is slow enough. */
+    /** The token is not delayed if it took longer than this to return. */
     static final long FAST_ROTATION_NANOS = TimeUnit.MICROSECONDS.toNanos(300);
 
-    /** Messages since the last visit that are many: some 20,000 a second. */
+    /**
+     * The minimum number of messages since the previous visit for a delay. It corresponds to about 20,000 per second.
+     */
     static final int MANY_MESSAGES = 4;
 
-    /** Half a frame. */
+    /** The token is not delayed if the visit sent more than this, about half a frame. */
     static final int LITTLE_BYTES = 32 << 10;
 
     private boolean isFast;
     private boolean wasPassed;
     private long passedNanos;
 
-    /** Forgets the last visit, because no ring turns. */
+    /** Forgets the previous visit because the token has stopped circulating. */
     void reset() {
         wasPassed = false;
         isFast = false;
     }
 
-    /** Notes that the token came. */
+    /** Records the arrival of the token. */
     void received(long nowNanos) {
         isFast = wasPassed && nowNanos - passedNanos <= FAST_ROTATION_NANOS;
     }
 
-    /** Notes that the token was passed on. */
+    /** Records that the token was forwarded. */
     void passed(long nowNanos) {
         wasPassed = true;
         passedNanos = nowNanos;
     }
 
     /**
-     * How long the token is to rest; 0 for not at all.
+     * Returns how long to delay the token, or 0 to forward it immediately.
      *
-     * @param messages that were given to this member since the last visit
-     * @param sentBytes that it sent at this visit
+     * @param messages the number of messages queued since the previous visit
+     * @param sentBytes the number of bytes sent at this visit
      */
     long restNanos(int messages, int sentBytes) {
         boolean isBrisk = messages >= MANY_MESSAGES && sentBytes > 0 && sentBytes <= LITTLE_BYTES;

@@ -10,14 +10,18 @@ import carousel.totem.internal.wire.RingIdField;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Does what is due when the token comes, and passes it on (T and F rules of totem-protocol 11). */
+/** Processes each token visit and forwards the token (T and F rules of totem-protocol 11). */
 final class TokenPassing {
-    /** Memory is given back when it was not needed for so long. Not at each pause: every lone message would take new memory from the system. */
+    /**
+     * Memory is released after it has been unused for this long. Releasing it whenever the ring is idle would make
+     * every isolated message allocate again.
+     */
     private static final long TRIM_NANOS = 1_000_000_000;
 
     /**
-     * Memory of messages that somebody has not acknowledged, beyond which this member adds none: less than it is allowed to send is
-     * always right (F-1). Several rotations' worth; only while one member gets nothing and the others go on it is ever reached.
+     * This member stops sending when unacknowledged messages use this much memory. Sending less than flow control
+     * allows is always valid (F-1). The limit covers several rotations, so it is only reached when one member receives
+     * nothing while the others keep sending.
      */
     static final long MAX_WINDOW_BYTES = 24L << 20;
 
@@ -35,19 +39,22 @@ final class TokenPassing {
     private final TokenPace pace = new TokenPace();
     private final LoopTimer restTimer;
 
-    /** my_token_seq: hop counter of the last token accepted. */
+    /** Hop counter of the last accepted token (Corosync's my_token_seq). */
     private int tokenSeq;
     /** token.aru as received at the previous visit. */
     private int lastAru;
     /** Bytes of the messages sent at this visit. */
     private int sentBytes;
-    /** Visits without progress of a low aru (T-11). */
+    /** Consecutive visits at which a member held back the token's aru without progress (T-11). */
     private int aruCount;
-    /** Counts the messages of this process over all rings; nobody evaluates it. */
+    /** Counts this process's messages across all rings. It is sent, but no receiver uses it. */
     private int thisSeqno;
-    /** When unused memory was given back. */
+    /** When unused memory was last released. */
     private long trimmedNanos;
-    /** Whether the token is held behind a visit that sent nothing, in a ring that all members have installed. */
+    /**
+     * Whether this node holds the token after a visit that sent nothing, in a ring that all members have installed.
+     * Such a visit can be resumed (H-4).
+     */
     private boolean isResumable;
 
     TokenPassing(
@@ -80,7 +87,7 @@ final class TokenPassing {
         return hold;
     }
 
-    /** Stops all timers of the token, because no ring turns (G-1). */
+    /** Stops all token timers on entering GATHER, where no token circulates (G-1). */
     void expectNoToken() {
         timers.cancelAll();
         restTimer.cancel();
@@ -90,13 +97,13 @@ final class TokenPassing {
         isResumable = false;
     }
 
-    /** Begins to watch the commit token (K-2.6). */
+    /** Resets flow control and starts the timers for the commit token (K-2.6). */
     void committed() {
         flowControl.reset();
         timers.tokenSent();
     }
 
-    /** Begins with the numbers of a new ring. */
+    /** Resets the sequence numbers and starts the timers for a new ring. */
     void recovering() {
         tokenSeq = context.start.tokenSeq() - 1;
         aruCount = 0;
@@ -105,14 +112,15 @@ final class TokenPassing {
         timers.tokenSent();
     }
 
-    /** Takes a token, and does all that this visit asks for, unless it is an old copy. */
+    /** Processes a token visit. Ignores duplicate tokens and tokens from other rings. */
     void received(ByteBuffer received, int at) {
         if (states.is(RingState.GATHER)
                 || states.is(RingState.COMMIT)
-                || !RingIdField.matches(received, at + OrfToken.RING_OFFSET, context.ringId)) { // T-1, T-5
+                // T-1, T-5: no token is expected, or it belongs to another ring.
+                || !RingIdField.matches(received, at + OrfToken.RING_OFFSET, context.ringId)) {
             return;
         }
-        if (!SequenceNumber.precedes(tokenSeq, OrfToken.tokenSeq(received, at))) { // T-5
+        if (!SequenceNumber.precedes(tokenSeq, OrfToken.tokenSeq(received, at))) { // T-5: a duplicate
             if (!hold.isHeldHere()) {
                 heartbeat.heard();
             }
@@ -125,9 +133,9 @@ final class TokenPassing {
         if (states.is(RingState.OPERATIONAL)) {
             release(OrfToken.aru(token, 0));
         }
-        streams.inUse().flush(); // T-6
+        streams.inUse().flush(); // T-6: queue the partly filled packet
         int previousAru = lastAru;
-        lastAru = OrfToken.aru(token, 0); // T-7
+        lastAru = OrfToken.aru(token, 0); // T-7: remember the aru as received
         boolean recovering = states.is(RingState.RECOVERY);
         MessageWindow window = recovering ? context.recoveryWindow : context.ringWindow;
         int waiting = recovering ? recovery.queue().size() : streams.inUse().size();
@@ -135,27 +143,31 @@ final class TokenPassing {
         context.statistics.tokenTimes.received(nowNanos, waiting);
         pace.received(nowNanos);
         int allowed = flowControl.allowed(token, waiting);
-        int retransmitted = retransmitList.serve(token, window, allowed); // T-8
-        retransmitList.request(token, window); // T-9
-        int sent = send(token, window, allowed - retransmitted); // T-10
+        int retransmitted = retransmitList.serve(token, window, allowed); // T-8: retransmit
+        retransmitList.request(token, window); // T-9: request missing messages
+        int sent = send(token, window, allowed - retransmitted); // T-10: send new messages
         flowControl.account(token, waiting, sent + retransmitted);
-        updateAru(token, window); // T-11
+        updateAru(token, window); // T-11: lower or advance the token's aru
         boolean stands = OrfToken.aru(token, 0) == previousAru && OrfToken.aruAddr(token, 0) != 0;
         aruCount = stands ? aruCount + 1 : 0;
-        if (hasFailedToReceive(token)) { // T-12
+        if (hasFailedToReceive(token)) { // T-12: this node must leave the ring
             RingContext.LOG.error("FAILED TO RECEIVE");
             states.gathering().giveUpReceiving();
             return;
         }
         boolean isRepairing = retransmitted > 0 || OrfToken.rtrEntries(token, 0) > 0;
-        if (sent > 0 || (isRepairing && context.settings.cancelTokenHoldOnRetransmit())) { // T-13
+        // T-13: optionally, retransmissions also end the hold.
+        if (sent > 0 || (isRepairing && context.settings.cancelTokenHoldOnRetransmit())) {
             hold.end();
         }
         isResumable = hold.isHeldHere() && !recovering && retransmitted == 0;
         pass(token, recovering, nowNanos);
     }
 
-    /** Passes the token on, then delivers: the next member need not wait for the listener (T-14 to T-16). */
+    /**
+     * Forwards the token and then delivers messages, so that the next member does not wait for the listener (T-14 to
+     * T-16).
+     */
     private void pass(ByteBuffer token, boolean recovering, long nowNanos) {
         tokenSeq = OrfToken.tokenSeq(token, 0);
         OrfToken.tokenSeq(token, 0, tokenSeq + 1);
@@ -181,7 +193,7 @@ final class TokenPassing {
             }
         }
         if (states.is(RingState.OPERATIONAL)) {
-            delivery.deliverContiguous(context.ringWindow); // T-15
+            delivery.deliverContiguous(context.ringWindow); // T-15: includes this node's own messages
         }
         if (!context.running || states.is(RingState.GATHER)) {
             return;
@@ -200,7 +212,7 @@ final class TokenPassing {
         visitEnded.run();
     }
 
-    /** How long the token rests here before it is passed on, so that more messages share a frame; usually 0. */
+    /** Returns how long to delay the token so that more messages share a frame. Usually 0. */
     private long restNanos(int addedMessages) {
         boolean mayRest = states.is(RingState.OPERATIONAL) && context.newMembers.size() > 1 && !context.isLeaving;
         return mayRest ? pace.restNanos(addedMessages, sentBytes) : 0;
@@ -213,13 +225,13 @@ final class TokenPassing {
         pace.passed(nowNanos);
     }
 
-    /** Gives back what everybody has had for a rotation, and so nobody will ask for (T-4). */
+    /** Releases the messages that all members have had for a full rotation. No member will request them again (T-4). */
     private void release(int aru) {
         int everybodyHas = SequenceNumber.min(SequenceNumber.min(aru, lastAru), context.highDelivered);
         context.ringWindow.releaseThrough(everybodyHas);
     }
 
-    /** Sends as many messages as are allowed and wait, and returns how many those were (T-10). */
+    /** Sends up to {@code allowed} queued messages and returns the number sent (T-10). */
     private int send(ByteBuffer token, MessageWindow window, int allowed) {
         sentBytes = 0;
         int seq = OrfToken.seq(token, 0);
@@ -227,7 +239,7 @@ final class TokenPassing {
         if (SequenceNumber.precedes(limit, seq)) {
             return 0;
         }
-        boolean isBounded = states.is(RingState.OPERATIONAL); // what is recovered is held already
+        boolean isBounded = states.is(RingState.OPERATIONAL); // recovery resends messages already in memory
         int sent = 0;
         while (sent < allowed
                 && !(isBounded && window.memoryBytes() >= MAX_WINDOW_BYTES)
@@ -259,7 +271,7 @@ final class TokenPassing {
                 : streams.inUse().poll();
     }
 
-    /** Writes into the token up to where everybody has everything, as far as this node knows (T-11). */
+    /** Updates the token's aru, the sequence number up to which all members are known to have all messages (T-11). */
     private void updateAru(ByteBuffer token, MessageWindow window) {
         int aruAddr = OrfToken.aruAddr(token, 0);
         if (SequenceNumber.precedes(window.aru(), OrfToken.aru(token, 0))
@@ -270,12 +282,12 @@ final class TokenPassing {
         }
     }
 
-    /** Whether this node alone keeps the ring back, and for too many visits (T-12). */
+    /** Returns whether this node has held back the token's aru for more than fail_recv_const visits (T-12). */
     private boolean hasFailedToReceive(ByteBuffer token) {
         return aruCount > context.settings.failReceiveConst() && OrfToken.aruAddr(token, 0) == context.nodeId;
     }
 
-    /** Lets the token go on, because somebody asks for it (totem-protocol 5). */
+    /** Handles a request for the token. The representative releases the token (totem-protocol 5). */
     void holdCancelReceived() {
         hold.tokenRequested();
         if (context.isRepresentative() && !states.is(RingState.GATHER)) {
@@ -290,8 +302,8 @@ final class TokenPassing {
     }
 
     /**
-     * Sends what has come for the ring since the token is held here, and passes it on: the messages need not wait for a whole rotation.
-     * To the others it is one long visit (H-4).
+     * Sends the messages queued while this node held the token, then forwards the token. This saves the messages a full
+     * rotation. The other members see one long visit (H-4).
      */
     private void resumeVisit() {
         ByteBuffer token = context.lastToken.bytes();
@@ -307,7 +319,7 @@ final class TokenPassing {
         delivery.deliverContiguous(context.ringWindow);
     }
 
-    /** Gives back memory that was not needed since the last time. */
+    /** Releases memory that has not been used since the previous call. */
     private void trim() {
         context.pool.trim();
         delivery.trim();

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;
 
-/** The timers of the token: lost, sent again, overdue, held, and the search for other rings. */
+/** The timers for token loss, token retransmission, the token warning, the token hold and merge detection. */
 final class TokenTimers {
     private static final int PERCENT = 100;
 
@@ -34,7 +34,7 @@ final class TokenTimers {
         merge = context.newTimer(this::detectMerge);
     }
 
-    /** Begins to wait for the token or commit token that was sent: it must come back in time (T-15). */
+    /** Restarts the loss, retransmit and warning timers after a token or commit token was sent (T-15). */
     void tokenSent() {
         context.start(token, context.settings.tokenMillis());
         context.start(retransmit, context.settings.tokenRetransmitMillis());
@@ -42,7 +42,7 @@ final class TokenTimers {
         startWarning();
     }
 
-    /** Begins to wait for a commit token from somebody else (G-5). */
+    /** Starts the loss timer while this node waits for another node's commit token (G-5). */
     void awaitToken() {
         context.start(token, context.settings.tokenMillis());
     }
@@ -55,7 +55,7 @@ final class TokenTimers {
         merge.cancel();
     }
 
-    /** Holds the token of an idle ring for a while, then lets it make a round (H-1). */
+    /** Starts the hold timer. When it expires, the token of the idle ring makes one rotation (H-1). */
     void startHold() {
         context.start(hold, context.settings.holdMillis());
     }
@@ -94,7 +94,7 @@ final class TokenTimers {
         }
     }
 
-    /** Tells other rings that there is this one, if it is idle (M-1). */
+    /** Announces this idle ring to other rings. Only the representative does this (M-1). */
     private void detectMerge() {
         if (states.is(RingState.OPERATIONAL) && context.isRepresentative()) {
             MergeDetect.put(mergeDetect, 0, context.nodeId, context.ringId);

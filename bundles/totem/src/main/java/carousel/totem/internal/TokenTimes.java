@@ -2,7 +2,7 @@ package carousel.totem.internal;
 
 import java.util.concurrent.TimeUnit;
 
-/** When the last tokens came, how long their visits took, and how much waited for them. */
+/** Records the arrival time, visit duration and backlog of the most recent token visits. */
 final class TokenTimes {
     private static final int REMEMBERED = 100;
 
@@ -13,9 +13,9 @@ final class TokenTimes {
     private int last = -1;
 
     /**
-     * Notes that a token came.
+     * Records the arrival of a token.
      *
-     * @param backlog frames that wait for it
+     * @param backlog the number of frames queued for sending
      */
     void received(long nowNanos, int backlog) {
         last = (last + 1) % REMEMBERED;
@@ -25,17 +25,17 @@ final class TokenTimes {
         backlogs[last] = backlog;
     }
 
-    /** Notes that the same token was sent on. */
+    /** Records that the most recent token was forwarded. */
     void passed(long nowNanos) {
         visitNanos[last] = nowNanos - receivedNanos[last];
     }
 
-    /** Time since the last one came; 0 before the first. */
+    /** Returns the time since the last token arrived, or 0 before the first token. */
     long silentMillis(long nowNanos) {
         return tokens == 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(nowNanos - receivedNanos[last]);
     }
 
-    /** Mean time from one to the next. */
+    /** Returns the mean time between token arrivals. */
     long meanIntervalMillis() {
         if (tokens < 2) {
             return 0;
@@ -44,7 +44,7 @@ final class TokenTimes {
         return TimeUnit.NANOSECONDS.toMillis((receivedNanos[last] - receivedNanos[first]) / (tokens - 1));
     }
 
-    /** Mean time from its arrival until it was passed on. */
+    /** Returns the mean time from the arrival of a token until it was forwarded. */
     long meanVisitMillis() {
         long sum = 0;
         for (int i = 0; i < tokens; i++) {
@@ -53,7 +53,7 @@ final class TokenTimes {
         return tokens == 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(sum / tokens);
     }
 
-    /** Mean number of frames that waited for it. */
+    /** Returns the mean number of frames queued when the token arrived. */
     long meanBacklog() {
         long sum = 0;
         for (int i = 0; i < tokens; i++) {

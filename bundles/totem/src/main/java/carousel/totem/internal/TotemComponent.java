@@ -10,17 +10,17 @@ import carousel.api.totem.TotemSettings;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 
-/** Makes ring members for the engine. */
+/** Creates ring members for the engine. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
 public final class TotemComponent implements TotemFactory {
     private final SequenceStart start;
 
-    /** For the component runtime. */
+    /** Creates a factory whose rings start with Corosync's sequence numbers. */
     public TotemComponent() {
         this(SequenceStart.ZERO);
     }
 
-    /** For tests of the numbers' wrap. */
+    /** Creates a factory with other initial sequence numbers, for wraparound tests. */
     public TotemComponent(SequenceStart start) {
         this.start = start;
     }

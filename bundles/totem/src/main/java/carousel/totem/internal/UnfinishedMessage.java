@@ -4,23 +4,23 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
-/** The message that one sender's last packet has left unfinished (totem-wire 10). */
+/** The reassembly buffer for one sender's fragmented message (totem-wire 10). */
 final class UnfinishedMessage {
-    /** A real daemon's buffer (totem-wire 14). */
+    /** The size of Corosync's reassembly buffer (totem-wire 14). */
     static final int MAX_BYTES = 1_048_576 + 65_536;
 
     private static final int INITIAL_BYTES = 131_072;
 
-    /** Number of the fragment that came last, 0 when nothing is unfinished. */
+    /** Number of the last fragment received, or 0 if no message is being reassembled. */
     int lastFragmented;
-    /** Whether packets are swallowed until a message begins anew. */
+    /** Whether packets are discarded until the start of a new message. */
     boolean throwAway;
 
     private @Nullable ByteBuffer buffer;
     private int length;
     private boolean wasUsed;
 
-    /** Appends a piece, unless the message would become longer than any member may send. */
+    /** Appends a fragment. Returns false if the message would exceed the maximum size. */
     boolean append(ByteBuffer source, int at, int bytes) {
         if (bytes > MAX_BYTES - length) {
             return false;
@@ -42,7 +42,7 @@ final class UnfinishedMessage {
         return true;
     }
 
-    /** The message put together so far, from position 0; null when there is none. */
+    /** Returns the data reassembled so far, from position 0, or null if there is none. */
     @Nullable
     ByteBuffer message() {
         ByteBuffer message = buffer;
@@ -53,7 +53,7 @@ final class UnfinishedMessage {
         return length;
     }
 
-    /** Drops what was put together. */
+    /** Discards the reassembled data. */
     void discard() {
         length = 0;
         if (buffer != null) {
@@ -61,7 +61,7 @@ final class UnfinishedMessage {
         }
     }
 
-    /** Gives back the memory when it was not needed since the last call. */
+    /** Releases the buffer if it has not been used since the previous call. */
     void trim() {
         if (length == 0 && !wasUsed) {
             buffer = null;

@@ -3,7 +3,7 @@ package carousel.totem.internal;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The unfinished messages of all senders, in the normal or the transitional state (D-5). */
+/** The reassembly buffers of all senders, for either the normal or the transitional state (D-5). */
 final class UnfinishedMessages {
     private final NodeSet senders = new NodeSet();
     private final List<UnfinishedMessage> assemblies = new ArrayList<>();

@@ -1,4 +1,7 @@
-/** The Totem single-ring protocol and message packing, rule by rule (totem-protocol). */
+/**
+ * Implements the Totem single-ring protocol and message packing. Rule ids such as T-9 refer to
+ * docs/protocol/totem-protocol.md.
+ */
 @NullMarked
 package carousel.totem.internal;
 

@@ -3,7 +3,7 @@ package carousel.totem.internal.wire;
 import carousel.api.totem.RingId;
 import java.nio.ByteBuffer;
 
-/** The agreed membership on its two rounds (totem-wire 8). */
+/** The commit token, which carries the agreed membership around the new ring twice (totem-wire 8). */
 public final class CommitToken {
     /** Offset of the hop counter. */
     public static final int TOKEN_SEQ_OFFSET = 13;
@@ -19,11 +19,11 @@ public final class CommitToken {
     public static final int ADDR_OFFSET = 41;
     /** Bytes of an address. */
     public static final int ADDR_LENGTH = 4;
-    /** Offset of the old ring in an entry. */
+    /** Offset of the old ring id in an entry. */
     public static final int ENTRY_RING_OFFSET = 0;
     /** Offset of aru in an entry. */
     public static final int ENTRY_ARU_OFFSET = 12;
-    /** Offset of the number of the message delivered last, in an entry. */
+    /** Offset of the last delivered sequence number in an entry. */
     public static final int ENTRY_HIGH_DELIVERED_OFFSET = 16;
     /** Offset of the flag for "nothing missing" in an entry. */
     public static final int ENTRY_RECEIVED_FLG_OFFSET = 20;
@@ -32,7 +32,7 @@ public final class CommitToken {
 
     private CommitToken() {}
 
-    /** Tests everything behind the common header; also that addresses and index make sense (totem-checklist 63). */
+    /** Validates the fields after the common header, including the address order and the index (totem-checklist 63). */
     public static Verdict validate(ByteBuffer buffer, int at, int length) {
         if (length < ADDR_OFFSET) {
             return Verdict.TRUNCATED;
@@ -59,12 +59,12 @@ public final class CommitToken {
         return Verdict.ACCEPTED;
     }
 
-    /** Bytes of a commit token for so many members. */
+    /** Returns the length in bytes of a commit token for this number of members. */
     public static int length(int addrEntries) {
         return ADDR_OFFSET + (ADDR_LENGTH + ENTRY_LENGTH) * addrEntries;
     }
 
-    /** Writes everything in front of the addresses. */
+    /** Writes all fields before the addresses. */
     public static void put(
             ByteBuffer buffer, int at, int nodeId, int tokenSeq, RingId ringId, int membIndex, int addrEntries) {
         Header.put(buffer, at, MessageType.COMMIT_TOKEN, (byte) 0, nodeId, 0);
@@ -75,7 +75,7 @@ public final class CommitToken {
         buffer.putInt(at + ADDR_ENTRIES_OFFSET, addrEntries);
     }
 
-    /** Counts hops, 1 on the first. */
+    /** Returns the hop counter, which is 1 on the first hop. */
     public static int tokenSeq(ByteBuffer buffer, int at) {
         return buffer.getInt(at + TOKEN_SEQ_OFFSET);
     }
@@ -85,7 +85,7 @@ public final class CommitToken {
         buffer.putInt(at + TOKEN_SEQ_OFFSET, tokenSeq);
     }
 
-    /** Number of filled entries. */
+    /** Returns the number of filled entries. */
     public static int membIndex(ByteBuffer buffer, int at) {
         return buffer.getInt(at + MEMB_INDEX_OFFSET);
     }
@@ -95,12 +95,12 @@ public final class CommitToken {
         buffer.putInt(at + MEMB_INDEX_OFFSET, index);
     }
 
-    /** Number of members. */
+    /** Returns the number of members. */
     public static int addrEntries(ByteBuffer buffer, int at) {
         return buffer.getInt(at + ADDR_ENTRIES_OFFSET);
     }
 
-    /** A member's node id. */
+    /** Returns a member's node id. */
     public static int addr(ByteBuffer buffer, int at, int index) {
         return buffer.getInt(at + ADDR_OFFSET + ADDR_LENGTH * index);
     }
@@ -110,7 +110,7 @@ public final class CommitToken {
         buffer.putInt(at + ADDR_OFFSET + ADDR_LENGTH * index, nodeId);
     }
 
-    /** Where a member's entry stands in the buffer; its old ring comes first. */
+    /** Returns the buffer offset of a member's entry, which starts with its old ring id. */
     public static int entry(ByteBuffer buffer, int at, int index) {
         return at + ADDR_OFFSET + ADDR_LENGTH * addrEntries(buffer, at) + ENTRY_LENGTH * index;
     }
@@ -124,27 +124,27 @@ public final class CommitToken {
         receivedFlag(buffer, entry, receivedFlag);
     }
 
-    /** Up to where the member has everything of its old ring. */
+    /** Returns the sequence number up to which the member has all messages of its old ring. */
     public static int aru(ByteBuffer buffer, int entry) {
         return buffer.getInt(entry + ENTRY_ARU_OFFSET);
     }
 
-    /** Up to where the member has delivered. */
+    /** Returns the last sequence number that the member delivered. */
     public static int highDelivered(ByteBuffer buffer, int entry) {
         return buffer.getInt(entry + ENTRY_HIGH_DELIVERED_OFFSET);
     }
 
-    /** Whether the member misses nothing of its old ring. */
+    /** Returns whether the member has all messages of its old ring. */
     public static boolean receivedFlag(ByteBuffer buffer, int entry) {
         return buffer.getInt(entry + ENTRY_RECEIVED_FLG_OFFSET) != 0;
     }
 
-    /** Sets whether the member misses nothing. */
+    /** Sets whether the member has all messages of its old ring. */
     public static void receivedFlag(ByteBuffer buffer, int entry, boolean flag) {
         buffer.putInt(entry + ENTRY_RECEIVED_FLG_OFFSET, flag ? 1 : 0);
     }
 
-    /** Says what is in it, for logs. */
+    /** Describes the token for logs. */
     public static String describe(ByteBuffer buffer, int at) {
         StringBuilder text = new StringBuilder("commit token ring ")
                 .append(RingIdField.describe(buffer, at + RING_OFFSET))

@@ -2,11 +2,11 @@ package carousel.totem.internal.wire;
 
 import java.nio.ByteBuffer;
 
-/** Any datagram of the ring. */
+/** Validates and describes Totem datagrams of any type. */
 public final class Datagram {
     private Datagram() {}
 
-    /** All acceptance tests in Corosync's order: common header, then what the type needs (totem-wire 2). */
+    /** Validates a datagram in Corosync's order: first the common header, then the type's fields (totem-wire 2). */
     public static Verdict validate(ByteBuffer buffer, int at, int length) {
         Verdict verdict = Header.validate(buffer, at, length);
         if (verdict != Verdict.ACCEPTED) {
@@ -25,7 +25,7 @@ public final class Datagram {
         };
     }
 
-    /** Says what is in a datagram, or what is wrong with it, for logs. */
+    /** Describes a datagram, or the reason why it is invalid, for logs. */
     public static String describe(ByteBuffer buffer, int at, int length) {
         Verdict verdict = validate(buffer, at, length);
         if (verdict != Verdict.ACCEPTED) {

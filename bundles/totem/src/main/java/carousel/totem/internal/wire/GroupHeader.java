@@ -8,15 +8,15 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Names the groups a message is for, at its start (totem-wire 11). */
+/** The header at the start of a message that names its destination groups (totem-wire 11). */
 public final class GroupHeader {
     /** Offset of the number of groups. */
     public static final int GROUP_COUNT_OFFSET = 0;
     /** Offset of the first group's name length. */
     public static final int GROUP_LENS_OFFSET = 2;
-    /** Bytes of a name's length. */
+    /** Size of a name length field in bytes. */
     public static final int GROUP_LEN_LENGTH = 2;
-    /** Most groups of a message. */
+    /** Maximum number of groups per message. */
     public static final int MAX_GROUPS = 32;
     /** Result of {@link #length} for a header that is malformed. */
     public static final int MALFORMED = -1;
@@ -48,12 +48,12 @@ public final class GroupHeader {
         return headers;
     }
 
-    /** The header of a message for one group; not to be changed. */
+    /** Returns the header of a message for one group. The array is shared and must not be modified. */
     public static byte[] of(MessageGroup group) {
         return Objects.requireNonNull(HEADERS.get(group));
     }
 
-    /** Bytes of the header at the start of a message of {@code length} bytes, or {@link #MALFORMED}. */
+    /** Returns the header length of a message of {@code length} bytes, or {@link #MALFORMED}. */
     public static int length(ByteBuffer buffer, int at, int length) {
         if (length < GROUP_LENS_OFFSET) {
             return MALFORMED;
@@ -69,17 +69,17 @@ public final class GroupHeader {
         return end > length ? MALFORMED : end;
     }
 
-    /** Number of groups. */
+    /** Returns the number of groups. */
     public static int groupCount(ByteBuffer buffer, int at) {
         return Short.toUnsignedInt(buffer.getShort(at + GROUP_COUNT_OFFSET));
     }
 
-    /** Bytes of a group's name. */
+    /** Returns the length of a group's name in bytes. */
     public static int groupLength(ByteBuffer buffer, int at, int index) {
         return Short.toUnsignedInt(buffer.getShort(at + GROUP_LENS_OFFSET + GROUP_LEN_LENGTH * index));
     }
 
-    /** The first group of a well-formed header that we read, or null. */
+    /** Returns the first group that this node knows, or null. The header must be well formed. */
     public static @Nullable MessageGroup group(ByteBuffer buffer, int at) {
         int count = groupCount(buffer, at);
         int nameAt = at + GROUP_LENS_OFFSET + GROUP_LEN_LENGTH * count;
@@ -107,7 +107,7 @@ public final class GroupHeader {
         return true;
     }
 
-    /** Says what is in it, for logs. */
+    /** Describes the header for logs. */
     public static String describe(ByteBuffer buffer, int at) {
         StringBuilder text = new StringBuilder("groups");
         int count = groupCount(buffer, at);

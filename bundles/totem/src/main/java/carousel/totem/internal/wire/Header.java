@@ -28,14 +28,14 @@ public final class Header {
     /** Bytes of the header. */
     public static final int LENGTH = 13;
 
-    /** Longest datagram. */
+    /** Maximum length of a datagram. */
     public static final int MAX_DATAGRAM_BYTES = 65_536;
-    /** Most members in a list. */
+    /** Maximum number of members in a list. */
     public static final int MAX_MEMBERS = 384;
 
     private Header() {}
 
-    /** Tests the common header only. */
+    /** Validates only the common header. */
     public static Verdict validate(ByteBuffer buffer, int at, int length) {
         if (length < LENGTH) {
             return Verdict.TOO_SHORT;
@@ -61,17 +61,17 @@ public final class Header {
         buffer.putInt(at + TARGET_OFFSET, target);
     }
 
-    /** The type; the header must be valid. */
+    /** Returns the type. The header must be valid. */
     public static MessageType type(ByteBuffer buffer, int at) {
         return MessageType.of(buffer.get(at + TYPE_OFFSET));
     }
 
-    /** {@link #ENCAPSULATED} or {@link #PLAIN} in a message, else 0. */
+    /** Returns {@link #ENCAPSULATED} or {@link #PLAIN} for an mcast, and 0 for other types. */
     public static byte encapsulated(ByteBuffer buffer, int at) {
         return buffer.get(at + ENCAPSULATED_OFFSET);
     }
 
-    /** Node that built the datagram; 0 in a leave message. */
+    /** Returns the node that built the datagram, or 0 for a leave message. */
     public static int nodeId(ByteBuffer buffer, int at) {
         return buffer.getInt(at + NODE_ID_OFFSET);
     }
@@ -81,12 +81,12 @@ public final class Header {
         buffer.putInt(at + NODE_ID_OFFSET, nodeId);
     }
 
-    /** Node that the datagram is for, 0 for all. */
+    /** Returns the target node, or 0 for all nodes. */
     public static int target(ByteBuffer buffer, int at) {
         return buffer.getInt(at + TARGET_OFFSET);
     }
 
-    /** Sets the node that the datagram is for, 0 for all. */
+    /** Sets the target node; 0 means all nodes. */
     public static void target(ByteBuffer buffer, int at, int target) {
         buffer.putInt(at + TARGET_OFFSET, target);
     }

@@ -3,7 +3,7 @@ package carousel.totem.internal.wire;
 import carousel.api.totem.RingId;
 import java.nio.ByteBuffer;
 
-/** Asks the representative of an idle ring to let the token go (totem-wire 9). */
+/** The datagram that asks the representative of an idle ring to release the token (totem-wire 9). */
 public final class HoldCancel {
     /** Offset of the ring id. */
     public static final int RING_OFFSET = 13;
@@ -12,7 +12,7 @@ public final class HoldCancel {
 
     private HoldCancel() {}
 
-    /** Tests everything behind the common header. */
+    /** Validates the fields after the common header. */
     public static Verdict validate(ByteBuffer buffer, int at, int length) {
         return length < LENGTH ? Verdict.TRUNCATED : Verdict.ACCEPTED;
     }
@@ -23,7 +23,7 @@ public final class HoldCancel {
         RingIdField.put(buffer, at + RING_OFFSET, ringId);
     }
 
-    /** Says what is in it, for logs. */
+    /** Describes the datagram for logs. */
     public static String describe(ByteBuffer buffer, int at) {
         return "hold cancel ring " + RingIdField.describe(buffer, at + RING_OFFSET) + " from "
                 + Integer.toUnsignedString(Header.nodeId(buffer, at));

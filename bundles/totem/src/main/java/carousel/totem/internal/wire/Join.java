@@ -2,7 +2,7 @@ package carousel.totem.internal.wire;
 
 import java.nio.ByteBuffer;
 
-/** A proposed membership, or a farewell (totem-wire 7). */
+/** A join message, which proposes a membership or announces that the sender is leaving (totem-wire 7). */
 public final class Join {
     /** Offset of the sender. */
     public static final int SYSTEM_FROM_OFFSET = 13;
@@ -16,12 +16,12 @@ public final class Join {
     public static final int LISTS_OFFSET = 33;
     /** Bytes of a node id in a list. */
     public static final int ENTRY_LENGTH = 4;
-    /** Header's node id in a leave message. */
+    /** The node id in the header of a leave message. */
     public static final int LEAVE_NODE_ID = 0;
 
     private Join() {}
 
-    /** Tests everything behind the common header. */
+    /** Validates the fields after the common header. */
     public static Verdict validate(ByteBuffer buffer, int at, int length) {
         if (length < LISTS_OFFSET) {
             return Verdict.TRUNCATED;
@@ -35,12 +35,12 @@ public final class Join {
         return length < length(proc, failed) ? Verdict.TRUNCATED : Verdict.ACCEPTED;
     }
 
-    /** Bytes of a join with so many entries. */
+    /** Returns the length in bytes of a join with these list sizes. */
     public static int length(int procEntries, int failedEntries) {
         return LISTS_OFFSET + ENTRY_LENGTH * (procEntries + failedEntries);
     }
 
-    /** Writes everything but the lists; {@code nodeId} is 0 in a leave message. */
+    /** Writes all fields except the lists. {@code nodeId} is 0 in a leave message. */
     public static void put(
             ByteBuffer buffer,
             int at,
@@ -56,42 +56,42 @@ public final class Join {
         buffer.putLong(at + RING_SEQ_OFFSET, ringSequence);
     }
 
-    /** The sender, also of a leave message. */
+    /** Returns the sender. Unlike the header's node id, this is also set in a leave message. */
     public static int systemFrom(ByteBuffer buffer, int at) {
         return buffer.getInt(at + SYSTEM_FROM_OFFSET);
     }
 
-    /** Number of candidates. */
+    /** Returns the number of candidates. */
     public static int procEntries(ByteBuffer buffer, int at) {
         return buffer.getInt(at + PROC_ENTRIES_OFFSET);
     }
 
-    /** Number of failed nodes. */
+    /** Returns the number of failed nodes. */
     public static int failedEntries(ByteBuffer buffer, int at) {
         return buffer.getInt(at + FAILED_ENTRIES_OFFSET);
     }
 
-    /** Sequence of the sender's ring id. */
+    /** Returns the sequence of the sender's ring id. */
     public static long ringSequence(ByteBuffer buffer, int at) {
         return buffer.getLong(at + RING_SEQ_OFFSET);
     }
 
-    /** Where the candidates stand. */
+    /** Returns the buffer offset of the candidate list. */
     public static int procList(int at) {
         return at + LISTS_OFFSET;
     }
 
-    /** Where the failed nodes stand. */
+    /** Returns the buffer offset of the failed list. */
     public static int failedList(ByteBuffer buffer, int at) {
         return at + LISTS_OFFSET + ENTRY_LENGTH * procEntries(buffer, at);
     }
 
-    /** Whether the sender leaves. */
+    /** Returns whether this is a leave message. */
     public static boolean isLeave(ByteBuffer buffer, int at) {
         return Header.nodeId(buffer, at) == LEAVE_NODE_ID;
     }
 
-    /** Says what is in it, for logs. */
+    /** Describes the join for logs. */
     public static String describe(ByteBuffer buffer, int at) {
         StringBuilder text = new StringBuilder(isLeave(buffer, at) ? "leave from " : "join from ")
                 .append(Integer.toUnsignedString(systemFrom(buffer, at)))

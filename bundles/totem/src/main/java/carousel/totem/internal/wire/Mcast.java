@@ -3,7 +3,7 @@ package carousel.totem.internal.wire;
 import carousel.api.totem.RingId;
 import java.nio.ByteBuffer;
 
-/** A message of the total order (totem-wire 5). */
+/** The header of a totally ordered message (totem-wire 5). */
 public final class Mcast {
     /** Offset of the originator. */
     public static final int SYSTEM_FROM_OFFSET = 13;
@@ -22,7 +22,7 @@ public final class Mcast {
 
     private Mcast() {}
 
-    /** Tests everything behind the common header. */
+    /** Validates the fields after the common header. */
     public static Verdict validate(ByteBuffer buffer, int at, int length) {
         return length < LENGTH ? Verdict.TRUNCATED : Verdict.ACCEPTED;
     }
@@ -39,27 +39,27 @@ public final class Mcast {
         buffer.putInt(at + GUARANTEE_OFFSET, 0);
     }
 
-    /** The originator. */
+    /** Returns the originator. */
     public static int systemFrom(ByteBuffer buffer, int at) {
         return buffer.getInt(at + SYSTEM_FROM_OFFSET);
     }
 
-    /** Position in the total order of the ring. */
+    /** Returns the message's position in the ring's total order. */
     public static int seq(ByteBuffer buffer, int at) {
         return buffer.getInt(at + SEQ_OFFSET);
     }
 
-    /** The originator's counter over all rings. */
+    /** Returns the originator's message counter, which runs across all rings. */
     public static int thisSeqno(ByteBuffer buffer, int at) {
         return buffer.getInt(at + THIS_SEQNO_OFFSET);
     }
 
-    /** 0 agreed, 1 safe; not evaluated. */
+    /** Returns the requested guarantee: 0 for agreed, 1 for safe. It does not affect delivery. */
     public static int guarantee(ByteBuffer buffer, int at) {
         return buffer.getInt(at + GUARANTEE_OFFSET);
     }
 
-    /** Says what is in it, for logs. */
+    /** Describes the message for logs. */
     public static String describe(ByteBuffer buffer, int at, int length) {
         return (Header.encapsulated(buffer, at) == Header.ENCAPSULATED ? "encapsulated mcast ring " : "mcast ring ")
                 + RingIdField.describe(buffer, at + RING_OFFSET) + " from "

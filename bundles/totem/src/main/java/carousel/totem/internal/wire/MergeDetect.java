@@ -3,7 +3,7 @@ package carousel.totem.internal.wire;
 import carousel.api.totem.RingId;
 import java.nio.ByteBuffer;
 
-/** An idle ring looks for others (totem-wire 6). */
+/** The datagram with which an idle ring announces itself to other rings (totem-wire 6). */
 public final class MergeDetect {
     /** Offset of the sender. */
     public static final int SYSTEM_FROM_OFFSET = 13;
@@ -14,7 +14,7 @@ public final class MergeDetect {
 
     private MergeDetect() {}
 
-    /** Tests everything behind the common header. */
+    /** Validates the fields after the common header. */
     public static Verdict validate(ByteBuffer buffer, int at, int length) {
         return length < LENGTH ? Verdict.TRUNCATED : Verdict.ACCEPTED;
     }
@@ -26,12 +26,12 @@ public final class MergeDetect {
         RingIdField.put(buffer, at + RING_OFFSET, ringId);
     }
 
-    /** The sender. */
+    /** Returns the sender. */
     public static int systemFrom(ByteBuffer buffer, int at) {
         return buffer.getInt(at + SYSTEM_FROM_OFFSET);
     }
 
-    /** Says what is in it, for logs. */
+    /** Describes the datagram for logs. */
     public static String describe(ByteBuffer buffer, int at) {
         return "merge detect ring " + RingIdField.describe(buffer, at + RING_OFFSET) + " from "
                 + Integer.toUnsignedString(systemFrom(buffer, at));

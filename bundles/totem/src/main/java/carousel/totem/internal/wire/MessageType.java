@@ -4,15 +4,15 @@ package carousel.totem.internal.wire;
 public enum MessageType {
     /** The token. */
     ORF_TOKEN(0),
-    /** A message of the total order. */
+    /** A totally ordered message. */
     MCAST(1),
-    /** An idle ring looks for others. */
+    /** Announces an idle ring to other rings. */
     MERGE_DETECT(2),
-    /** A node proposes a membership, or leaves. */
+    /** Proposes a membership, or announces that the sender is leaving. */
     JOIN(3),
-    /** The agreed membership goes round. */
+    /** Carries the agreed membership around the new ring. */
     COMMIT_TOKEN(4),
-    /** The representative shall let the token go. */
+    /** Asks the representative to release the held token. */
     HOLD_CANCEL(5);
 
     private static final MessageType[] ALL = values();
@@ -23,17 +23,17 @@ public enum MessageType {
         this.number = (byte) number;
     }
 
-    /** How many types there are. */
+    /** Returns the number of types. */
     public static int count() {
         return ALL.length;
     }
 
-    /** The type with this number, which must exist. */
+    /** Returns the type with this number, which must be valid. */
     public static MessageType of(byte number) {
         return ALL[number];
     }
 
-    /** The number on the wire. */
+    /** Returns the type's number on the wire. */
     public byte number() {
         return number;
     }

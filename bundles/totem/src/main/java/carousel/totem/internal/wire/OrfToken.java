@@ -3,13 +3,13 @@ package carousel.totem.internal.wire;
 import carousel.api.totem.RingId;
 import java.nio.ByteBuffer;
 
-/** The token (totem-wire 4). */
+/** The regular token, for ordering, reliability and flow control (totem-wire 4). */
 public final class OrfToken {
-    /** Offset of the highest sequence number given out. */
+    /** Offset of the highest assigned sequence number. */
     public static final int SEQ_OFFSET = 13;
     /** Offset of the hop counter. */
     public static final int TOKEN_SEQ_OFFSET = 17;
-    /** Offset of the all-received-up-to. */
+    /** Offset of aru ("all received up to"). */
     public static final int ARU_OFFSET = 21;
     /** Offset of the node that lowered aru. */
     public static final int ARU_ADDR_OFFSET = 25;
@@ -21,24 +21,24 @@ public final class OrfToken {
     public static final int FCC_OFFSET = 45;
     /** Offset of the recovery flag. */
     public static final int RETRANS_FLG_OFFSET = 49;
-    /** Offset of the number of requests. */
+    /** Offset of the number of retransmit requests. */
     public static final int RTR_ENTRIES_OFFSET = 53;
-    /** Offset of the first request. */
+    /** Offset of the first retransmit request. */
     public static final int RTR_LIST_OFFSET = 57;
     /** Bytes of a request: ring id and sequence number. */
     public static final int RTR_ITEM_LENGTH = 16;
     /** Offset of the sequence number inside a request. */
     public static final int RTR_ITEM_SEQ_OFFSET = RingIdField.LENGTH;
-    /** Most requests in a token. */
+    /** Maximum number of retransmit requests in a token. */
     public static final int MAX_RTR_ENTRIES = 30;
     /** Bytes of the longest token a member builds. */
     public static final int MAX_LENGTH = RTR_LIST_OFFSET + MAX_RTR_ENTRIES * RTR_ITEM_LENGTH;
-    /** A receiver's buffer: a longer datagram is not looked at. */
+    /** Size of the receiver's buffer. Longer tokens are dropped. */
     public static final int MAX_RECEIVED_BYTES = 1500;
 
     private OrfToken() {}
 
-    /** Tests everything behind the common header. */
+    /** Validates the fields after the common header. */
     public static Verdict validate(ByteBuffer buffer, int at, int length) {
         if (length < RTR_LIST_OFFSET) {
             return Verdict.TRUNCATED;
@@ -53,12 +53,12 @@ public final class OrfToken {
         return length < length(entries) ? Verdict.TRUNCATED : Verdict.ACCEPTED;
     }
 
-    /** Bytes of a token with so many requests. */
+    /** Returns the length in bytes of a token with this number of retransmit requests. */
     public static int length(int rtrEntries) {
         return RTR_LIST_OFFSET + rtrEntries * RTR_ITEM_LENGTH;
     }
 
-    /** Writes the first token of a ring, which has been nowhere yet. */
+    /** Writes the first token of a new ring. */
     public static void putFirst(ByteBuffer buffer, int at, int nodeId, int seq, int tokenSeq, RingId ringId) {
         Header.put(buffer, at, MessageType.ORF_TOKEN, (byte) 0, nodeId, 0);
         seq(buffer, at, seq);
@@ -72,17 +72,17 @@ public final class OrfToken {
         rtrEntries(buffer, at, 0);
     }
 
-    /** Highest sequence number given out on the ring. */
+    /** Returns the highest sequence number assigned on the ring. */
     public static int seq(ByteBuffer buffer, int at) {
         return buffer.getInt(at + SEQ_OFFSET);
     }
 
-    /** Sets the highest sequence number given out. */
+    /** Sets the highest assigned sequence number. */
     public static void seq(ByteBuffer buffer, int at, int seq) {
         buffer.putInt(at + SEQ_OFFSET, seq);
     }
 
-    /** Counts hops. */
+    /** Returns the hop counter. */
     public static int tokenSeq(ByteBuffer buffer, int at) {
         return buffer.getInt(at + TOKEN_SEQ_OFFSET);
     }
@@ -92,17 +92,17 @@ public final class OrfToken {
         buffer.putInt(at + TOKEN_SEQ_OFFSET, tokenSeq);
     }
 
-    /** All received up to here, by all members, as far as known. */
+    /** Returns aru, the sequence number up to which all members are known to have all messages. */
     public static int aru(ByteBuffer buffer, int at) {
         return buffer.getInt(at + ARU_OFFSET);
     }
 
-    /** Sets the all-received-up-to. */
+    /** Sets aru. */
     public static void aru(ByteBuffer buffer, int at, int aru) {
         buffer.putInt(at + ARU_OFFSET, aru);
     }
 
-    /** Node that lowered aru, 0 for none. */
+    /** Returns the node that lowered aru, or 0 if none did. */
     public static int aruAddr(ByteBuffer buffer, int at) {
         return buffer.getInt(at + ARU_ADDR_OFFSET);
     }
@@ -112,7 +112,7 @@ public final class OrfToken {
         buffer.putInt(at + ARU_ADDR_OFFSET, nodeId);
     }
 
-    /** Sum of the members' queue lengths. */
+    /** Returns the sum of the members' queue lengths. */
     public static int backlog(ByteBuffer buffer, int at) {
         return buffer.getInt(at + BACKLOG_OFFSET);
     }
@@ -122,17 +122,17 @@ public final class OrfToken {
         buffer.putInt(at + BACKLOG_OFFSET, backlog);
     }
 
-    /** Messages sent during the last rotation. */
+    /** Returns the number of messages sent during the last rotation. */
     public static int fcc(ByteBuffer buffer, int at) {
         return buffer.getInt(at + FCC_OFFSET);
     }
 
-    /** Sets the messages sent during the last rotation. */
+    /** Sets the number of messages sent during the last rotation. */
     public static void fcc(ByteBuffer buffer, int at, int fcc) {
         buffer.putInt(at + FCC_OFFSET, fcc);
     }
 
-    /** Recovery flag: not 0 while a member still has old messages to send. */
+    /** Returns the recovery flag, which is non-zero while a member still has old messages to send. */
     public static int retransFlg(ByteBuffer buffer, int at) {
         return buffer.getInt(at + RETRANS_FLG_OFFSET);
     }
@@ -142,34 +142,34 @@ public final class OrfToken {
         buffer.putInt(at + RETRANS_FLG_OFFSET, flag);
     }
 
-    /** Number of requests. */
+    /** Returns the number of retransmit requests. */
     public static int rtrEntries(ByteBuffer buffer, int at) {
         return buffer.getInt(at + RTR_ENTRIES_OFFSET);
     }
 
-    /** Sets the number of requests. */
+    /** Sets the number of retransmit requests. */
     public static void rtrEntries(ByteBuffer buffer, int at, int entries) {
         buffer.putInt(at + RTR_ENTRIES_OFFSET, entries);
     }
 
-    /** Where a request stands in the buffer; its ring id comes first. */
+    /** Returns the buffer offset of a retransmit request, which starts with its ring id. */
     public static int rtrItem(int at, int index) {
         return at + RTR_LIST_OFFSET + index * RTR_ITEM_LENGTH;
     }
 
-    /** The sequence number of a request. */
+    /** Returns the sequence number of a retransmit request. */
     public static int rtrSeq(ByteBuffer buffer, int at, int index) {
         return buffer.getInt(rtrItem(at, index) + RTR_ITEM_SEQ_OFFSET);
     }
 
-    /** Writes a request. */
+    /** Writes a retransmit request. */
     public static void putRtr(ByteBuffer buffer, int at, int index, RingId ringId, int seq) {
         int item = rtrItem(at, index);
         RingIdField.put(buffer, item, ringId);
         buffer.putInt(item + RTR_ITEM_SEQ_OFFSET, seq);
     }
 
-    /** Says what is in it, for logs. */
+    /** Describes the token for logs. */
     public static String describe(ByteBuffer buffer, int at) {
         StringBuilder text = new StringBuilder("token ring ")
                 .append(RingIdField.describe(buffer, at + RING_OFFSET))

@@ -2,26 +2,26 @@ package carousel.totem.internal.wire;
 
 import java.nio.ByteBuffer;
 
-/** A totempg packet: several messages, or pieces of them, in one mcast (totem-wire 10). */
+/** A totempg packet: one mcast that holds several parts, each a message or a fragment of one (totem-wire 10). */
 public final class PackedMessages {
     /** Offset of the version, 0. */
     public static final int VERSION_OFFSET = 0;
     /** Offset of the type, 0. */
     public static final int TYPE_OFFSET = 2;
-    /** Offset of the mark that the last part goes on in the sender's next packet. */
+    /** Offset of the field that marks the last part as continuing in the sender's next packet. */
     public static final int FRAGMENTED_OFFSET = 4;
-    /** Offset of the mark that the first part goes on from the sender's last packet. */
+    /** Offset of the field that marks the first part as a continuation of the sender's previous packet. */
     public static final int CONTINUATION_OFFSET = 5;
     /** Offset of the number of parts. */
     public static final int MSG_COUNT_OFFSET = 6;
     /** Offset of the first part's length. */
     public static final int MSG_LENS_OFFSET = 8;
-    /** Bytes of a part's length. */
+    /** Size of a part's length field in bytes. */
     public static final int MSG_LEN_LENGTH = 2;
 
     private PackedMessages() {}
 
-    /** Whether header, lengths and parts fill {@code length} bytes exactly. */
+    /** Returns whether the header, lengths and parts fill exactly {@code length} bytes. */
     public static boolean isValid(ByteBuffer buffer, int at, int length) {
         if (length < MSG_LENS_OFFSET) {
             return false;
@@ -37,12 +37,12 @@ public final class PackedMessages {
         return expected == length;
     }
 
-    /** Bytes in front of the parts. */
+    /** Returns the number of bytes before the first part. */
     public static int headerLength(int messageCount) {
         return MSG_LENS_OFFSET + MSG_LEN_LENGTH * messageCount;
     }
 
-    /** Writes everything in front of the lengths. */
+    /** Writes all fields before the lengths. */
     public static void put(ByteBuffer buffer, int at, int fragmented, int continuation, int messageCount) {
         buffer.putShort(at + VERSION_OFFSET, (short) 0);
         buffer.putShort(at + TYPE_OFFSET, (short) 0);
@@ -51,32 +51,32 @@ public final class PackedMessages {
         buffer.putShort(at + MSG_COUNT_OFFSET, (short) messageCount);
     }
 
-    /** 0, or the number of the fragment that the last part is. */
+    /** Returns the fragment number of the last part, or 0 if that part ends its message. */
     public static int fragmented(ByteBuffer buffer, int at) {
         return Byte.toUnsignedInt(buffer.get(at + FRAGMENTED_OFFSET));
     }
 
-    /** 0, or the number of the fragment that the first part goes on from. */
+    /** Returns the number of the fragment that the first part continues, or 0 if that part starts a message. */
     public static int continuation(ByteBuffer buffer, int at) {
         return Byte.toUnsignedInt(buffer.get(at + CONTINUATION_OFFSET));
     }
 
-    /** Number of parts. */
+    /** Returns the number of parts. */
     public static int messageCount(ByteBuffer buffer, int at) {
         return Short.toUnsignedInt(buffer.getShort(at + MSG_COUNT_OFFSET));
     }
 
-    /** Bytes of a part. */
+    /** Returns the length of a part in bytes. */
     public static int messageLength(ByteBuffer buffer, int at, int index) {
         return Short.toUnsignedInt(buffer.getShort(at + MSG_LENS_OFFSET + MSG_LEN_LENGTH * index));
     }
 
-    /** Sets the bytes of a part. */
+    /** Sets the length of a part in bytes. */
     public static void messageLength(ByteBuffer buffer, int at, int index, int length) {
         buffer.putShort(at + MSG_LENS_OFFSET + MSG_LEN_LENGTH * index, (short) length);
     }
 
-    /** Says what is in it, for logs. */
+    /** Describes the packet for logs. */
     public static String describe(ByteBuffer buffer, int at) {
         StringBuilder text = new StringBuilder("packet fragmented ")
                 .append(fragmented(buffer, at))

@@ -14,17 +14,17 @@ public final class RingIdField {
 
     private RingIdField() {}
 
-    /** The representative's node id. */
+    /** Returns the representative's node id. */
     public static int representative(ByteBuffer buffer, int at) {
         return buffer.getInt(at + REPRESENTATIVE_OFFSET);
     }
 
-    /** The ring sequence. */
+    /** Returns the ring sequence. */
     public static long sequence(ByteBuffer buffer, int at) {
         return buffer.getLong(at + SEQUENCE_OFFSET);
     }
 
-    /** Reads a ring id into an object; not for use per packet. */
+    /** Reads a ring id. This allocates an object, so do not call it for every packet. */
     public static RingId get(ByteBuffer buffer, int at) {
         return new RingId(representative(buffer, at), sequence(buffer, at));
     }
@@ -35,12 +35,12 @@ public final class RingIdField {
         buffer.putLong(at + SEQUENCE_OFFSET, ringId.sequence());
     }
 
-    /** Whether all 12 bytes are equal. */
+    /** Returns whether the field equals the given ring id. */
     public static boolean matches(ByteBuffer buffer, int at, RingId ringId) {
         return representative(buffer, at) == ringId.representative() && sequence(buffer, at) == ringId.sequence();
     }
 
-    /** Writes a ring id as Corosync prints it. */
+    /** Formats a ring id as Corosync prints it. */
     public static String describe(ByteBuffer buffer, int at) {
         return Integer.toHexString(representative(buffer, at)) + "." + Long.toHexString(sequence(buffer, at));
     }

@@ -1,4 +1,7 @@
-/** The datagrams of the ring as flyweights over a buffer: offsets, acceptance tests, descriptions (totem-wire). */
+/**
+ * Reads, writes, validates and describes Totem datagrams directly in a buffer, without allocating objects for them
+ * (totem-wire).
+ */
 @NullMarked
 package carousel.totem.internal.wire;
 
