@@ -5,11 +5,14 @@ import java.net.InetAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The senders that a link hears: the first rule that matches decides, and without one nobody is heard (knet-wire 3.2). */
+/**
+ * Decides which source addresses a link accepts. The first matching rule applies, and a source that matches no rule is
+ * rejected (knet-wire 3.2).
+ */
 final class AccessList {
     private List<AccessRule> rules;
 
-    /** Spares the rules, and the copies of addresses that comparing them takes, for the peer that speaks all the time. */
+    /** The last accepted source. Caching it saves evaluating the rules, which copies addresses, for every packet. */
     private @Nullable InetAddress accepted;
 
     AccessList(List<AccessRule> rules) {

@@ -4,9 +4,9 @@ import carousel.api.knet.ChannelListener;
 import carousel.api.knet.Knet;
 import org.jspecify.annotations.Nullable;
 
-/** The channels that are open besides the ring's. */
+/** The open channels other than the ring's. */
 final class Channels {
-    /** The ring's. Corosync itself uses no other but for its virtual network. */
+    /** The ring's channel. Corosync uses another channel only for its virtual network interface (nozzle). */
     static final int RING = 0;
 
     private final @Nullable ChannelListener[] listeners = new @Nullable ChannelListener[Knet.MAX_CHANNELS];
@@ -26,7 +26,7 @@ final class Channels {
         listeners[number] = null;
     }
 
-    /** Null when nobody listens, or the number is a stranger's. */
+    /** Returns the channel's listener, or null if the channel is not open or the number is out of range. */
     @Nullable
     ChannelListener listener(int number) {
         return number > RING && number < Knet.MAX_CHANNELS ? listeners[number] : null;

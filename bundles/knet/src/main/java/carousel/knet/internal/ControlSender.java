@@ -10,9 +10,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
-/** Sends everything that is not data: pings, pongs, probes and replies. */
+/** Sends the control packets: pings, pongs, path MTU probes and their replies. */
 final class ControlSender {
-    /** The longest sealed ping: 26 bytes padded to 32, a salt of 16 and an HMAC of 64; with room to spare. */
+    /** Fits the longest encrypted ping: 26 bytes padded to 32, a salt of 16 and an HMAC of 64. */
     private static final int SEALED_CAPACITY = 128;
 
     private final int nodeId;
@@ -49,7 +49,7 @@ final class ControlSender {
         send(link, plain, sealed, link.counters.ping);
     }
 
-    /** Sends the pings that go before every 8191st packet (knet-wire 2.4). */
+    /** Sends an untimed ping on every enabled link. This precedes every 8191st data packet (knet-wire 2.4). */
     void pingEverybodyUntimed() {
         for (Host host : hosts.all()) {
             for (int number = 0; number < Knet.MAX_LINKS; number++) {
@@ -66,15 +66,15 @@ final class ControlSender {
     }
 
     void pmtudReply(Link link, ByteBuffer probe, int at) {
-        // libknet counts probes only
+        // libknet's statistics count probes but not replies
         answer(link, probe, at, Header.TYPE_PMTUD_REPLY, MtuProbe.HEADER_BYTES, null);
     }
 
     /**
-     * Sends a path MTU probe. Probes are rare and up to 64 KiB long, so their memory is not kept.
+     * Sends a path MTU probe. Probes are rare and up to 64 KiB long, so their buffers are not reused.
      *
      * @param onWireBytes the size under test
-     * @param plainBytes length of the packet before sealing
+     * @param plainBytes length of the packet before encryption
      */
     void probe(Link link, int onWireBytes, int plainBytes) {
         ByteBuffer packet = ByteBuffer.allocate(plainBytes);

@@ -4,11 +4,11 @@ import carousel.knet.internal.wire.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What sealing adds to a packet, and the MTU arithmetic that follows from it (knet-wire 5.2).
+ * The bytes that encryption and authentication add to a packet, and the resulting MTU calculations (knet-wire 5.2).
  *
- * @param saltBytes S, 16 with a cipher, else 0
- * @param hashBytes H, length of the HMAC, 0 in clear
- * @param blockBytes B, padding block, 16 with a cipher, else 0
+ * @param saltBytes length of the salt (S): 16 with a cipher, otherwise 0
+ * @param hashBytes length of the HMAC (H), or 0 without crypto
+ * @param blockBytes block size for padding (B): 16 with a cipher, otherwise 0
  */
 public record CryptoOverhead(int saltBytes, int hashBytes, int blockBytes) {
     public static final CryptoOverhead CLEAR = new CryptoOverhead(0, 0, 0);
@@ -21,7 +21,10 @@ public record CryptoOverhead(int saltBytes, int hashBytes, int blockBytes) {
     /** The overhead of IPv6 and SCTP together, the worst case that libknet subtracts for its safe minimum. */
     private static final int WORST_OVERHEAD_BYTES = 40 + 28;
 
-    /** Compares by hand, as hashCode does: the first call of what Java makes for a record costs a starting node several milliseconds. */
+    /**
+     * Compares the fields. This method and hashCode are written out because the first call of a record's generated
+     * methods adds several milliseconds to startup.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof CryptoOverhead overhead
@@ -35,7 +38,7 @@ public record CryptoOverhead(int saltBytes, int hashBytes, int blockBytes) {
         return (saltBytes * 31 + hashBytes) * 31 + blockBytes;
     }
 
-    /** Data bytes per fragment when the transport carries {@code transportPayloadBytes}. May be negative. */
+    /** Returns the data bytes per fragment if the transport carries {@code transportPayloadBytes}. May be negative. */
     public int dataMtu(int transportPayloadBytes) {
         int payload = transportPayloadBytes;
         if (blockBytes != 0) {
@@ -45,13 +48,13 @@ public record CryptoOverhead(int saltBytes, int hashBytes, int blockBytes) {
         return payload - Header.LONGEST_BYTES - saltBytes - hashBytes;
     }
 
-    /** Length after sealing of a packet of {@code plainBytes}. */
+    /** Returns the length of a packet of {@code plainBytes} after encryption. */
     public int sealedBytes(int plainBytes) {
         int padding = blockBytes == 0 ? 0 : blockBytes - plainBytes % blockBytes;
         return plainBytes + padding + saltBytes + hashBytes;
     }
 
-    /** Data MTU that is safe on every path, in use until a link's own is known. */
+    /** Returns a data MTU that is safe on every path. It is used until a link's own MTU is known. */
     public int safeMinimumDataMtu() {
         return dataMtu(IPV4_MINIMUM_BYTES - WORST_OVERHEAD_BYTES);
     }

@@ -2,7 +2,7 @@ package carousel.knet.internal;
 
 import carousel.api.knet.KnetSettings;
 
-/** The settings of a handle as they are now; whoever acts on them reads them anew each time. */
+/** Holds the current settings of a handle. Callers read them on every use and do not cache them. */
 final class CurrentSettings {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -17,7 +17,7 @@ final class CurrentSettings {
         return settings;
     }
 
-    /** Changes them, or refuses with a sentence and leaves them. */
+    /** Replaces the settings. If they are invalid, throws IllegalArgumentException and keeps the old ones. */
     void set(KnetSettings changed) {
         SettingsCheck.check(changed);
         settings = changed;

@@ -3,8 +3,9 @@ package carousel.knet.internal;
 import java.util.Arrays;
 
 /**
- * Which of the last 4096 packets of a host were seen (knet-wire 3.4, the rule of libknet 1.25; the one from 1.34 on
- * delivers late duplicates twice). Keeps one set for whole packets and one for the begin of a reassembly.
+ * Tracks which of a host's last 4096 packets have been seen (knet-wire 3.4). It follows libknet 1.25, because the rule
+ * used from 1.34 delivers late duplicates twice. One bit set records delivered packets, and another records started
+ * reassemblies.
  */
 final class DuplicateWindow {
     static final int SLOTS = 4096;
@@ -12,24 +13,24 @@ final class DuplicateWindow {
     private static final int SLOT_MASK = SLOTS - 1;
     private static final int NUMBERS = 65_536;
 
-    /** Stands for a set that never held a number: thousands of quiet hosts cost nothing. Never written to. */
+    /** Shared by all sets that have never been used, so that idle hosts need no memory. Never modified. */
     private static final long[] EMPTY = new long[SLOTS / Long.SIZE];
 
     private long[] seen = EMPTY;
     private long[] seenFragment = EMPTY;
     private int reference;
 
-    /** The newest number, 0 when nothing was received. */
+    /** Returns the newest sequence number, or 0 if nothing has been received. */
     int reference() {
         return reference;
     }
 
-    /** Whether a whole packet of this number was delivered. The window has to be {@linkplain #moveTo there}. */
+    /** Returns whether this packet has been delivered. Call {@link #moveTo} first. */
     boolean contains(int sequence) {
         return isSet(seen, sequence);
     }
 
-    /** Whether a fragment of this number has opened a reassembly. The window has to be {@linkplain #moveTo there}. */
+    /** Returns whether a reassembly has been started for this packet. Call {@link #moveTo} first. */
     boolean containsFragment(int sequence) {
         return isSet(seenFragment, sequence);
     }
@@ -42,7 +43,7 @@ final class DuplicateWindow {
         set(seen, sequence);
     }
 
-    /** Marks a packet's reassembly as opened. */
+    /** Marks a packet's reassembly as started. */
     void markSeenFragment(int sequence) {
         if (seenFragment == EMPTY) {
             seenFragment = new long[EMPTY.length];
@@ -50,7 +51,7 @@ final class DuplicateWindow {
         set(seenFragment, sequence);
     }
 
-    /** Forgets everything; {@code newReference} 0 lets the next packet set the reference. */
+    /** Clears the window. If {@code newReference} is 0, the next packet sets the reference. */
     void wipe(int newReference) {
         if (seen != EMPTY) {
             Arrays.fill(seen, 0);
@@ -61,7 +62,9 @@ final class DuplicateWindow {
         reference = newReference;
     }
 
-    /** Moves the window when the number is outside, and forgets what no longer fits in: such a number is new. */
+    /**
+     * Moves the window if the number is outside it, and clears the slots that drop out. Such a number counts as new.
+     */
     void moveTo(int sequence) {
         if (reference == 0) {
             reference = sequence;
@@ -70,7 +73,7 @@ final class DuplicateWindow {
         if (distance < SLOTS) {
             return;
         }
-        // 61439 and less is far away in either direction; more is at most 4096 ahead
+        // A distance up to 61439 is far away in either direction. A larger one is at most 4096 ahead.
         if (distance <= NUMBERS - 1 - SLOTS) {
             wipe(sequence);
             return;

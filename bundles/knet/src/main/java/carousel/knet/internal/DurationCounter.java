@@ -2,14 +2,14 @@ package carousel.knet.internal;
 
 import carousel.api.knet.DurationStatistics;
 
-/** Sums up how long something takes; of the loop only. */
+/** Tracks the minimum, mean and maximum duration of an operation. Use it on the event loop only. */
 final class DurationCounter {
     private long count;
     private long sumNanos;
     private long minNanos;
     private long maxNanos;
 
-    /** Adds the time that something took which was done {@code times} times. */
+    /** Records {@code times} operations that took {@code nanos} in total. */
     void add(long nanos, int times) {
         long each = nanos / times;
         minNanos = count == 0 ? each : Math.min(minNanos, each);

@@ -1,34 +1,44 @@
 package carousel.knet.internal;
 
 /**
- * Finds out that a peer's process has ended (totem-protocol G-8): its system answered that the port is closed, its last link is down, and
- * nothing is heard of it. An answer after which the peer was still heard, at another link, does not count.
+ * Detects that a peer's process has exited (totem-protocol G-8). Three conditions must hold: the peer's operating
+ * system reported a closed port, the peer's last link is down, and no further packets arrive. A report is disregarded
+ * if packets still arrive afterwards on another link.
  */
 final class EndOfProcess {
-    /** A process that comes back at once, or moves a link, is heard within a ping interval of libknet's default, 200 ms. */
+    /**
+     * Heartbeats of silence that confirm the exit. A process that restarts immediately or moves a link sends a packet
+     * within libknet's default ping interval of 200 ms.
+     */
     private static final int HEARTBEATS_OF_SILENCE = 2;
 
-    /** Packets that come so soon after the answer may be older than the end of the process: one heartbeat that has begun, one whole. */
+    /**
+     * Packets that arrive within this many heartbeats of the report may have been sent before the exit. The number
+     * covers the current heartbeat and one full heartbeat.
+     */
     private static final int HEARTBEATS_OF_LATE_PACKETS = 2;
 
-    /** A dying process may still accept a connection: then its link is down before the next attempt, some 100 ms later, is refused. */
+    /**
+     * A report still counts this many heartbeats after the link went down. An exiting process may accept one more
+     * connection, so its link goes down before the next attempt is refused about 100 ms later.
+     */
     private static final int HEARTBEATS_OF_LATE_ANSWERS = 3;
 
-    /** Heartbeats for which an answer still explains why the last link went down. */
+    /** Remaining heartbeats in which a closed-port report can still explain why the last link went down. */
     private int heartbeatsForAnswer;
 
     /** The link that went down last. */
     private int lastLinkNumber;
 
-    /** Heartbeats since the port was said to be closed, counted from 1; 0 when it was not, or the peer lives. */
+    /** Heartbeats since the closed-port report, starting at 1. It is 0 if there was no report or the peer is alive. */
     private int heartbeatsSinceClosed;
 
     private boolean isHeardSinceHeartbeat;
 
-    /** Heartbeats until silence means that the process has ended; 0 when nothing speaks for that. */
+    /** Remaining heartbeats of silence until the process counts as exited, or 0 if no exit is suspected. */
     private int heartbeatsLeft;
 
-    /** Notes that the peer's system answered, at some link that is up, that nobody listens there any more. */
+    /** Records that the peer's operating system reported a closed port on a link that is up. */
     void portClosed() {
         heartbeatsSinceClosed = 1;
     }
@@ -37,28 +47,31 @@ final class EndOfProcess {
         lastLinkNumber = linkNumber;
     }
 
-    /** Notes that answer at a link that is down. Only the one that went last counts: the peer may have left others and lived on. */
+    /**
+     * Records a closed-port report on a link that is already down. Only the link that went down last counts, because
+     * the peer may have closed other links while still running.
+     */
     void portClosedLate(int linkNumber) {
         if (heartbeatsForAnswer > 0 && linkNumber == lastLinkNumber) {
             heartbeatsForAnswer = 0;
-            heartbeatsLeft = HEARTBEATS_OF_SILENCE + 1; // one has begun
+            heartbeatsLeft = HEARTBEATS_OF_SILENCE + 1; // the current heartbeat is partly over
         }
     }
 
-    /** Notes that the last link of the peer went down, or the first came up. */
+    /** Records that the peer's last link went down or its first link came up. */
     void reachabilityChanged(boolean isReachable) {
         heartbeatsLeft = !isReachable && heartbeatsSinceClosed > 0 ? HEARTBEATS_OF_SILENCE : 0;
         heartbeatsForAnswer = !isReachable && heartbeatsLeft == 0 ? HEARTBEATS_OF_LATE_ANSWERS : 0;
     }
 
-    /** Notes that some packet of the peer came. */
+    /** Records that a packet from the peer arrived. */
     void heard() {
         isHeardSinceHeartbeat = true;
         heartbeatsLeft = 0;
         heartbeatsForAnswer = 0;
     }
 
-    /** Counts a heartbeat; returns true once, when the end of the process has become certain. */
+    /** Counts a heartbeat. Returns true, once, when the exit of the process is confirmed. */
     boolean countHeartbeat() {
         if (heartbeatsSinceClosed > 0) {
             boolean isOutlived = isHeardSinceHeartbeat && heartbeatsSinceClosed > HEARTBEATS_OF_LATE_PACKETS;

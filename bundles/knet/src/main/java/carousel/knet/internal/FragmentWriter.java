@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Cuts a message into packets that stand back to back in one direct buffer (knet-wire 2.5), sealed if need be. All have
- * the same length but for the last, so that a transport can send them with one segmented call.
+ * Fragments a message into consecutive packets in one direct buffer and encrypts them if configured (knet-wire 2.5).
+ * All packets except the last have the same length, so a transport can send them in one segmented call.
  */
 final class FragmentWriter {
     private static final int INITIAL_CAPACITY = 2048;
@@ -26,9 +26,9 @@ final class FragmentWriter {
     /**
      * Writes the packets of one message.
      *
-     * @param payload the message, compressed or not, between position and limit; left as it was
-     * @param dataMtuBytes longest piece of it per packet
-     * @return false when a packet could not be sealed; nothing may be sent then
+     * @param payload the message between position and limit, possibly compressed; it is not modified
+     * @param dataMtuBytes the maximum payload per packet
+     * @return false if encryption failed, in which case nothing may be sent
      */
     boolean write(
             ByteBuffer payload, int sequence, int compressModel, boolean broadcast, int channel, int dataMtuBytes) {
@@ -59,7 +59,7 @@ final class FragmentWriter {
         return isDone;
     }
 
-    /** The packets of the last message, between position and limit. */
+    /** Returns the packets of the last message, between position and limit. */
     ByteBuffer packets() {
         return packets;
     }
@@ -68,7 +68,7 @@ final class FragmentWriter {
         return packetCount;
     }
 
-    /** Length of each packet but perhaps the last. */
+    /** Returns the length of each packet. The last one may be shorter. */
     int packetSizeBytes() {
         return packetSizeBytes;
     }

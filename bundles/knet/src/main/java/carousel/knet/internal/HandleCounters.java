@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** Counters of a handle; of the loop only. */
+/** The counters of a handle. Use them on the event loop only. */
 final class HandleCounters {
     private static final DropReason[] REASONS = DropReason.values();
 
@@ -31,7 +31,7 @@ final class HandleCounters {
         dropped[index(reason)]++;
     }
 
-    @SuppressWarnings("EnumOrdinal") // neither stored nor sent
+    @SuppressWarnings("EnumOrdinal") // the ordinal is neither stored nor sent
     private static int index(DropReason reason) {
         return reason.ordinal();
     }

@@ -5,7 +5,9 @@ import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.transport.TransportLink;
 
-/** Pings links and takes down those that fall silent (knet-wire 4.1, 4.2), and wakes the path MTU search. */
+/**
+ * Periodically pings the links, marks unresponsive links as down (knet-wire 4.1, 4.2) and triggers path MTU discovery.
+ */
 final class Heartbeat {
     /** libknet's fixed tick: intervals are rounded up to it. */
     static final long TICK_NANOS = 200_000_000L;
@@ -37,7 +39,7 @@ final class Heartbeat {
         timer.cancel();
     }
 
-    /** Sends the first ping of a link, which does not wait for the tick. */
+    /** Sends a link's first ping immediately instead of at the next tick. */
     void begin(Link link) {
         long now = loop.nanoTime();
         if (link.isEnabled() && link.heartbeat.isPingDue(now)) {
@@ -47,7 +49,7 @@ final class Heartbeat {
     }
 
     private void tick() {
-        // first, so that a failing callback does not stop the heart
+        // Restart the timer first, so that an exception in a callback does not stop the heartbeat.
         timer.start(TICK_NANOS);
         boolean adjust = --ticksToAdjustment == 0;
         if (adjust) {

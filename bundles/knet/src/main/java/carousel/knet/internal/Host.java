@@ -5,12 +5,15 @@ import carousel.api.knet.LinkPolicy;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
-/** A peer: its links, those of them that carry data now, and what was received from it. */
+/** A peer node: its links, the links that currently carry data, and the receive state. */
 final class Host {
-    /** For so long behind the last data their copies may come, or a ping that they overtook: one heartbeat that has begun, one whole. */
+    /**
+     * After the last data packet, duplicates or a ping that it overtook can still arrive for this many heartbeats: the
+     * current one and one full heartbeat.
+     */
     private static final int HEARTBEATS_OF_COPIES = 2;
 
-    /** A ping that was sent up to so long before the newest one is late; any further back the peer's clock began anew. */
+    /** A ping up to this much older than the newest one was delayed. If it is older, the peer's clock has restarted. */
     private static final long LATE_PING_NANOS = 10_000_000_000L;
 
     final int id;
@@ -30,10 +33,10 @@ final class Host {
     private long newestPingNanos;
     private boolean isCarousel;
 
-    /** Of the process that it is now. */
+    /** Whether the peer's current process has sent data. */
     private boolean hasSentData;
 
-    /** Since its last data, as far as they matter. */
+    /** Heartbeats since the peer's last data packet, capped at HEARTBEATS_OF_COPIES. */
     private int quietHeartbeats;
 
     private int lastCompressModel;
@@ -53,7 +56,10 @@ final class Host {
         links[number] = link;
     }
 
-    /** The first link whose peer has this address: how data finds its link (knet-wire 3.1). */
+    /**
+     * Returns the first link with this peer address, or null. Data packets are matched to links this way (knet-wire
+     * 3.1).
+     */
     @Nullable
     Link linkFrom(InetAddress source) {
         for (Link link : links) {
@@ -68,12 +74,12 @@ final class Host {
         return activeCount > 0;
     }
 
-    /** Number of the links that the policy sends on. */
+    /** Returns the number of links that the link policy has selected for sending. */
     int activeCount() {
         return activeCount;
     }
 
-    /** The active link at an index below {@link #activeCount}, null beyond. */
+    /** Returns the active link at this index, or null if the index is not below {@link #activeCount}. */
     @Nullable
     Link active(int index) {
         return active[index];
@@ -88,7 +94,7 @@ final class Host {
         return false;
     }
 
-    /** Chooses the active links anew, in link order (knet-wire 2.7). */
+    /** Selects the active links according to the policy, in link order (knet-wire 2.7). */
     void chooseActive(LinkPolicy policy) {
         activeCount = 0;
         for (Link link : links) {
@@ -114,7 +120,10 @@ final class Host {
         active[activeCount - 1] = first;
     }
 
-    /** Notes that data came, be it a duplicate: the next untimed ping then does not wipe (knet-wire 3.7). */
+    /**
+     * Records that data arrived, even a duplicate. The next untimed ping then does not clear the duplicate window
+     * (knet-wire 3.7).
+     */
     void dataReceived() {
         hasSentData = true;
         quietHeartbeats = 0;
@@ -122,10 +131,10 @@ final class Host {
     }
 
     /**
-     * Follows the numbers in a ping, which tell of a restarted peer (knet-wire 3.7).
+     * Updates the duplicate window from a ping's sequence number, which reveals a restart of the peer (knet-wire 3.7).
      *
-     * @param sentNanos the peer's clock in the ping
-     * @param fromCarousel whether the ping bears Carousel's mark
+     * @param sentNanos the peer's timestamp in the ping
+     * @param fromCarousel whether the ping has Carousel's mark
      */
     void pingReceived(int sequence, boolean timed, long sentNanos, boolean fromCarousel) {
         isCarousel = fromCarousel;
@@ -135,8 +144,8 @@ final class Host {
         pinged = true;
         newestPingNanos = sentNanos;
         if (timed) {
-            // A process that ended before its next ping has told no other number than 0; libknet then drops the new
-            // one's data as duplicates.
+            // If the previous process exited before its next ping, all its pings carried the number 0. libknet misses
+            // such a restart and drops the new process's data as duplicates.
             boolean hasEndedEarly = fromCarousel && hasSentData && quietHeartbeats == HEARTBEATS_OF_COPIES;
             if (sequence == 0 && (lastTimedSequence != 0 || hasEndedEarly)) {
                 restarted();
@@ -156,8 +165,8 @@ final class Host {
     }
 
     /**
-     * Whether younger pings were read before, from another link. libknet 1.25 follows it all the same: a
-     * late 0 passes for a restart, wipes the window, and lets the copies that still come by active links through twice.
+     * Returns whether a newer ping has already arrived on another link. libknet 1.25 processes such a ping anyway. It
+     * then mistakes a late 0 for a restart, clears the window, and delivers duplicates from other active links.
      */
     private boolean isLate(long sentNanos) {
         long behindNanos = newestPingNanos - sentNanos;
@@ -168,25 +177,25 @@ final class Host {
         quietHeartbeats = Math.min(quietHeartbeats + 1, HEARTBEATS_OF_COPIES);
     }
 
-    /** Whether its pings bear Carousel's mark. */
+    /** Returns whether the peer's pings have Carousel's mark. */
     boolean isCarousel() {
         return isCarousel;
     }
 
-    /** Notes that a compressed message of this model was received whole. */
+    /** Records that a complete message compressed with this model was received. */
     void compressedReceived(int model) {
         lastCompressModel = model;
     }
 
     /**
-     * Whether a message compressed with this model does the peer no harm. A libknet that gets zstd while it is configured for
-     * another model or none dies (knet-wire 10.2): it has to show first that zstd is its own.
+     * Returns whether it is safe to send the peer a message compressed with this model. libknet crashes if it receives
+     * zstd while configured for another model or none (knet-wire 10.2), so a libknet peer must have sent zstd first.
      */
     boolean canReceive(int model) {
         return model != Compression.ZSTD || isCarousel || lastCompressModel == Compression.ZSTD;
     }
 
-    /** Forgets a peer that cannot be reached: what comes next may be of another life. */
+    /** Resets the state of an unreachable peer, because its next packets may come from a new process. */
     void forget() {
         wipe(0);
         pinged = false;
@@ -194,7 +203,7 @@ final class Host {
         lastCompressModel = Compression.NONE;
     }
 
-    /** Forgets what was received, so that nothing passes for a duplicate. */
+    /** Resets the receive state after a restart of the peer, so that new packets are not taken for duplicates. */
     private void restarted() {
         wipe(0);
         hasSentData = false;

@@ -3,7 +3,7 @@ package carousel.knet.internal;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The peers: found by id without hashing or boxing, walked in the order of their ids. */
+/** The peers. Lookup by id needs no hashing or boxing, and iteration is in id order. */
 final class HostTable {
     static final int MAX_HOST_ID = 65_535;
 
@@ -11,7 +11,7 @@ final class HostTable {
 
     private final @Nullable Host[] @Nullable [] pages = new @Nullable Host[PAGE_SIZE] @Nullable [];
 
-    /** Copied on change, so that a walk survives what its callbacks do. */
+    /** Copied on every change, so that callbacks can add or remove hosts during an iteration. */
     private Host[] all = new Host[0];
 
     @Nullable
@@ -20,7 +20,7 @@ final class HostTable {
         return page == null ? null : page[id & 0xff];
     }
 
-    /** Every host by id. The array is not to be changed and stays as it is. */
+    /** Returns a snapshot of all hosts in id order. The caller must not modify the array. */
     Host[] all() {
         return all;
     }

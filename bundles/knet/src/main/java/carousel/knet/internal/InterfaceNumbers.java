@@ -2,9 +2,12 @@ package carousel.knet.internal;
 
 import java.net.Inet6Address;
 
-/** The numbers of this machine's interfaces, by which the system tells link-local addresses apart. They are new when an interface comes back. */
+/**
+ * Looks up the index of a local network interface, which scopes link-local addresses. The index changes when an
+ * interface is recreated.
+ */
 @FunctionalInterface
 interface InterfaceNumbers {
-    /** The interface that a link-local address of this machine is on; 0 while it is not there. */
+    /** Returns the index of the interface with this link-local address, or 0 if there is no such interface. */
     int of(Inet6Address address);
 }

@@ -4,7 +4,7 @@ import carousel.api.loop.EventLoop;
 import java.net.InetSocketAddress;
 import org.slf4j.Logger;
 
-/** Logs dropped packets, at most one a second, with the number of those in between. */
+/** Logs at most one dropped packet per second, together with the number of suppressed lines. */
 final class LimitedLog {
     private static final long PERIOD_NANOS = 1_000_000_000L;
 
@@ -27,7 +27,9 @@ final class LimitedLog {
         }
     }
 
-    /** Logs a packet that the access list does not let in: from a machine too many, or one in another's place. */
+    /**
+     * Logs a packet that the access list rejected. It may come from an unconfigured machine or from a wrong address.
+     */
     void rejected(InetSocketAddress source) {
         if (takeLine()) {
             logger.warn(
@@ -39,7 +41,7 @@ final class LimitedLog {
         }
     }
 
-    /** True once a second, when a line may be written; counts the packet as not logged otherwise. */
+    /** Returns true at most once per second. Otherwise counts the line as suppressed. */
     private boolean takeLine() {
         long now = loop.nanoTime();
         if (hasLogged && now - loggedNanos < PERIOD_NANOS) {

@@ -15,15 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One link to one host: where it goes, what carries it, and whether it is up. {@link LinkHeartbeat} and {@link LinkMtu} hold the rest,
- * {@link LinkStates} takes it up and down.
+ * One link to one host: its addresses, its transport and whether it is up. {@link LinkHeartbeat} and {@link LinkMtu}
+ * hold its heartbeat and MTU state, and {@link LinkStates} brings it up and down.
  */
 final class Link {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
     private static final int IPV4_HEADER_BYTES = 20;
     private static final int IPV6_HEADER_BYTES = 40;
 
-    /** Overhead of UDP, assumed until the transport is there to tell. */
+    /** The overhead of UDP, assumed until a transport reports its own. */
     private static final int ASSUMED_TRANSPORT_OVERHEAD_BYTES = 8;
 
     final Host host;
@@ -36,7 +36,7 @@ final class Link {
     private final AccessList accessList;
     private LinkSettings settings;
 
-    /** Where the peer is; null for a dynamic link that has not heard it. */
+    /** The peer's address, or null for a dynamic link that is waiting for a packet from its peer. */
     private @Nullable InetSocketAddress remote;
 
     private boolean isSwitchedOn;
@@ -44,13 +44,15 @@ final class Link {
     private @Nullable TransportLink transportLink;
     private int transportOverheadBytes = ASSUMED_TRANSPORT_OVERHEAD_BYTES;
 
-    /** The transport knows that the peer is gone; the next heartbeat takes the link down (knet-wire 6.2). */
+    /**
+     * Set when the transport reports the peer as unreachable. The next heartbeat takes the link down (knet-wire 6.2).
+     */
     boolean reportedUnreachable;
 
     private boolean isConnected;
     private boolean wasEverUp;
 
-    /** Whether another process has come to its other end while it is down: then it was not the link that failed. */
+    /** Whether the peer restarted while the link was down. In that case the link itself did not fail. */
     private boolean isPeerNew;
 
     Link(Host host, LinkSettings settings, PathMtuDiscovery pathMtu, CryptoOverhead overhead) {
@@ -71,7 +73,7 @@ final class Link {
         return settings;
     }
 
-    /** Changes what can change while the link lives: priority, heartbeat, and what the interface is called. */
+    /** Applies the settings that can change at run time: priority, heartbeat timing and the interface name. */
     void update(LinkSettings changed) {
         settings = changed;
         if (endpoint != null) {
@@ -94,12 +96,14 @@ final class Link {
         return peer != null && peer.getAddress().equals(source);
     }
 
-    /** Sets the local address that carries the link, or is to carry it when a transport comes. */
+    /** Sets the local endpoint that carries the link, or will carry it once a transport is available. */
     void carriedBy(@Nullable SharedEndpoint newEndpoint) {
         endpoint = newEndpoint;
     }
 
-    /** Lets a dynamic link follow its peer to whatever address it speaks from; the port counts only once (knet-wire 4.5). */
+    /**
+     * Points a dynamic link at the source of a received packet. A change of only the port is ignored (knet-wire 4.5).
+     */
     void heardFrom(InetSocketAddress source) {
         SharedEndpoint carrier = endpoint;
         if (settings.isDynamic() && carrier != null && !isFrom(source.getAddress())) {
@@ -110,7 +114,7 @@ final class Link {
         }
     }
 
-    /** Lets a dynamic link that lost its peer wait until it is heard again. */
+    /** Clears a dynamic link's peer address, so that the link waits for the peer's next packet. */
     void forgetPeer() {
         SharedEndpoint carrier = endpoint;
         if (settings.isDynamic() && carrier != null) {
@@ -119,7 +123,7 @@ final class Link {
         }
     }
 
-    /** The way out, null while no transport carries the link or its peer's address is not known. */
+    /** Returns the transport's link, or null if there is no transport or the peer's address is unknown. */
     @Nullable
     TransportLink transportLink() {
         return transportLink;
@@ -147,7 +151,7 @@ final class Link {
         return isSwitchedOn;
     }
 
-    /** Sends packets that stand back to back; nothing happens while no transport carries the link. */
+    /** Sends consecutive packets from one buffer. Does nothing if the link has no transport or is switched off. */
     void send(ByteBuffer packets, int packetSizeBytes) {
         TransportLink out = transportLink;
         if (out == null || !isSwitchedOn) {
@@ -156,7 +160,7 @@ final class Link {
         try {
             out.send(packets, packetSizeBytes);
         } catch (RuntimeException e) {
-            // a transport on its way out must not keep the packets from the other links
+            // A transport that is being stopped must not prevent sending on the other links.
             if (!reportedUnreachable) {
                 LOG.warn("transport: {} failed to send", this, e);
             }
@@ -164,7 +168,7 @@ final class Link {
         }
     }
 
-    /** Whether packets can go this way, be the peer there or not. */
+    /** Returns whether the link can send packets, regardless of whether the peer responds. */
     boolean isEnabled() {
         return isSwitchedOn && transportLink != null;
     }
@@ -173,14 +177,15 @@ final class Link {
         return isConnected;
     }
 
-    /** Whether data may go this way (knet-wire 2.7). */
+    /** Returns whether the link may carry data (knet-wire 2.7). */
     boolean isUsable() {
         return isEnabled() && isConnected && mtu.isValid();
     }
 
     /**
-     * Whether it waits to be up for the first time. Then each pong is followed by the next ping, instead of one ping an interval: the
-     * pongs that are needed take a few round trips. A link that has failed before must prove itself over time.
+     * Returns whether the link is enabled but has never been up. Such a link sends the next ping after each pong
+     * instead of once per interval, so it comes up in a few round trips. A link that has failed before must respond
+     * over several intervals.
      */
     boolean isNew() {
         return isEnabled() && !wasEverUp;
@@ -202,7 +207,7 @@ final class Link {
         counters.wentUp(now);
     }
 
-    /** Returns whether it was up. */
+    /** Marks the link as down and returns whether it was up. */
     boolean wentDown(long now) {
         heartbeat.wentDown();
         reportedUnreachable = false;
@@ -214,7 +219,7 @@ final class Link {
         return was;
     }
 
-    /** Bytes of IP and transport header around each packet. */
+    /** Returns the length of the IP and transport headers of each packet. */
     int headersBytes() {
         return (isIpv6() ? IPV6_HEADER_BYTES : IPV4_HEADER_BYTES) + transportOverheadBytes;
     }
@@ -223,7 +228,7 @@ final class Link {
         return settings.local().getAddress() instanceof Inet6Address;
     }
 
-    /** Goes back to the data MTU that every network of this kind carries (knet-wire 5.2). */
+    /** Resets the data MTU to the minimum that every network of this IP version supports (knet-wire 5.2). */
     void resetMtu(CryptoOverhead overhead) {
         int onWireBytes = isIpv6() ? CryptoOverhead.IPV6_MINIMUM_BYTES : CryptoOverhead.IPV4_MINIMUM_BYTES;
         mtu.reset(overhead.dataMtu(onWireBytes - headersBytes()));
@@ -250,7 +255,7 @@ final class Link {
                 endpoint == null ? "" : endpoint.problem());
     }
 
-    /** Whether it is switched on, and a transport is there; a dynamic link need not know its peer for that. */
+    /** Returns whether the link is switched on and has a transport. A dynamic link need not know its peer yet. */
     private boolean isCarried() {
         SharedEndpoint carrier = endpoint;
         return isSwitchedOn && carrier != null && carrier.isOpen();
@@ -260,7 +265,7 @@ final class Link {
         return headersBytes() + Header.LONGEST_BYTES + overhead.saltBytes() + overhead.hashBytes();
     }
 
-    /** An address as an administrator writes it; empty for none. */
+    /** Formats an address as host:port, or returns an empty string for null. */
     static String text(@Nullable InetSocketAddress address) {
         if (address == null) {
             return "";

@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that is counted for one link (knet-wire 7.2); of the loop only. */
+/** The statistics of one link (knet-wire 7.2). Use them on the event loop only. */
 final class LinkCounters {
     final TrafficCounter data = new TrafficCounter();
     final TrafficCounter ping = new TrafficCounter();
@@ -33,14 +33,17 @@ final class LinkCounters {
         keep(downTimes, nowNanos);
     }
 
-    /** Notes the latency. The extremes follow the running mean, not the samples (knet-wire 4.3). */
+    /**
+     * Records the latency. The minimum and maximum are those of the running mean, not of single samples (knet-wire
+     * 4.3).
+     */
     void latency(long meanMicros) {
         latencyMinMicros = measured ? Math.min(latencyMinMicros, meanMicros) : meanMicros;
         latencyMaxMicros = Math.max(latencyMaxMicros, meanMicros);
         measured = true;
     }
 
-    /** Takes over what a transport's way to the peer has counted, because it ends. */
+    /** Adds the counts of a transport link that is being closed to the totals. */
     void closed(TransportLink transportLink) {
         lostPackets += transportLink.lostPackets();
         retriedPackets += transportLink.retriedPackets();
@@ -63,9 +66,10 @@ final class LinkCounters {
     }
 
     /**
-     * What was counted so far. The transport does not know what is in the packets: all that it lost or retried counts as data.
+     * Returns the current statistics. The transport cannot distinguish packet types, so all its lost and retried
+     * packets count as data.
      *
-     * @param transportLink the way in use, with what it counted, or null
+     * @param transportLink the current transport link, whose counts are included, or null
      */
     LinkStatistics snapshot(@Nullable TransportLink transportLink, long latencyMicros, int latencySamples) {
         long lost = lostPackets + (transportLink == null ? 0 : transportLink.lostPackets());

@@ -3,27 +3,30 @@ package carousel.knet.internal;
 import carousel.api.knet.LinkSettings;
 
 /**
- * The pings and pongs of one link: when the next ping is due, how fast the peer answers, and after how much silence the link is down
- * (knet-wire 4.2, 4.3). {@link Heartbeat} and {@link Receiver} act on it.
+ * The heartbeat state of one link: when the next ping is due, the latency, and the timeout after which the link is down
+ * (knet-wire 4.2, 4.3). {@link Heartbeat} and {@link Receiver} use it.
  */
 final class LinkHeartbeat {
-    /** A link that comes up gets ten times its timeout at first, one time less each second. */
+    /** The initial timeout multiplier of a link that comes up. It decreases by one each second, down to 1. */
     private static final int INITIAL_BACKOFF = 10;
 
     private static final long INITIAL_TIMEOUT_MICROS = 2_000_000L * INITIAL_BACKOFF;
     private static final long NANOS_PER_MICRO = 1000;
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** A new link that hears its peer's ping pings it too; two that hear each other must not go on without end. */
+    /**
+     * The minimum time between early pings. A new link answers a ping with its own ping, so two new links would
+     * otherwise ping each other endlessly.
+     */
     private static final long PAUSE_OF_NEW_LINK_NANOS = NANOS_PER_MILLI;
 
     /** Effect of a pong on a link. */
     enum Pong {
-        /** The link is up already, or the pong proves nothing. */
+        /** The link is already up, or the pong does not count. */
         NOTHING_NEW,
         /** The pong was counted, and more are needed. */
         COUNTED,
-        /** The link has proved itself and is to go up. */
+        /** Enough pongs have arrived to bring the link up. */
         ENOUGH
     }
 
@@ -48,14 +51,17 @@ final class LinkHeartbeat {
         applySettings();
     }
 
-    /** Changes interval and timeout. Pings may come less often from now on: with the patience of before the link would go down. */
+    /**
+     * Applies a new interval and timeout. A longer timeout takes effect immediately, because the link would otherwise
+     * go down when pings become less frequent.
+     */
     void update(LinkSettings changed) {
         settings = changed;
         applySettings();
         adjustedTimeoutMicros = Math.max(adjustedTimeoutMicros, timeoutMicros());
     }
 
-    /** A shorter adjusted timeout follows at the next adjustment. */
+    /** Converts the configured times. A shorter timeout takes effect at the next adjustment. */
     private void applySettings() {
         pingIntervalNanos = settings.pingIntervalMillis() * NANOS_PER_MILLI;
         pingTimeoutMicros = settings.pingTimeoutMillis() * 1000;
@@ -65,18 +71,21 @@ final class LinkHeartbeat {
         return pingTimeoutMicros * backoff + 2 * latencyMicros;
     }
 
-    /** Begins on a way to the peer that has just opened. */
+    /** Resets the state for a newly opened transport link. */
     void opened() {
         adjustedTimeoutMicros = INITIAL_TIMEOUT_MICROS;
         isPinged = false;
     }
 
-    /** Loses patience with a link that went up: pongs that came slowly have seen an adjustment by now, those of a new link may not. */
+    /**
+     * Lowers the timeout when the link comes up. A new link can come up before the first periodic adjustment, and would
+     * otherwise keep the initial timeout.
+     */
     void wentUp() {
         adjustedTimeoutMicros = Math.min(adjustedTimeoutMicros, timeoutMicros());
     }
 
-    /** Begins to count pongs anew, and to be patient. */
+    /** Resets the pong count and the timeout multiplier. */
     void wentDown() {
         pongCount = 0;
         isPonged = false;
@@ -87,7 +96,7 @@ final class LinkHeartbeat {
         return !isPinged || now - lastPingNanos >= pingIntervalNanos;
     }
 
-    /** Whether a new link may ping again, long before the interval is over. */
+    /** Returns whether a new link may send another ping before the regular interval has passed. */
     boolean isEarlyPingDue(long now) {
         return !isPinged || now - lastPingNanos >= PAUSE_OF_NEW_LINK_NANOS;
     }
@@ -101,12 +110,12 @@ final class LinkHeartbeat {
         lastPingNanos = now;
     }
 
-    /** Whether pongs came and stopped coming. */
+    /** Returns whether pongs were arriving and have now stopped for longer than the timeout. */
     boolean isSilent(long now) {
         return isPonged && now - lastPongNanos >= adjustedTimeoutMicros * NANOS_PER_MICRO;
     }
 
-    /** Has, once a second, less patience with a link that proves itself. */
+    /** Lowers the timeout multiplier and recalculates the timeout. Called once per second. */
     void adjustTimeout() {
         backoff = Math.max(1, backoff - 1);
         adjustedTimeoutMicros = timeoutMicros();
@@ -116,7 +125,7 @@ final class LinkHeartbeat {
         return adjustedTimeoutMicros * NANOS_PER_MICRO;
     }
 
-    /** Running mean of the time from a ping to its pong. */
+    /** Returns the running mean of the time from a ping to its pong. */
     long latencyMicros() {
         return latencyMicros;
     }
@@ -125,20 +134,20 @@ final class LinkHeartbeat {
         return latencySamples;
     }
 
-    /** Time of the last pong, 0 when none came since the link was last down. */
+    /** Returns the time of the last pong, or 0 if none has arrived since the link last went down. */
     long lastPongNanos() {
         return isPonged ? lastPongNanos : 0;
     }
 
-    /** Whether at least one pong was counted since the link was last down. */
+    /** Returns whether a pong has been counted since the link last went down. */
     boolean hasPong() {
         return pongCount > 0;
     }
 
     /**
-     * Counts a pong.
+     * Counts a pong and updates the latency.
      *
-     * @param sentNanos the time its ping was sent, any number if the pong is forged
+     * @param sentNanos the send time of the ping, as echoed by the pong; arbitrary if the pong is forged
      */
     Pong pongReceived(long now, long sentNanos, boolean isLinkUp) {
         isPonged = true;

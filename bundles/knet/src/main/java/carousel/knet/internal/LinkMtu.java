@@ -1,37 +1,37 @@
 package carousel.knet.internal;
 
-/** How much data fits into a packet of one link (knet-wire 5.2). {@link PathMtuDiscovery} searches, this class keeps what was found. */
+/** The data MTU of one link (knet-wire 5.2). {@link PathMtuDiscovery} determines it. */
 final class LinkMtu {
     private int dataMtuBytes;
     private boolean isKnown;
     private boolean isValid = true;
 
-    /** Goes back to the value of a link that was never probed. */
+    /** Resets the MTU to that of a link that has never been probed. */
     void reset(int minimumBytes) {
         dataMtuBytes = minimumBytes;
         isKnown = false;
         isValid = true;
     }
 
-    /** Sets what was found or configured; too little makes the link useless for data. */
+    /** Sets the discovered or configured MTU. Below the safe minimum, the link cannot carry data. */
     void found(int foundBytes, CryptoOverhead overhead) {
         dataMtuBytes = foundBytes;
         isKnown = true;
         isValid = foundBytes >= overhead.safeMinimumDataMtu();
     }
 
-    /** Lets no data go this way, because the search failed. */
+    /** Marks the link as unusable for data because discovery failed. */
     void notFound() {
         isKnown = false;
         isValid = false;
     }
 
-    /** Lets the safe minimum count until the path is probed again, because it may have changed. */
+    /** Falls back to the safe minimum until the next discovery, because the path may have changed. */
     void distrust() {
         isKnown = false;
     }
 
-    /** Whether data fits at all. */
+    /** Returns whether the MTU is large enough to carry data. */
     boolean isValid() {
         return isValid;
     }
@@ -40,12 +40,12 @@ final class LinkMtu {
         return isKnown;
     }
 
-    /** The value found last, be it trusted or not. */
+    /** Returns the most recent value, even if it is no longer trusted. */
     int dataMtuBytes() {
         return dataMtuBytes;
     }
 
-    /** The value that counts now: the link's own once it is known, else what every path carries. */
+    /** Returns the link's own MTU if it is known, and otherwise the safe minimum. */
     int effectiveDataMtuBytes(CryptoOverhead overhead) {
         return isKnown ? dataMtuBytes : overhead.safeMinimumDataMtu();
     }

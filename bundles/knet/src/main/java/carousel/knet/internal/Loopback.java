@@ -10,8 +10,9 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * The link of the node to itself: copies of own messages, delivered in a later turn of the loop so that sending never
- * calls back. It touches no network and is not compressed, cut or sealed (knet-wire 2.1, 6.4).
+ * The link from this node to itself. It copies each message and delivers it in a later event loop iteration, so that
+ * sending never re-enters the listener. Messages bypass the network, compression, fragmentation and encryption
+ * (knet-wire 2.1, 6.4).
  */
 final class Loopback {
     private static final int DATA_MTU_BYTES = 65_535;
@@ -81,7 +82,7 @@ final class Loopback {
 
     private void drain() {
         scheduled = false;
-        // what the listener sends now waits for the next turn
+        // Messages that the listener sends during this loop are delivered in the next event loop iteration.
         for (int left = queue.size(); left > 0 && !closed; left--) {
             ByteBuffer copy = queue.removeFirst();
             boolean delivered = false;

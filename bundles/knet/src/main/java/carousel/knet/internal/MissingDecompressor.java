@@ -6,10 +6,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that this node cannot read what the others send, because the provider of the cluster's compression model is gone. Such a node
- * hears joins, which are short and not compressed, and none of the rest: it would keep all others from having a ring. So it takes its links
- * down, like a node without crypto, and the others go on without it; they come back with the provider. A provider that is replaced is
- * away for less than is waited for.
+ * Detects that this node cannot decompress its peers' messages because the provider of the cluster's compression model
+ * is missing.
+ *
+ * <p>Such a node still receives joins, which are short and uncompressed, but nothing else. It would prevent all other
+ * nodes from keeping a ring. So it takes its links down until the provider returns, as a node without crypto does. A
+ * grace period keeps the links up while a provider is being replaced.
  */
 final class MissingDecompressor {
     private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
@@ -24,7 +26,7 @@ final class MissingDecompressor {
         this.loop = loop;
     }
 
-    /** Notes that a message came which nobody here can read. */
+    /** Records that a message could not be decompressed because there is no provider. */
     void missed() {
         if (!isMissing) {
             isMissing = true;
@@ -32,7 +34,7 @@ final class MissingDecompressor {
         }
     }
 
-    /** Notes that a provider is there again, or that the model is another one now. */
+    /** Records that a provider is available again or that the model has changed. */
     void found() {
         if (isReported) {
             LOG.info("compress: What others send can be read again, links are used again");
@@ -41,12 +43,12 @@ final class MissingDecompressor {
         isReported = false;
     }
 
-    /** Whether it is missing for so long that links have to be down. */
+    /** Returns whether the grace period has expired, so that the links must be down. */
     boolean isOverdue() {
         return isMissing && loop.nanoTime() - sinceNanos >= GRACE_NANOS;
     }
 
-    /** Logs that links go down, once. */
+    /** Logs once that the links are going down. */
     void report(String model) {
         if (!isReported) {
             LOG.error(

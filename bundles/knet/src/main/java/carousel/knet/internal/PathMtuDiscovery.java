@@ -7,37 +7,38 @@ import carousel.knet.internal.wire.Ping;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the longest packet that passes one link (knet-wire 5.3): from the top, then by halves between the longest that
- * passed and the shortest that did not, with the transport's report of a known limit as a short cut.
+ * Finds the largest packet that passes one link (knet-wire 5.3). It tries the maximum size first and then does a binary
+ * search. If the transport reports a limit, that size is tried next.
  *
- * <p>libknet waits for each probe as long as for a heartbeat, with crypto much longer, so that a path that swallows long packets
- * costs it minutes. Here a probe is given up soon, and only the result is asked for again with all patience: if the first size
- * that got no answer passes after all, the peer is slow, and the search begins anew with patience.
+ * <p>libknet waits a full heartbeat timeout for each probe, and much longer with crypto, so it needs minutes on a path
+ * that silently drops large packets. This class uses a short timeout, and confirms only the final result with the full
+ * ("patient") timeout. If the smallest unanswered size then passes, the peer is merely slow, and the search restarts
+ * with the full timeout for every probe.
  */
 final class PathMtuDiscovery {
     private enum State {
-        /** No search is under way. */
+        /** No search is running. */
         IDLE,
-        /** A probe is out; the timer runs until its reply is late. */
+        /** A probe has been sent, and the timer limits the wait for its reply. */
         PROBING,
-        /** The shortest size that got no answer is out once more. */
+        /** The smallest unanswered size has been sent again with the full timeout. */
         CONFIRMING,
-        /** The probe was too long for the transport; the timer calls for the next one, in a turn of its own. */
+        /** The probe was too long for the transport. The timer sends the next one in a later event loop iteration. */
         TOO_LONG
     }
 
-    /** Two searches by halves, and some. */
+    /** Enough for two binary searches, with a margin. */
     private static final int MAX_ATTEMPTS = 50;
 
     private static final int LONGEST_ON_WIRE_BYTES = 65_535;
 
-    /** A peer that answers heartbeats answers a probe within this and a few round trips. */
+    /** The short timeout. A peer that answers pings answers a probe within this time plus a few round trips. */
     private static final long QUICK_WAIT_NANOS = 100_000_000L;
 
     private static final int QUICK_ROUND_TRIPS = 4;
     private static final long NANOS_PER_MICRO = 1000;
 
-    /** Opening a long probe takes the peer a while. */
+    /** Timeout multiplier with crypto, because the peer needs time to decrypt a long probe. */
     private static final int SEALED_PATIENCE = 2;
 
     private final EventLoop loop;
@@ -59,7 +60,7 @@ final class PathMtuDiscovery {
     private int reportedMtuBytes;
     private boolean isPatient;
 
-    /** Whether the transport said, or patience proved, that {@link #badBytes} does not pass. */
+    /** Whether {@link #badBytes} is known not to pass, from a transport error or after the full timeout. */
     private boolean isBadCertain;
 
     PathMtuDiscovery(
@@ -76,18 +77,18 @@ final class PathMtuDiscovery {
         this.timer = loop.newTimer(this::timerFired);
     }
 
-    /** Asks for a search at the next tick, whenever the last one was. */
+    /** Requests a search at the next tick, regardless of the interval. */
     void force() {
         forced = true;
     }
 
-    /** Ends a search under way without a result. */
+    /** Cancels a running search without a result. */
     void abort() {
         state = State.IDLE;
         timer.cancel();
     }
 
-    /** Begins a search when one is due. */
+    /** Starts a search if one is due. */
     void tick(Link owner, long now) {
         if (state != State.IDLE || settings.isMtuManual() || !owner.isConnected() || !owner.heartbeat.isPinged()) {
             return;
@@ -109,7 +110,7 @@ final class PathMtuDiscovery {
         probe(owner, State.PROBING);
     }
 
-    /** Takes a reply, and goes on with the search; one to an older, shorter probe says nothing new and is ignored. */
+    /** Handles a reply and continues the search. Ignores replies to earlier, shorter probes. */
     void replied(int repliedBytes) {
         Link owner = link;
         if (owner == null || (state != State.PROBING && state != State.CONFIRMING) || repliedBytes < onWireBytes) {
@@ -139,11 +140,12 @@ final class PathMtuDiscovery {
     }
 
     /**
-     * Notes that a packet of this link was too long for the transport, or for some router. Then a longer probe is too long as well.
+     * Handles a report that a packet on this link was too long for the transport or a router. If the current probe is
+     * at least as long, it has failed too.
      *
-     * @param packetSizeBytes without IP and transport headers
-     * @param pathMtuBytes what is known to pass, 0 when unknown
-     * @return whether it was the probe
+     * @param packetSizeBytes the packet's length without IP and transport headers
+     * @param pathMtuBytes the reported path MTU, or 0 if unknown
+     * @return whether the packet was the current probe
      */
     boolean packetTooLong(int packetSizeBytes, int pathMtuBytes) {
         Link owner = link;
@@ -169,7 +171,7 @@ final class PathMtuDiscovery {
             return;
         }
         if (state == State.TOO_LONG) {
-            // a limit below what passed already is not to be believed
+            // Ignore a reported limit that is below a size that has already passed.
             boolean isReported = reportedMtuBytes > goodBytes && reportedMtuBytes < onWireBytes;
             badBytes = isReported ? reportedMtuBytes + 1 : onWireBytes;
             onWireBytes = isReported ? reportedMtuBytes : (goodBytes + badBytes) / 2;

@@ -5,7 +5,7 @@ import carousel.api.crypto.CryptoProvider;
 import carousel.api.transport.TransportProvider;
 import java.util.List;
 
-/** The providers that are there at one moment, the best of each kind first. */
+/** A snapshot of the available providers. Each list is ordered by ranking, highest first. */
 record ProviderSet(
         List<TransportProvider> transports, List<CompressionProvider> compressions, List<CryptoProvider> cryptos) {
     static final ProviderSet NONE = new ProviderSet(List.of(), List.of(), List.of());

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** Services of one kind in OSGi's order: highest ranking first, the oldest first among equals. For any thread. */
+/** Services of one type in OSGi order: highest ranking first, then oldest first. Thread-safe. */
 final class RankedProviders<T> {
     private static final String RANKING = "service.ranking";
     private static final String ID = "service.id";
@@ -22,7 +22,7 @@ final class RankedProviders<T> {
                 Comparator.comparingInt((Entry<T> entry) -> -entry.ranking()).thenComparingLong(Entry::id));
     }
 
-    @SuppressWarnings("ReferenceEquality") // a service is itself, whatever its equals says
+    @SuppressWarnings("ReferenceEquality") // services are compared by identity, not by equals
     synchronized void remove(T provider) {
         entries.removeIf(entry -> entry.provider() == provider);
     }

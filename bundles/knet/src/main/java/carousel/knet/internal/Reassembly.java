@@ -4,12 +4,15 @@ import carousel.api.knet.DropReason;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The fragmented messages of one host that are not complete (knet-wire 3.5). Expiry needs no timer: newer packets push. */
+/**
+ * The incomplete fragmented messages of one host (knet-wire 3.5). Messages expire when newer packets arrive, so no
+ * timer is needed.
+ */
 final class Reassembly {
-    /** Most messages in work; one more takes the place of the one that waited longest for a fragment. */
+    /** Maximum number of incomplete messages. A further one evicts the one that has waited longest for a fragment. */
     static final int MAX_BUFFERS = 32;
 
-    /** A message dies when the host's newest packet is further ahead than this. */
+    /** A message expires when the host's newest sequence number is more than this ahead of it. */
     private static final int MAX_AGE = 32;
 
     private static final int NUMBER_MASK = 0xffff;
@@ -25,7 +28,7 @@ final class Reassembly {
         this.counters = counters;
     }
 
-    /** Drops what is too old; to be called before each look into the duplicate window. */
+    /** Drops expired messages. Call it before each lookup in the duplicate window. */
     void expire(int reference) {
         for (int i = count - 1; i >= 0; i--) {
             ReassemblyBuffer buffer = at(i);
@@ -35,7 +38,7 @@ final class Reassembly {
         }
     }
 
-    /** The message that the fragment belongs to, or null when none is in work. */
+    /** Returns the incomplete message with this sequence number, or null. */
     @Nullable
     ReassemblyBuffer find(int sequence) {
         for (int i = 0; i < count; i++) {
@@ -47,7 +50,7 @@ final class Reassembly {
         return null;
     }
 
-    /** Begins a message. */
+    /** Starts the reassembly of a message. */
     ReassemblyBuffer begin(int sequence, int fragmentCount) {
         if (count == MAX_BUFFERS) {
             int oldest = 0;
@@ -67,12 +70,12 @@ final class Reassembly {
         return buffer;
     }
 
-    /** The number of the fragment that comes now, which tells the oldest message. */
+    /** Returns the next fragment arrival number. These numbers determine which message is evicted. */
     long nextArrival() {
         return ++arrivals;
     }
 
-    /** Takes a complete message out; its buffer goes back to the pool after delivery. */
+    /** Removes a complete message. The caller returns its buffer to the pool after delivery. */
     void remove(ReassemblyBuffer buffer) {
         for (int i = 0; i < count; i++) {
             if (buffers[i] == buffer) {
@@ -82,7 +85,7 @@ final class Reassembly {
         }
     }
 
-    /** Drops everything. */
+    /** Drops all incomplete messages. */
     void clear() {
         while (count > 0) {
             giveUp(count - 1);

@@ -5,7 +5,7 @@ import carousel.knet.internal.wire.Data;
 import carousel.knet.internal.wire.Verdict;
 import java.nio.ByteBuffer;
 
-/** One fragmented message on its way to completeness. Its memory grows with the message and is used again. */
+/** Reassembles one fragmented message. The buffer grows as needed and is reused. */
 final class ReassemblyBuffer {
     private static final int GRANULARITY_BYTES = 4096;
 
@@ -34,7 +34,7 @@ final class ReassemblyBuffer {
         return sequence;
     }
 
-    /** When the newest fragment came, in fragments counted by the owner. */
+    /** Returns the arrival number of the most recent fragment. */
     long lastArrival() {
         return lastArrival;
     }
@@ -43,7 +43,7 @@ final class ReassemblyBuffer {
         return bytes.capacity();
     }
 
-    /** Whether this fragment came already. */
+    /** Returns whether this fragment has already been received. */
     boolean has(int fragmentNumber) {
         return (received[fragmentNumber >> 6] & 1L << (fragmentNumber & 63)) != 0;
     }
@@ -52,15 +52,16 @@ final class ReassemblyBuffer {
         return receivedCount == fragmentCount;
     }
 
-    /** The whole message, of a complete buffer. */
+    /** Returns the whole message. The buffer must be complete. */
     ByteBuffer message() {
         return bytes.clear().limit((fragmentCount - 1) * fragmentBytes + lastFragmentBytes);
     }
 
     /**
-     * Takes a fragment that did not come before.
+     * Adds a fragment that has not been received before.
      *
-     * @return whether it fits to those before it; libknet 1.25 checks none of this (knet-wire 10.9)
+     * @return {@code ACCEPTED}, or why the fragment is inconsistent with the earlier ones; libknet 1.25 does not check
+     *     this (knet-wire 10.9)
      */
     Verdict add(ByteBuffer packet, int at, int length, long arrival) {
         int number = Data.fragmentNumber(packet, at);
@@ -84,7 +85,8 @@ final class ReassemblyBuffer {
             reserve(Math.min(Knet.MAX_MESSAGE_BYTES, fragmentCount * size));
             reserve((fragmentCount - 1) * size + lastFragmentBytes);
             if (lastFragmentBytes != 0) {
-                // the last fragment came first and was parked at the start until the others' size is known
+                // The last fragment arrived first and was stored at offset 0. Move it, now that the size of the other
+                // fragments is known.
                 System.arraycopy(bytes.array(), 0, bytes.array(), (fragmentCount - 1) * size, lastFragmentBytes);
             }
         }

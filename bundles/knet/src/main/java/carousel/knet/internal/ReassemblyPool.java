@@ -2,7 +2,7 @@ package carousel.knet.internal;
 
 import java.util.ArrayDeque;
 
-/** Idle reassembly buffers of a handle, shared by its hosts: quiet hosts hold none. */
+/** The free reassembly buffers of a handle. All hosts share them, so an idle host holds none. */
 final class ReassemblyPool {
     private static final int MAX_IDLE = 32;
 

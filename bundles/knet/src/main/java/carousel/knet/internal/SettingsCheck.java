@@ -6,7 +6,7 @@ import carousel.api.knet.KnetSettings;
 import carousel.api.knet.LinkSettings;
 import java.net.InetSocketAddress;
 
-/** Refuses settings out of range, by name (knet-wire 7.1). */
+/** Rejects settings that are out of range, naming the setting in the error (knet-wire 7.1). */
 final class SettingsCheck {
     private static final long MIN_PMTUD_INTERVAL_MILLIS = 1000;
     private static final long MAX_PMTUD_INTERVAL_MILLIS = 86_400_000;

@@ -11,8 +11,9 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Looks at the interfaces as they are now. An interface counts as there when it has an address of IPv6. Linux tells all in one file; the
- * JDK asks for each interface several times, which takes long where there are hundreds.
+ * Looks up interfaces in the operating system, without caching. Only interfaces with an IPv6 address are found. Linux
+ * lists them all in one file, whereas the JDK makes several calls per interface, which is slow with hundreds of
+ * interfaces.
  */
 final class SystemInterfaceNumbers implements InterfaceNumbers {
     private static final Path ADDRESSES = Path.of("/proc/net/if_inet6");
@@ -27,9 +28,10 @@ final class SystemInterfaceNumbers implements InterfaceNumbers {
     }
 
     /**
-     * Finds an address's interface.
+     * Returns the index of an address's interface, or 0 if there is none.
      *
-     * @param lines address, number, length of the prefix, scope, flags and interface of each address, the numbers hexadecimal
+     * @param lines the lines of /proc/net/if_inet6: address, interface index, prefix length, scope, flags and interface
+     *     name, with numbers in hexadecimal
      */
     static int of(Inet6Address address, List<String> lines) {
         String wanted = AddressText.interfaceOf(address);
@@ -57,7 +59,7 @@ final class SystemInterfaceNumbers implements InterfaceNumbers {
         }
     }
 
-    /** An interface that is given by its number; 0 for a name. */
+    /** Parses a numeric interface index. Returns 0 for an interface name. */
     private static int number(String text) {
         try {
             return Math.max(0, Integer.parseInt(text));

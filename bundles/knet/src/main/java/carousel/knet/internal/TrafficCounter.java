@@ -2,7 +2,7 @@ package carousel.knet.internal;
 
 import carousel.api.knet.TrafficStatistics;
 
-/** Packets of one kind on one link; of the loop only. */
+/** Counts one type of packet on one link. Use it on the event loop only. */
 final class TrafficCounter {
     private long txPackets;
     private long txBytes;
@@ -27,10 +27,10 @@ final class TrafficCounter {
     }
 
     /**
-     * What was counted so far.
+     * Returns the current statistics.
      *
-     * @param txErrors packets that the transport gave up
-     * @param txRetries packets that the transport offered again
+     * @param txErrors packets that the transport failed to send
+     * @param txRetries packets that the transport retried
      */
     TrafficStatistics snapshot(long txErrors, long txRetries) {
         return new TrafficStatistics(txPackets, txBytes, txErrors, txRetries, rxPackets, rxBytes);

@@ -7,8 +7,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends messages: compresses, numbers, cuts to the data MTU, seals each packet once for all destinations and hands the
- * same bytes to the links that each host's policy chooses (knet-wire 2.1).
+ * Sends messages (knet-wire 2.1). It compresses a message, assigns a sequence number, fragments it to the data MTU and
+ * encrypts each packet once for all destinations. The same bytes then go to the links that the policy selects for each
+ * host.
  */
 final class Transmitter {
     private final EventLoop loop;
@@ -48,7 +49,7 @@ final class Transmitter {
     void broadcast(ByteBuffer message, int channel) {
         Host[] all = hosts.all();
         if (!linkStates.isAnyReachable()) {
-            // not even a number is used up (knet-wire 2.1)
+            // No sequence number is consumed in this case (knet-wire 2.1).
             if (all.length > 0) {
                 counters.drop(DropReason.NO_ROUTE);
             }

@@ -1,19 +1,21 @@
 /**
- * The link manager: wire formats, links and their heartbeat, path MTU, fragments, duplicates, compression and crypto.
+ * The link manager: wire formats, links and their heartbeat, path MTU discovery, fragmentation, duplicate suppression,
+ * compression and crypto.
  *
- * <p>{@code KnetComponent} opens a {@code KnetHandle} per node, which puts the parts together:
+ * <p>{@code KnetComponent} opens one {@code KnetHandle} per node, which connects these parts:
  *
  * <ul>
- *   <li>sending: {@code Transmitter} (compress by {@code Compression}, number by {@code SequenceNumbers}), {@code
- *       FragmentWriter} (cut, seal by {@code CryptoSlots}), then the active links of each {@code Host};
- *   <li>receiving: {@code SharedEndpoint} (one per local address), {@code Receiver} (open, check, dispatch), {@code
- *       DuplicateWindow}, {@code Reassembly}, {@code Compression};
- *   <li>links: {@code Heartbeat} (ticks), {@code LinkStates} (up, down and what follows), {@code PathMtuDiscovery}, {@code
- *       ControlSender} (pings, pongs, probes, replies);
- *   <li>layouts: the package {@code wire}; lengths: {@code CryptoOverhead}.
+ * <li>Sending: {@code Transmitter} uses {@code Compression} and {@code SequenceNumbers}. {@code FragmentWriter}
+ *     fragments the message and encrypts it with {@code CryptoSlots}. The packets go to the active links of each {@code
+ *     Host}.
+ * <li>Receiving: packets pass through {@code SharedEndpoint} (one per local address), {@code Receiver} (decrypts,
+ *     validates and dispatches), {@code DuplicateWindow}, {@code Reassembly} and {@code Compression}.
+ * <li>Links: {@code Heartbeat} runs the periodic checks, {@code LinkStates} handles links going up and down, {@code
+ *     PathMtuDiscovery} finds the MTU, and {@code ControlSender} sends pings, pongs, probes and replies.
+ * <li>Formats: the package {@code wire} has the packet layouts, and {@code CryptoOverhead} calculates lengths.
  * </ul>
  *
- * <p>Section numbers after "knet-wire" are those of the wire protocol reference in {@code docs/protocol}.
+ * <p>A number after "knet-wire" is a section of {@code docs/protocol/knet-wire.md}.
  */
 @NullMarked
 package carousel.knet.internal;

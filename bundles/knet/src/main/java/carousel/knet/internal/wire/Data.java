@@ -14,9 +14,9 @@ public final class Data {
     public static final int SEQUENCE_OFFSET = 6;
     /** Offset of the compression model. */
     public static final int COMPRESS_OFFSET = 8;
-    /** Offset of a pad. */
+    /** Offset of a padding byte. */
     public static final int PAD_OFFSET = 9;
-    /** Offset of the mark for messages to everybody. */
+    /** Offset of the broadcast flag. */
     public static final int BROADCAST_OFFSET = 10;
     /** Offset of the number of fragments. */
     public static final int FRAGMENT_COUNT_OFFSET = 11;
@@ -27,12 +27,12 @@ public final class Data {
     /** Bytes of the header; the user data follow. */
     public static final int HEADER_BYTES = 14;
 
-    /** Most fragments of a message: libknet from 1.35 on drops those of more (knet-wire 3.5). */
+    /** Maximum number of fragments per message. libknet 1.35 and later drop messages with more (knet-wire 3.5). */
     public static final int MAX_FRAGMENTS = 254;
 
     private Data() {}
 
-    /** Tests everything behind the common header. */
+    /** Validates the fields after the common header. */
     public static Verdict validate(ByteBuffer buffer, int at, int length) {
         if (Header.type(buffer, at) != Header.TYPE_DATA) {
             return Verdict.BAD_TYPE;
@@ -53,7 +53,7 @@ public final class Data {
     /**
      * Writes the whole header.
      *
-     * @param fragmentNumber 0 for a whole message, else 1 to the count
+     * @param fragmentNumber 0 for an unfragmented message, otherwise 1 to {@code fragmentCount}
      */
     public static void put(
             ByteBuffer buffer,
@@ -75,37 +75,37 @@ public final class Data {
         buffer.put(at + CHANNEL_OFFSET, (byte) channel);
     }
 
-    /** Number of the message, from 1 on and round again. */
+    /** Returns the message's sequence number, which starts at 1 and wraps around. */
     public static int sequence(ByteBuffer buffer, int at) {
         return Header.unsignedShort(buffer, at + SEQUENCE_OFFSET);
     }
 
-    /** Model with which the message is compressed, 0 for none. */
+    /** Returns the compression model, or 0 if the message is not compressed. */
     public static int compressModel(ByteBuffer buffer, int at) {
         return Header.unsignedByte(buffer, at + COMPRESS_OFFSET);
     }
 
-    /** Whether the message went to everybody. */
+    /** Returns whether the message was sent to all hosts. */
     public static boolean isBroadcast(ByteBuffer buffer, int at) {
         return Header.unsignedByte(buffer, at + BROADCAST_OFFSET) != 0;
     }
 
-    /** Packets of the message; 0 stands for 1 (knet-wire 3.5). */
+    /** Returns the number of fragments in the message. 0 means the same as 1 (knet-wire 3.5). */
     public static int fragmentCount(ByteBuffer buffer, int at) {
         return Header.unsignedByte(buffer, at + FRAGMENT_COUNT_OFFSET);
     }
 
-    /** Place of this packet in the message, from 1 on. */
+    /** Returns this fragment's position in the message, starting at 1. */
     public static int fragmentNumber(ByteBuffer buffer, int at) {
         return Header.unsignedByte(buffer, at + FRAGMENT_NUMBER_OFFSET);
     }
 
-    /** Whether other packets belong to the message. */
+    /** Returns whether the packet is one of several fragments. */
     public static boolean isFragment(ByteBuffer buffer, int at) {
         return fragmentCount(buffer, at) > 1;
     }
 
-    /** The channel; signed, as libknet declares it. */
+    /** Returns the channel. It is signed, as in libknet. */
     public static int channel(ByteBuffer buffer, int at) {
         return buffer.get(at + CHANNEL_OFFSET);
     }

@@ -9,21 +9,21 @@ import java.nio.ByteBuffer;
  * 0 version | 1 type | 2 node (2) | 4 pad1, the highest version in newer libknet | 5 pad2
  * </pre>
  *
- * <p>Packets about a link, which are all but data, go on with its number.
+ * <p>In all packets except data packets, the link number follows the header.
  */
 public final class Header {
-    /** The only version there is. */
+    /** The only protocol version. */
     public static final int VERSION = 1;
 
     /** User data. */
     public static final int TYPE_DATA = 0x00;
     /** A heartbeat. */
     public static final int TYPE_PING = 0x81;
-    /** The answer to a heartbeat. */
+    /** The response to a heartbeat. */
     public static final int TYPE_PONG = 0x82;
     /** A probe of the path MTU. */
     public static final int TYPE_PMTUD = 0x83;
-    /** The answer to a probe. */
+    /** The response to a probe. */
     public static final int TYPE_PMTUD_REPLY = 0x84;
 
     /** Offset of the version. */
@@ -39,7 +39,7 @@ public final class Header {
     /** Offset of the link number, in packets that carry one. */
     public static final int LINK_OFFSET = 6;
 
-    /** The longest header, which all MTU arithmetic subtracts whatever the real one is (knet-wire 1.7). */
+    /** Length of the longest header. MTU calculations subtract it for every packet type (knet-wire 1.7). */
     public static final int LONGEST_BYTES = 26;
 
     private static final int LINK_TYPE_BIT = 0x80;
@@ -47,7 +47,7 @@ public final class Header {
 
     private Header() {}
 
-    /** Tests the common header only. */
+    /** Validates only the common header. */
     public static Verdict validate(ByteBuffer buffer, int at, int length) {
         if (length < SHORTEST_PACKET_BYTES) {
             return Verdict.TOO_SHORT;
@@ -64,33 +64,33 @@ public final class Header {
         buffer.put(at + PAD2_OFFSET, (byte) 0);
     }
 
-    /** Turns a request into its answer: only type and node change (knet-wire 1.4, 1.5). */
+    /** Turns a request into its response in place. Only the type and the node change (knet-wire 1.4, 1.5). */
     public static void answer(ByteBuffer buffer, int at, int type, int node) {
         buffer.put(at + TYPE_OFFSET, (byte) type);
         buffer.putShort(at + NODE_OFFSET, (short) node);
     }
 
-    /** Version of the protocol. */
+    /** Returns the protocol version. */
     public static int version(ByteBuffer buffer, int at) {
         return unsignedByte(buffer, at + VERSION_OFFSET);
     }
 
-    /** One of the types above, if the packet is well formed. */
+    /** Returns the type, which is one of the {@code TYPE_} constants if the packet is well formed. */
     public static int type(ByteBuffer buffer, int at) {
         return unsignedByte(buffer, at + TYPE_OFFSET);
     }
 
-    /** The sender. */
+    /** Returns the sender's node id. */
     public static int node(ByteBuffer buffer, int at) {
         return unsignedShort(buffer, at + NODE_OFFSET);
     }
 
-    /** Whether the packet is about a link, and names it. */
+    /** Returns whether the packet is a control packet, which carries a link number. */
     public static boolean hasLinkNumber(ByteBuffer buffer, int at) {
         return (type(buffer, at) & LINK_TYPE_BIT) != 0;
     }
 
-    /** The link that the packet names. */
+    /** Returns the link number of a control packet. */
     public static int linkNumber(ByteBuffer buffer, int at) {
         return unsignedByte(buffer, at + LINK_OFFSET);
     }

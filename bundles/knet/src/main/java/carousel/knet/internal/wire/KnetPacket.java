@@ -2,11 +2,11 @@ package carousel.knet.internal.wire;
 
 import java.nio.ByteBuffer;
 
-/** Any packet of knet. */
+/** Validates and describes knet packets of any type. */
 public final class KnetPacket {
     private KnetPacket() {}
 
-    /** All acceptance tests: common header, then what the type needs. */
+    /** Validates the common header and then the fields of the packet's type. */
     public static Verdict validate(ByteBuffer buffer, int at, int length) {
         Verdict verdict = Header.validate(buffer, at, length);
         if (verdict != Verdict.ACCEPTED) {
@@ -20,7 +20,7 @@ public final class KnetPacket {
         };
     }
 
-    /** Says what is in a packet, or what is wrong with it. */
+    /** Describes a packet, or the reason why it is invalid. */
     public static String describe(ByteBuffer buffer, int at, int length) {
         Verdict verdict = validate(buffer, at, length);
         if (verdict != Verdict.ACCEPTED) {

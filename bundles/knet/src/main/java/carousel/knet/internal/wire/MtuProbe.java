@@ -12,20 +12,20 @@ import java.nio.ByteBuffer;
 public final class MtuProbe {
     /** Offset of the size. */
     public static final int SIZE_OFFSET = 7;
-    /** Bytes of a reply, and of what a probe has in front of its zeros. */
+    /** Length of a reply, and of a probe without its zero padding. */
     public static final int HEADER_BYTES = 9;
 
     private MtuProbe() {}
 
-    /** Tests everything behind the common header. */
+    /** Validates the packet's length. */
     public static Verdict validate(int length) {
         return length < HEADER_BYTES ? Verdict.TRUNCATED_PROBE : Verdict.ACCEPTED;
     }
 
     /**
-     * Writes the header of a probe; the zeros are the caller's.
+     * Writes the header of a probe. The caller provides the zero padding.
      *
-     * @param onWireBytes the size under test, IP header included
+     * @param onWireBytes the size under test, including the IP header
      */
     public static void put(ByteBuffer buffer, int at, int node, int linkNumber, int onWireBytes) {
         Header.put(buffer, at, Header.TYPE_PMTUD, node);
@@ -33,7 +33,7 @@ public final class MtuProbe {
         buffer.putShort(at + SIZE_OFFSET, Short.reverseBytes((short) onWireBytes));
     }
 
-    /** The size under test as {@link #put} wrote it. */
+    /** Returns the size under test, as written by {@link #put}. */
     public static int onWireBytes(ByteBuffer buffer, int at) {
         return Short.reverseBytes(buffer.getShort(at + SIZE_OFFSET)) & 0xffff;
     }

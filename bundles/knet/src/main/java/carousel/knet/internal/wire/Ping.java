@@ -9,9 +9,9 @@ import java.nio.ByteBuffer;
  * 6 link | 7 time (16) | 23 seq (2) | 25 timed
  * </pre>
  *
- * <p>The time is opaque to everybody but the pinging node; here it is what libknet writes on a little endian machine:
- * seconds and nanoseconds of a monotonic clock, eight bytes each. Nanoseconds leave the upper four bytes free, in which
- * Carousel nodes know each other.
+ * <p>The protocol treats the time as opaque to all but the sender of the ping. Carousel writes it as libknet does on a
+ * little-endian machine: the seconds and nanoseconds of a monotonic clock, eight bytes each. The upper four bytes of
+ * the nanoseconds are unused, and Carousel puts a mark there by which its nodes recognise each other.
  */
 public final class Ping {
     /** Offset of the seconds. */
@@ -22,7 +22,7 @@ public final class Ping {
     public static final int MARK_OFFSET = TIME_NANOS_OFFSET + Integer.BYTES;
     /** Offset of the sequence number. */
     public static final int SEQUENCE_OFFSET = 23;
-    /** Offset of the mark for heartbeats. */
+    /** Offset of the flag that marks a timed ping (a heartbeat). */
     public static final int TIMED_OFFSET = 25;
     /** Bytes of the packet. */
     public static final int LENGTH = 26;
@@ -32,7 +32,7 @@ public final class Ping {
 
     private Ping() {}
 
-    /** Tests everything behind the common header. */
+    /** Validates the packet's length. */
     public static Verdict validate(int length) {
         return length == LENGTH ? Verdict.ACCEPTED : Verdict.BAD_PING_LENGTH;
     }
@@ -48,37 +48,37 @@ public final class Ping {
         buffer.put(at + TIMED_OFFSET, (byte) (timed ? 1 : 0));
     }
 
-    /** Marks the ping as one of a Carousel node. */
+    /** Marks the ping as sent by a Carousel node. */
     public static void putCarouselMark(ByteBuffer buffer, int at) {
         buffer.putInt(at + MARK_OFFSET, CAROUSEL_MARK);
     }
 
-    /** Whether a Carousel node sent the ping. */
+    /** Returns whether a Carousel node sent the ping. */
     public static boolean isFromCarousel(ByteBuffer buffer, int at) {
         return buffer.getInt(at + MARK_OFFSET) == CAROUSEL_MARK;
     }
 
-    /** Seconds of the pinging node's clock. */
+    /** Returns the seconds of the sender's timestamp. */
     public static long seconds(ByteBuffer buffer, int at) {
         return Long.reverseBytes(buffer.getLong(at + TIME_OFFSET));
     }
 
-    /** Nanoseconds beyond the seconds. */
+    /** Returns the nanoseconds of the sender's timestamp. */
     public static long nanos(ByteBuffer buffer, int at) {
         return Integer.toUnsignedLong(Integer.reverseBytes(buffer.getInt(at + TIME_NANOS_OFFSET)));
     }
 
-    /** The time that {@link #put} wrote; any number at all if somebody else did. */
+    /** Returns the time that {@link #put} wrote. The value is arbitrary if another implementation wrote the field. */
     public static long nanoTime(ByteBuffer buffer, int at) {
         return seconds(buffer, at) * NANOS_PER_SECOND + nanos(buffer, at);
     }
 
-    /** Number of the sender's last message (knet-wire 2.4). */
+    /** Returns the sequence number of the sender's last message (knet-wire 2.4). */
     public static int sequence(ByteBuffer buffer, int at) {
         return Header.unsignedShort(buffer, at + SEQUENCE_OFFSET);
     }
 
-    /** Whether it is a heartbeat, not a ping that data sending forced (knet-wire 2.4). */
+    /** Returns true for a heartbeat, and false for a ping that was forced by sending data (knet-wire 2.4). */
     public static boolean isTimed(ByteBuffer buffer, int at) {
         return Header.unsignedByte(buffer, at + TIMED_OFFSET) != 0;
     }

@@ -1,6 +1,6 @@
 package carousel.knet.internal.wire;
 
-/** Result of the acceptance tests of a packet (knet-wire 1 and 3.5). */
+/** The result of validating a packet (knet-wire 1 and 3.5). */
 public enum Verdict {
     /** Well formed. */
     ACCEPTED("accepted"),
@@ -8,23 +8,26 @@ public enum Verdict {
     TOO_SHORT("shorter than 7 bytes"),
     /** Another version of the protocol. */
     BAD_VERSION("version is not 1"),
-    /** A type that does not exist. */
+    /** An unknown packet type. */
     BAD_TYPE("unknown type"),
-    /** Data without data: libknet hands it to its error callback, and corosync then stops reading (knet-wire 10.7). */
+    /**
+     * A data packet with no payload. libknet passes it to its error callback, and Corosync then stops reading
+     * (knet-wire 10.7).
+     */
     NO_DATA("no user data"),
-    /** A message of more fragments than libknet from 1.35 on takes. */
+    /** A message with more fragments than libknet 1.35 and later accept. */
     TOO_MANY_FRAGMENTS("more than 254 fragments"),
-    /** A fragment that is not one of its message. */
+    /** A fragment number that is out of range. */
     BAD_FRAGMENT_NUMBER("fragment number outside 1 to the fragment count"),
-    /** A ping or pong of another length. */
+    /** A ping or pong with the wrong length. */
     BAD_PING_LENGTH("a ping or pong without exactly 26 bytes"),
-    /** A path MTU probe or reply without its size. */
+    /** A path MTU probe or reply that is too short to contain the size field. */
     TRUNCATED_PROBE("a path MTU packet shorter than 9 bytes"),
-    /** A fragment that counts others than the one before it. */
+    /** A fragment whose fragment count differs from that of earlier fragments. */
     OTHER_FRAGMENT_COUNT("fragments disagree about their count"),
-    /** A fragment that is longer or shorter than the others, and not the last. */
+    /** A fragment, other than the last, whose size differs from that of earlier fragments. */
     OTHER_FRAGMENT_SIZE("fragments differ in size"),
-    /** A fragment with which the message gets too long. */
+    /** A fragment that makes the message exceed the maximum length. */
     TOO_LONG("fragments exceed the longest message");
 
     private final String text;
@@ -33,7 +36,7 @@ public enum Verdict {
         this.text = text;
     }
 
-    /** Says what is wrong, in a few words; a constant, so that bad packets cost no memory. */
+    /** Returns a short description of the problem. It is a constant, so bad packets cause no allocation. */
     public String text() {
         return text;
     }

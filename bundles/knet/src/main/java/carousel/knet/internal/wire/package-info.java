@@ -1,4 +1,7 @@
-/** The packets of knet as flyweights over a big-endian buffer: offsets, acceptance tests, descriptions (knet-wire 1). */
+/**
+ * Reads, writes, validates and describes knet packets directly in a big-endian buffer, without allocating objects for
+ * them (knet-wire 1).
+ */
 @NullMarked
 package carousel.knet.internal.wire;
 
