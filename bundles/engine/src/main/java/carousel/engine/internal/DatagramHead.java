@@ -13,11 +13,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The first bytes of a datagram that was sent or received (totem-wire 2 to 8). Can be filled again, so that a token allocates nothing. */
+/**
+ * The first bytes of a sent or received datagram (totem-wire 2 to 8). Instances are reused, so that recording a token
+ * allocates nothing.
+ */
 final class DatagramHead {
-    /** Holds a join message that names 32 nodes twice. */
+    /** Fits a join message with 32 nodes in each of its two lists. */
     private static final int MAX_BYTES = 289;
-    /** Behind them is what applications sent. */
+    /** Length of the mcast header. The application data after it is not recorded. */
     private static final int MCAST_BYTES = 45;
 
     private static final int HEADER_BYTES = 13;
@@ -44,7 +47,7 @@ final class DatagramHead {
     private boolean sent;
     private int peerNodeId;
 
-    /** Null for what has no part in a change of membership. */
+    /** Returns the datagram's kind, or null if it is irrelevant to membership changes. */
     static @Nullable Kind kindOf(ByteBuffer datagram) {
         if (datagram.remaining() < HEADER_BYTES) {
             return null;
@@ -68,7 +71,7 @@ final class DatagramHead {
         datagram.get(datagram.position(), bytes, 0, length);
     }
 
-    /** @param zero when the loop's clock showed 0 */
+    /** @param zero the wall-clock time at which the event loop's clock was 0 */
     RingDatagram describe(Instant zero) {
         return new RingDatagram(
                 ChronoUnit.MICROS.between(Instant.EPOCH, zero.plusNanos(nanos)), sent, peerNodeId, kind, text());

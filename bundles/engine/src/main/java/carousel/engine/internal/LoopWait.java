@@ -7,13 +7,16 @@ import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Waits for what the loop does, unless the caller is the loop itself. */
+/** Waits for tasks on the event loop without deadlocking when the caller is the loop itself. */
 final class LoopWait {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
     private LoopWait() {}
 
-    /** Waits for something that was handed over; what is told {@code otherwise} has the reason behind it. */
+    /**
+     * Waits for a task that was submitted to the loop. If the loop has stopped or hangs, logs {@code otherwise}
+     * followed by the reason.
+     */
     static void await(EventLoop loop, CountDownLatch done, String otherwise) {
         if (loop.inEventLoop()) {
             return;
@@ -27,7 +30,7 @@ final class LoopWait {
         }
     }
 
-    /** Runs a part of the start on the loop and brings its exception back. */
+    /** Runs a startup step on the loop and waits for it. A failure of the task is thrown to the caller. */
     static void run(EventLoop loop, Runnable task) {
         if (loop.inEventLoop()) {
             task.run();

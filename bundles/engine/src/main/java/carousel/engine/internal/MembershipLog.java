@@ -8,16 +8,18 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells, in the words of Corosync's quorum service, who is in the ring and who came and went (logging 8). */
+/**
+ * Logs the ring's members and the nodes that joined and left, in the wording of Corosync's quorum service (logging 8).
+ */
 final class MembershipLog {
     private static final Logger LOG = LoggerFactory.getLogger("QUORUM");
 
     private List<Integer> members = List.of();
 
     /**
-     * A ring was formed.
+     * Logs a newly formed ring.
      *
-     * @param transitional members that came from this node's last ring together with it
+     * @param transitional the members that moved with this node from its previous ring
      */
     void formed(List<Integer> newMembers, List<Integer> transitional) {
         lines(newMembers, transitional).forEach(line -> LOG.info(Priority.NOTICE, line));

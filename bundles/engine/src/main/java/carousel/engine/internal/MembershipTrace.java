@@ -9,27 +9,27 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** Keeps the datagrams by which rings were formed, with a few before and after each time. For the node's loop. */
+/** Records the datagrams that formed each ring, plus a few before and after. Use it on the node's event loop only. */
 final class MembershipTrace {
     static final int BEFORE = 6;
     static final int AFTER = 8;
     static final int MAX_KEPT = 2048;
 
     private final EventLoop loop;
-    /** Written over while the ring stands. */
+    /** The latest datagrams. Their entries are reused while the membership is stable. */
     private final Deque<DatagramHead> recent = new ArrayDeque<>();
-    /** Never written to again, so that other threads may read them. */
+    /** The retained datagrams. Their entries are never modified again, so other threads may read them. */
     private final Deque<DatagramHead> kept = new ArrayDeque<>();
 
     private int stillToKeep;
 
     /**
-     * What was kept at one moment.
+     * A snapshot of the retained datagrams.
      *
-     * @param zero when the loop's clock showed 0
+     * @param zero the wall-clock time at which the event loop's clock was 0
      */
     record Snapshot(List<DatagramHead> heads, Instant zero) {
-        /** Takes milliseconds: not for the loop. */
+        /** Formats the datagrams. This takes milliseconds, so do not call it on the event loop. */
         List<RingDatagram> describe() {
             return heads.stream().map(head -> head.describe(zero)).toList();
         }
@@ -39,7 +39,7 @@ final class MembershipTrace {
         this.loop = loop;
     }
 
-    /** @param targetNodeId 0 for all */
+    /** @param targetNodeId the target node, or 0 for all nodes */
     void sent(int targetNodeId, ByteBuffer datagram) {
         note(true, targetNodeId, datagram);
     }

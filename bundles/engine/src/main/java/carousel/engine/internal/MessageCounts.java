@@ -5,15 +5,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Executive messages of one service by function number. */
+/** Counts one service's sent and received executive messages by function number. */
 final class MessageCounts {
     private final long[] sent;
     private final long[] received;
 
     /**
-     * Counts nothing yet.
+     * Creates the counters.
      *
-     * @param functions messages of numbers beyond are not counted
+     * @param functions the number of functions; messages with a higher function number are not counted
      */
     MessageCounts(int functions) {
         sent = new long[functions];

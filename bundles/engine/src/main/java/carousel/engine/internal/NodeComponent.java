@@ -31,10 +31,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the node started when everything it is made of is there, and stopped when a part leaves. The framework properties
- * {@code carousel.conf}, {@code carousel.node} and {@code carousel.state} say which node it is.
+ * Starts the node when all its required services are available, and stops it when one of them goes away. The framework
+ * properties {@code carousel.conf}, {@code carousel.node} and {@code carousel.state} identify the node.
  *
- * <p>Services come and go while the node runs. The {@link Node} service is registered while it does.
+ * <p>Cluster services can be added and removed at run time. The {@link Node} service is registered while the node runs.
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
@@ -51,7 +51,6 @@ public final class NodeComponent implements Node {
     private final BundleContext bundle;
     private final NodeLife life;
 
-    /** Called by DS. */
     @Activate
     public NodeComponent(
             BundleContext bundle,
@@ -74,7 +73,7 @@ public final class NodeComponent implements Node {
                 new ProcessEnd(exit));
     }
 
-    /** Called by DS when the services that are there are bound: the first ring knows them. */
+    /** Starts the node. The available services are already bound at this point, so the first ring includes them. */
     @Activate
     void activate() {
         String file = bundle.getProperty("carousel.conf");
@@ -85,7 +84,7 @@ public final class NodeComponent implements Node {
         life.start(Path.of(file));
     }
 
-    /** Called by DS: the node leaves the ring in order. */
+    /** Leaves the ring cleanly. */
     @Deactivate
     void deactivate() {
         life.leave();
@@ -111,7 +110,7 @@ public final class NodeComponent implements Node {
         life.directLinks = factory;
     }
 
-    /** A node that runs goes on with its links. */
+    /** Forgets the factory. A running node keeps the links that it already has. */
     void unbindDirectLinks(DirectLinksFactory factory) {
         if (factory.equals(life.directLinks)) {
             life.directLinks = null;

@@ -9,7 +9,7 @@ import carousel.api.totem.Totem;
 import java.util.List;
 import java.util.Map;
 
-/** What the parts of a node count. */
+/** Exposes the statistics of a node's components. */
 record NodeCounters(Knet knet, Totem totem, ServiceTable services, SchedulingWatch schedulingWatch)
         implements NodeStatistics {
     @Override

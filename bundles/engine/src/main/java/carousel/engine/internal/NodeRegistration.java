@@ -8,7 +8,10 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 
-/** The node as a service, from its start until it stops or fails, which may come first. May be used from any thread. */
+/**
+ * Keeps the {@link Node} service registered from the node's start until it stops or fails. The node may stop before the
+ * registration is complete. Thread-safe.
+ */
 final class NodeRegistration {
     private final BundleContext bundle;
     private final Node node;
@@ -22,7 +25,7 @@ final class NodeRegistration {
     /**
      * Registers the node.
      *
-     * @param running false when the node has stopped in the meantime; {@link #end} comes behind that
+     * @param running returns false if the node has stopped in the meantime; it must do so before {@link #end} is called
      */
     void begin(BooleanSupplier running) {
         ServiceRegistration<Node> made = bundle.registerService(Node.class, node, null);
@@ -35,7 +38,7 @@ final class NodeRegistration {
         made.unregister();
     }
 
-    /** Everybody may know that the start is over. Those who hear of it do so in this call. */
+    /** Publishes the service property that marks startup as complete. Service listeners run within this call. */
     void tellReady() {
         ServiceRegistration<Node> registered;
         synchronized (this) {
@@ -45,7 +48,7 @@ final class NodeRegistration {
             try {
                 registered.setProperties(FrameworkUtil.asDictionary(Map.of(Node.READY, true)));
             } catch (IllegalStateException e) {
-                // it has stopped at this very moment
+                // the node has just stopped and unregistered the service
             }
         }
     }

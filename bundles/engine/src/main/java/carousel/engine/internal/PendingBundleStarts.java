@@ -10,16 +10,16 @@ import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
 
 /**
- * The bundles that a framework starts behind the engine. Hot deployment is the last of them, and installs what is in the deploy folder
- * before the framework goes on.
+ * Waits for the bundles that the framework starts after the engine. The last of them is hot deployment, which installs
+ * the contents of the deploy directory before the framework continues.
  */
 final class PendingBundleStarts {
     private PendingBundleStarts() {}
 
     /**
-     * Runs a task, on a thread of the framework, when all of them have had their start.
+     * Runs a task on a framework thread once the framework has tried to start all pending bundles.
      *
-     * @return false when there are none to wait for: the task is not run then
+     * @return false if no bundles are pending, in which case the task is not run
      */
     static boolean await(BundleContext context, Runnable task) {
         FrameworkListener listener = new FrameworkListener() {
@@ -31,7 +31,7 @@ final class PendingBundleStarts {
                 }
             }
         };
-        // first of all: the level may be reached while bundles are looked at, and then there is nothing to wait for
+        // Add the listener first, because the start level may be reached while the bundles are being checked.
         context.addFrameworkListener(listener);
         if (arePending(context)) {
             return true;
@@ -47,7 +47,7 @@ final class PendingBundleStarts {
         return Arrays.stream(context.getBundles()).anyMatch(other -> startLevel(other) > reached);
     }
 
-    /** That of a bundle which is just being uninstalled is none. */
+    /** Returns the bundle's start level, or 0 if the bundle is being uninstalled. */
     private static int startLevel(Bundle bundle) {
         BundleStartLevel level = bundle.adapt(BundleStartLevel.class);
         return level == null ? 0 : level.getStartLevel();

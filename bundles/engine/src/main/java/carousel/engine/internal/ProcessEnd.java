@@ -8,40 +8,40 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends the process, with a daemon's last words. */
+/** Exits the process. After a failure it first logs Corosync's exit message. */
 final class ProcessEnd {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
     private final @Nullable IntConsumer exit;
 
     /**
-     * The end of this process.
+     * Creates an instance.
      *
-     * @param exit ends it; null where nobody does
+     * @param exit exits the process with the given status; null if the node must not exit the process
      */
     ProcessEnd(@Nullable IntConsumer exit) {
         this.exit = exit;
     }
 
-    /** In order; the node still runs. */
+    /** Requests a clean shutdown while the node is still running. */
     void shutDown() {
         if (exit != null) {
             exit.accept(0);
         }
     }
 
-    /** There is no node; a daemon names the place in its source. */
+    /** Exits because the node cannot run. Like Corosync, logs the source location of the caller. */
     void end(int status) {
         end(
                 status,
                 StackWalker.getInstance()
-                        .walk(frames -> frames.skip(2) // this one, and the life of the node
+                        .walk(frames -> frames.skip(2) // this method and NodeLife
                                 .findFirst()
                                 .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
                                 .orElse("an unknown place")));
     }
 
-    /** The configuration is refused. */
+    /** Logs the problems of a rejected configuration and exits. */
     void end(ConfigurationException refusal) {
         refusal.problems().forEach(ProcessEnd::log);
         end(refusal.exitStatus(), place(refusal.problems().get(0)));
@@ -55,7 +55,7 @@ final class ProcessEnd {
         }
     }
 
-    /** Where the configuration is wrong, as far as it has a place. */
+    /** Returns the problem's file and, if known, its line. */
     private static String place(ConfigurationProblem problem) {
         return problem.line() > 0 ? problem.file() + ":" + problem.line() : problem.file();
     }

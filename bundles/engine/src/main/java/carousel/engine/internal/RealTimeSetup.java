@@ -10,7 +10,10 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the system, in Corosync's order and with its words, for what keeps the token from waiting (corosync.conf(5), system). */
+/**
+ * Applies the scheduling and memory settings that keep token handling from being delayed. The order and the log
+ * messages are Corosync's (corosync.conf(5), section system).
+ */
 final class RealTimeSetup {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final int MOST_URGENT_NICE = -20;
@@ -30,7 +33,7 @@ final class RealTimeSetup {
         this.processors = processors;
     }
 
-    /** Does it on the loop: that is the thread which handles the token. */
+    /** Applies the settings on the event loop, because that thread handles the token. */
     void apply(SystemConfiguration settings) {
         loop.execute(() -> {
             if (settings.moveToRootCgroup() == MoveToRootCgroup.YES) {
@@ -47,8 +50,8 @@ final class RealTimeSetup {
             return;
         }
         if (processors == 1) {
-            // The loop spins while a compiler replaces the code that it calls.
-            // In real time it would keep that compiler from the only processor, and the token with it.
+            // The loop spins while a JIT compiler thread replaces the code that it calls. With real-time priority it
+            // would starve that thread on the only CPU, and so stall the token.
             LOG.info("With one processor the node runs at priority {}, not with SCHED_RR", MOST_URGENT_NICE);
             setNice(MOST_URGENT_NICE);
             return;

@@ -27,15 +27,16 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /**
- * The reader of corosync.conf as the node knows it: there as soon as one is, and still there when that one leaves. A running node needs
- * none but for a reload, which is refused while there is none; so the reader may be replaced, and the node does not notice.
+ * A stable proxy for the corosync.conf reader. It is registered when the first reader appears and stays registered when
+ * that reader goes away, so the reader bundle can be replaced without restarting the node. A running node only needs a
+ * reader for a reload, which fails while there is none.
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = {},
         immediate = true)
 public final class ReplaceableConfigurationReader implements ConfigurationReader {
-    /** The property by which the node finds this one. */
+    /** The service property that identifies this proxy. */
     static final String LASTING = "carousel.lasting";
 
     private final BundleContext context;
@@ -45,7 +46,6 @@ public final class ReplaceableConfigurationReader implements ConfigurationReader
 
     private @Nullable ServiceRegistration<ConfigurationReader> registration;
 
-    /** Called by DS. */
     @Activate
     public ReplaceableConfigurationReader(BundleContext context) {
         this.context = context;
@@ -79,7 +79,6 @@ public final class ReplaceableConfigurationReader implements ConfigurationReader
         }
     }
 
-    /** Called by DS. */
     @Deactivate
     void deactivate() {
         ServiceRegistration<ConfigurationReader> made;

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices when the loop did not run for so long that the ring may take the node for dead, for instance because the machine was
- * suspended or too busy; as Corosync's main loop does (logging 8).
+ * Warns when the event loop has not run for so long that the ring may consider the node failed, for example because the
+ * machine was suspended or overloaded. Corosync's main loop does the same (logging 8).
  */
 final class SchedulingWatch {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
@@ -33,7 +33,7 @@ final class SchedulingWatch {
         timer = loop.newTimer(this::look);
     }
 
-    /** The token's time has changed; the look that was set by the old one may be later than the new threshold. */
+    /** Sets the token timeout and restarts the timer, because the old interval may be longer than the new threshold. */
     void setTokenMillis(long millis) {
         boolean isOther = tokenMillis != millis;
         tokenMillis = millis;
@@ -42,7 +42,7 @@ final class SchedulingWatch {
         }
     }
 
-    /** The newest first. */
+    /** Returns the recorded misses, newest first. */
     List<SchedulingMiss> misses() {
         return List.copyOf(misses);
     }
@@ -78,7 +78,7 @@ final class SchedulingWatch {
         misses.addFirst(new SchedulingMiss(nowEpochMillis, (float) elapsedNanos / NANOS_PER_MILLISECOND));
     }
 
-    /** What to say of a time without a turn, or null when it was short enough. */
+    /** Returns the warning for a pause of this length, or null if the pause is within the threshold. */
     @Nullable
     String warning(long elapsedNanos, long nowEpochMillis) {
         double elapsedMillis = (double) elapsedNanos / NANOS_PER_MILLISECOND;

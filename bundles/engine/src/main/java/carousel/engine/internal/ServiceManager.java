@@ -10,11 +10,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells systemd how the node stands (sd_notify(3)): whoever started the process and wants to know left the address of a socket in
- * its environment. As a Corosync daemon does, the node is ready whenever a synchronisation of its services is complete.
+ * Reports the node's state to systemd (sd_notify(3)) if the environment names a notification socket. Like Corosync, the
+ * node reports that it is ready after every completed service synchronisation.
  */
 final class ServiceManager {
-    /** The variable of the environment with the address. */
+    /** The environment variable that holds the socket's address. */
     static final String ADDRESS_VARIABLE = "NOTIFY_SOCKET";
 
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
@@ -23,8 +23,8 @@ final class ServiceManager {
     private final Supplier<@Nullable LocalDatagrams> datagrams;
 
     /**
-     * @param address where it listens; null or empty when nobody does
-     * @param datagrams what can send there, or null while there is nothing that can
+     * @param address the notification socket; null or empty if there is none
+     * @param datagrams supplies the service that sends to the socket, or null while that service is unavailable
      */
     ServiceManager(@Nullable String address, Supplier<@Nullable LocalDatagrams> datagrams) {
         this.address = address;
@@ -39,7 +39,7 @@ final class ServiceManager {
         say("STOPPING=1");
     }
 
-    /** Does not block. What cannot be said is told to the log: somebody may wait for it. */
+    /** Sends a state without blocking. Logs a failure, because the service manager may be waiting for the state. */
     private void say(String state) {
         if (address == null || address.isEmpty()) {
             return;

@@ -16,7 +16,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells the log how ring, links and services stand, when an operator asks for it by a signal. */
+/** Logs the state of the ring, links and services when an operator requests it with a signal. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = Runnable.class,
@@ -28,13 +28,12 @@ public final class StateDump implements Runnable {
 
     private final Node node;
 
-    /** Called by DS. */
     @Activate
     public StateDump(@Reference Node node) {
         this.node = node;
     }
 
-    /** Waits for the loop, so not to be called there. */
+    /** Logs the state. This waits for the event loop, so do not call it on the loop. */
     @Override
     public void run() {
         try {

@@ -52,7 +52,7 @@ final class SyncMessages {
         return message;
     }
 
-    /** Whether the message is long enough for what it says it is. */
+    /** Returns whether the message has a known id and is long enough for it. */
     static boolean isWellFormed(ByteBuffer message) {
         if (message.remaining() < BARRIER_LENGTH) {
             return false;
@@ -77,7 +77,9 @@ final class SyncMessages {
         return new RingId(message.getInt(at + REPRESENTATIVE_OFFSET), message.getLong(at + SEQUENCE_OFFSET));
     }
 
-    /** The announced service ids, whatever they are: every member counts the same barriers (S-8). */
+    /**
+     * Returns all announced service ids, including unknown ones, so that every member counts the same barriers (S-8).
+     */
     static SortedSet<Integer> services(ByteBuffer message) {
         SortedSet<Integer> services = new TreeSet<>();
         int entries = message.getInt(message.position() + ENTRIES_OFFSET);

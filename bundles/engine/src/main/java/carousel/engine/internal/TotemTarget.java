@@ -3,13 +3,14 @@ package carousel.engine.internal;
 import java.nio.ByteBuffer;
 
 /**
- * The destination filter that Corosync gives to knet, its receiving half: a totem message names its target (knet-wire 8.2).
+ * The receiving half of the destination filter that Corosync installs in knet. It reads the target from the Totem
+ * header (knet-wire 8.2).
  *
  * <pre>
  * 0 magic 0xC070 (2) | 2 version | 3 type | 4 encapsulated | 5 nodeid (4) | 9 target nodeid (4)
  * </pre>
  *
- * All in the sender's byte order, which the magic tells.
+ * <p>All fields are in the sender's byte order, which the magic number reveals.
  */
 final class TotemTarget {
     private static final int TARGET_OFFSET = 9;
@@ -19,7 +20,7 @@ final class TotemTarget {
 
     private TotemTarget() {}
 
-    /** Whether the message is for all, for this node, or too short to say. */
+    /** Returns whether the message is for all nodes, is for this node, or is too short to have a target. */
     static boolean isFor(int nodeId, ByteBuffer message) {
         int start = message.position();
         if (message.remaining() < HEADER_BYTES) {

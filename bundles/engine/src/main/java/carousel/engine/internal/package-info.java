@@ -1,4 +1,7 @@
-/** The node: builds ring and links from a configuration, dispatches messages to services, runs the synchronisation. */
+/**
+ * The node: builds the ring and links from a configuration, dispatches messages to services and runs service
+ * synchronisation.
+ */
 @NullMarked
 package carousel.engine.internal;
 
