@@ -6,22 +6,22 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests of libcfg (ipc-wire 8): where their fields are, behind a header of 16 bytes.
+ * The layouts of libcfg's requests (ipc-wire 8). Each field is listed with its offset; the header takes 16 bytes.
  *
  * <pre>
  * id                 size   fields
  *  0 ring status       16
  *  1 reenable          16
- *  2 kill node        288   node 16, reason: length u16 24 (with the zero), 256 bytes from 26
+ *  2 kill node        288   node 16, reason: length u16 24 (includes the NUL), 256 bytes from 26
  *  3 shut down         24   flags 16
- *  4 answer            24   1 yes, 0 no 16
- *  5 addresses         24   node 16, 0 for this one
+ *  4 shutdown reply    24   reply 16 (1 yes, 0 no)
+ *  5 addresses         24   node 16 (0 for the local node)
  *  6 local node        16
  *  7 reload            16
  *  8 reopen logs       16
  *  9 node status       32   node 16, version 24
  * 10 track             24   flags u8 16
- * 11 track no more     16
+ * 11 stop tracking     16
  * </pre>
  */
 final class CfgRequests {
@@ -51,12 +51,15 @@ final class CfgRequests {
         return id >= 0 && id < SMALLEST.length ? SMALLEST[id] : IpcService.UNKNOWN_REQUEST;
     }
 
-    /** The node of a kill, of addresses or of a status. */
+    /** Returns the node id of a kill, addresses or node status request. */
     static int nodeId(ByteBuffer request) {
         return request.getInt(FIRST);
     }
 
-    /** The reason of a kill, or null when it is longer than its room. What is no UTF-8 in it does not make it longer. */
+    /**
+     * Returns the reason of a kill request, or null if its length exceeds the field. Invalid UTF-8 becomes '?', so that
+     * the reason does not grow when it is encoded again.
+     */
     static @Nullable String reason(ByteBuffer request) {
         int length = Short.toUnsignedInt(request.getShort(REASON_LENGTH));
         return length > REASON_BYTES
@@ -64,12 +67,12 @@ final class CfgRequests {
                 : Messages.text(request, REASON, length).replace('\uFFFD', '?');
     }
 
-    /** How to shut down. */
+    /** Returns the flags of a shutdown request. */
     static int flags(ByteBuffer request) {
         return request.getInt(FIRST);
     }
 
-    /** Whether the answer to a question is yes. */
+    /** Returns whether the client agrees to the shutdown. */
     static boolean isYes(ByteBuffer request) {
         return request.getInt(FIRST) == 1;
     }

@@ -1,4 +1,4 @@
-/** What programs ask of service cfg (ipc-wire 8). */
+/** The client protocol of the cfg service (ipc-wire 8). */
 @NullMarked
 package carousel.ipc.internal.cfg;
 

@@ -8,22 +8,23 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Answers and events of service cmap (ipc-wire 7), behind the header of 24 bytes.
+ * Builds the responses and events of the cmap service (ipc-wire 7). Each field is listed with its offset; the header
+ * takes 24 bytes.
  *
  * <pre>
  * id                 size     fields
  *  0 set              24
- *  1 deleted          24
- *  2 got              40+n    value length u64 24, type u8 32, value 40
- *  3 adjusted         24
- *  4 iteration        32      handle u64 24
+ *  1 delete           24
+ *  2 get              40+n    value length u64 24, type u8 32, value 40
+ *  3 adjust           24
+ *  4 start iteration  32      handle u64 24
  *  5 next            304      name 24, value length u64 288, type u8 296
- *  6 iterated         24
+ *  6 end iteration    24
  *  7 track            32      server's handle u64 24
- *  8 track no more    32      client's handle u64 24
- *  9 changed (event) 336+n+o  client's handle u64 24, name 32, what 296, new type u8 304, old type u8 312, new length u64 320, old length u64 328,
- *                             new value 336, old value
- * 10 map chosen       24
+ *  8 stop tracking    32      client's handle u64 24
+ *  9 changed (event) 336+n+o  client's handle u64 24, name 32, event kind 296, new type u8 304, old type u8 312,
+ *                             new length u64 320, old length u64 328, new value 336, old value
+ * 10 select map       24
  * </pre>
  */
 final class CmapAnswers {
@@ -39,7 +40,7 @@ final class CmapAnswers {
     static final int CHANGED = 9;
     static final int MAP_CHOSEN = 10;
 
-    /** Bytes before the value that was asked for. */
+    /** Offset of the value in the response to a get. */
     static final int GOT_BYTES = 40;
 
     /** The error at the end of an iteration ({@code CS_ERR_NO_SECTIONS}). */
@@ -53,9 +54,9 @@ final class CmapAnswers {
     private CmapAnswers() {}
 
     /**
-     * A value, in an answer with all the room that was asked for.
+     * Builds the response to a get. It always has the capacity that the client requested, even if the value is shorter.
      *
-     * @param roomBytes 0 when only length and type are asked for
+     * @param roomBytes the requested capacity, or 0 if the client only wants the length and type
      */
     static ByteBuffer got(CmapValue value, int roomBytes) {
         byte[] bytes = ValueBytes.of(value);
@@ -72,7 +73,7 @@ final class CmapAnswers {
         return Messages.message(GOT, GOT_BYTES, status.number());
     }
 
-    /** An answer with a handle. */
+    /** Builds a response that carries a handle. */
     static ByteBuffer handle(int id, long handle) {
         return Messages.message(id, HANDLE_BYTES).putLong(24, handle);
     }

@@ -9,12 +9,11 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 
-/** Service cmap for clients of libqb (ipc-wire 7), while the service is there. */
+/** Serves cmap to libqb clients (ipc-wire 7) while the cmap service is available. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class CmapIpcService implements IpcService {
     private final Cmap cmap;
 
-    /** Called by DS. */
     @Activate
     public CmapIpcService(@Reference Cmap cmap) {
         this.cmap = cmap;

@@ -24,11 +24,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A program's connection to the maps: one of them at a time, with iterations and tracks of its own. */
+/** One client's cmap connection. It uses one map at a time and has its own iterations and tracks. */
 final class CmapIpcSession implements IpcSession {
     private static final Logger LOG = LoggerFactory.getLogger("CMAP");
 
-    /** Written to the counters in place of a value that cannot be read: any value clears them, or is refused. */
+    /**
+     * Replaces an unparsable value in a write to the stats map. The value is irrelevant there: a write either clears
+     * counters or is rejected.
+     */
     private static final CmapValue ANY_VALUE = CmapValue.of("");
 
     private record Track(CmapTrack track, long clientHandle) {}
@@ -105,7 +108,10 @@ final class CmapIpcSession implements IpcSession {
         return CmapAnswers.notGot(ofPresent(status));
     }
 
-    /** No key breaks the rules of keys, so one that does is not there: only who makes a key is told of them. */
+    /**
+     * Reports an invalid key name as "does not exist", because no such key can exist. Only a request that creates a key
+     * gets the naming error.
+     */
     private static CorosyncStatus ofPresent(CorosyncStatus status) {
         return status == CorosyncStatus.NAME_TOO_LONG ? CorosyncStatus.NOT_EXIST : status;
     }
@@ -190,7 +196,7 @@ final class CmapIpcSession implements IpcSession {
         }
     }
 
-    /** The kinds that the bits of a track name; null when they name something else. */
+    /** Returns the event kinds that a track request's bits select, or null if an unknown bit is set. */
     private static @Nullable Set<CmapEvent.Kind> kinds(int type) {
         int left = type & ~CmapRequests.PREFIX;
         Set<CmapEvent.Kind> kinds = EnumSet.noneOf(CmapEvent.Kind.class);

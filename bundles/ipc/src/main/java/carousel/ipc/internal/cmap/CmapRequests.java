@@ -7,20 +7,20 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests of libcmap (ipc-wire 7): where their fields are, behind a header of 16 bytes.
+ * The layouts of libcmap's requests (ipc-wire 7). Each field is listed with its offset; the header takes 16 bytes.
  *
  * <pre>
- * id               size    fields
- * 0 set            296+n   name 16, value length u64 280, type u8 288, value 296
- * 1 delete         280     name 16
- * 2 get            288     name 16, value length u64 280
- * 3 adjust         288     name 16, step 280
- * 4 iterate        280     prefix 16
- * 5 next            24     handle 16
- * 6 iterated        24     handle 16
- * 7 track          296     name 16, what 280, client's handle u64 288
- * 8 track no more   24     server's handle 16
- * 9 choose map      24     map 16
+ * id                 size    fields
+ * 0 set              296+n   name 16, value length u64 280, type u8 288, value 296
+ * 1 delete           280     name 16
+ * 2 get              288     name 16, value length u64 280
+ * 3 adjust           288     name 16, step 280
+ * 4 start iteration  280     prefix 16
+ * 5 next              24     handle 16
+ * 6 end iteration     24     handle 16
+ * 7 track            296     name 16, track type 280, client's handle u64 288
+ * 8 stop tracking     24     server's handle 16
+ * 9 select map        24     map 16
  * name: length u16, 256 bytes from 8
  * </pre>
  */
@@ -36,13 +36,13 @@ final class CmapRequests {
     static final int TRACK_NO_MORE = 8;
     static final int CHOOSE_MAP = 9;
 
-    /** Bit of what is followed: all keys that begin like the name. */
+    /** Track type bit: track all keys that start with the name. */
     static final int PREFIX = 8;
 
-    /** All bits of what is followed. A daemon does not look at others where the counters are followed. */
+    /** All valid track type bits. Corosync ignores other bits when a client tracks the stats map. */
     static final int TRACK_BITS = PREFIX | 7;
 
-    /** Bytes before the value of a set. */
+    /** Offset of the value in a set request. */
     static final int SET_BYTES = 296;
 
     private static final int[] SMALLEST = {SET_BYTES, 280, 288, 288, 280, 24, 24, 296, 24, 24};
@@ -62,7 +62,7 @@ final class CmapRequests {
         return id >= 0 && id < SMALLEST.length ? SMALLEST[id] : IpcService.UNKNOWN_REQUEST;
     }
 
-    /** The key or prefix, or null when it is longer than any key. */
+    /** Returns the key or prefix, or null if it exceeds the maximum key length. */
     static @Nullable String name(ByteBuffer request) {
         int length = Short.toUnsignedInt(request.getShort(NAME));
         if (length > Icmap.MAX_KEY_LENGTH) {
@@ -73,7 +73,7 @@ final class CmapRequests {
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
-    /** Length of the value of a set, or room for that of a get; unsigned. */
+    /** Returns the value length of a set request, or the client's buffer size of a get request. Unsigned. */
     static long valueLength(ByteBuffer request) {
         return request.getLong(VALUE_LENGTH);
     }
@@ -82,7 +82,7 @@ final class CmapRequests {
         return Byte.toUnsignedInt(request.get(VALUE_TYPE));
     }
 
-    /** The value of a set, or null when it is longer than the request or than a value may be. */
+    /** Returns the value of a set request, or null if its length exceeds the request or the maximum value size. */
     static byte @Nullable [] value(ByteBuffer request) {
         long length = valueLength(request);
         if (length < 0 || length > Icmap.MAX_VALUE_BYTES || length > request.limit() - SET_BYTES) {
@@ -105,7 +105,7 @@ final class CmapRequests {
         return request.getInt(TRACK_TYPE);
     }
 
-    /** The client's handle for its track. */
+    /** Returns the client's handle for its track. */
     static long trackHandle(ByteBuffer request) {
         return request.getLong(TRACK_HANDLE);
     }

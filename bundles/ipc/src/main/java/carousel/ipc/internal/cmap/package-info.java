@@ -1,4 +1,4 @@
-/** What programs ask of service cmap (ipc-wire 7). */
+/** The client protocol of the cmap service (ipc-wire 7). */
 @NullMarked
 package carousel.ipc.internal.cmap;
 

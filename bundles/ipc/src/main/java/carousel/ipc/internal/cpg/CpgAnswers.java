@@ -12,26 +12,27 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Answers and events of service cpg (ipc-wire 9). All have the header of 24 bytes: id at 0, size at 8, error at 16.
+ * Builds the responses and events of the cpg service (ipc-wire 9). Each field is listed with its offset. The header
+ * takes 24 bytes: id at 0, size at 8, error at 16.
  *
  * <pre>
- * answer           size     fields
- *  0 join            24
- *  1 left            24
- *  3 membership    9248     count 24, 384 addresses from 32
- *  7 local node      32     node 24
- *  9 iteration       32     handle 24
- * 10 next           168     group 24, node 160, process 164
- * 11 iterated        24
- * 12 finalized       24
- *  0 zero copy       24      (memory shared, or given back)
- *  2 multicast       24      (of shared memory)
- * 18 part            24
+ * response             size     fields
+ *  0 join                24
+ *  1 leave               24
+ *  3 membership        9248     count 24, 384 addresses from 32
+ *  7 local node          32     node 24
+ *  9 start iteration     32     handle 24
+ * 10 next               168     group 24, node 160, process 164
+ * 11 end iteration       24
+ * 12 finalize            24
+ *  0 zero copy           24     (buffer allocated or freed)
+ *  2 multicast           24     (zero copy only)
+ * 18 part                24
  * event
- *  4 change       184+24n   group 24, members 160, joined 168, left 176, addresses from 184: members, left, joined
- *  5 message      184+n     group 24, length 160, node 168, process 176, data 184
- * 13 ring          48+4n    ring 24, count 40, nodes from 44
- * 17 part         200+n     group 24, whole length 160, length 168, node 176, process 184, type 192, data 200
+ *  4 change          184+24n    group 24, members 160, joined 168, left 176, addresses from 184: members, left, joined
+ *  5 message         184+n      group 24, length 160, node 168, process 176, data 184
+ * 13 ring             48+4n     ring 24, count 40, nodes from 44
+ * 17 part            200+n      group 24, total length 160, length 168, node 176, process 184, type 192, data 200
  * address: node u32 at 0, process u32 at 8, reason u32 at 16
  * </pre>
  */
@@ -47,16 +48,16 @@ final class CpgAnswers {
     static final int ITERATED = 11;
     static final int FINALIZED = 12;
     static final int RING = 13;
-    /** Answer to memory that is shared, or is not any more. */
+    /** The response to allocating or freeing a zero-copy buffer. */
     static final int ZERO_COPY = 0;
 
-    /** Answer to a multicast from shared memory; others have none. */
+    /** The response to a zero-copy multicast. An ordinary multicast has no response. */
     static final int MULTICAST = 2;
 
     static final int PART_MESSAGE = 17;
     static final int PART = 18;
 
-    /** Members that an answer has room for. */
+    /** Maximum number of members in a membership response. */
     static final int MAX_MEMBERS = 384;
 
     static final int MESSAGE_BYTES = 184;
@@ -83,7 +84,9 @@ final class CpgAnswers {
         return Messages.message(id, sizeBytes(id), status);
     }
 
-    /** A refusal is as long as the answer would have been: libcpg reads that much. */
+    /**
+     * Returns the size of a response. An error response must have the full size too, because libcpg reads that much.
+     */
     private static int sizeBytes(int id) {
         return switch (id) {
             case MEMBERSHIP -> 32 + MAX_MEMBERS * ADDRESS_BYTES;
@@ -150,7 +153,7 @@ final class CpgAnswers {
         return event;
     }
 
-    /** The beginning of events {@link #MESSAGE} of one group, to be filled by {@link #putMessage}. */
+    /** Creates a reusable header for a group's {@link #MESSAGE} events. {@link #putMessage} completes it. */
     static ByteBuffer newMessage(GroupName group) {
         ByteBuffer head = Messages.message(MESSAGE, MESSAGE_BYTES);
         putGroup(head, group);
@@ -164,7 +167,7 @@ final class CpgAnswers {
                 .putInt(176, sender.processId());
     }
 
-    /** The beginning of events {@link #PART_MESSAGE} of one group, to be filled by {@link #putPartMessage}. */
+    /** Creates a reusable header for a group's {@link #PART_MESSAGE} events. {@link #putPartMessage} completes it. */
     static ByteBuffer newPartMessage(GroupName group) {
         ByteBuffer head = Messages.message(PART_MESSAGE, PART_MESSAGE_BYTES);
         putGroup(head, group);
@@ -189,7 +192,7 @@ final class CpgAnswers {
         message.putInt(at, member.nodeId()).putInt(at + 8, member.processId()).putInt(at + 16, reason);
     }
 
-    /** The longest piece of a long message in one event. */
+    /** Returns the maximum size of one fragment of a long message. */
     static int maxPartBytes() {
         return Cpg.MAX_ATOMIC_MESSAGE_BYTES;
     }

@@ -8,23 +8,24 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests of libcpg (ipc-wire 9): where their fields are. All have a header of 16 bytes but the two multicasts, whose is 24.
+ * The layouts of libcpg's requests (ipc-wire 9). Each field is listed with its offset. The header takes 16 bytes, or 24
+ * in the multicast and part requests. A part is a fragment of a long message, and "zc" means zero copy.
  *
  * <pre>
- * id              size    fields
- *  0 join          168    group 16, process id 152, flags 160
- *  1 leave         160    group 16, process id 152
- *  2 multicast      40+n  guarantee 24, length 32, data 40
- *  3 membership    152    group 16
- *  4 local node     16
- *  5 iterate       160    group 16, type 152
- *  6 next           24    handle 16
- *  7 iterated       24    handle 16
- *  8 finalize       16
- *  9 zc alloc      152    size 16, path 24
- * 10 zc free        32    size 16, address 24
- * 11 zc execute     24    address 16
- * 12 part           56+n  guarantee 24, whole length 32, length 40, type 48, data 56
+ * id                  size    fields
+ *  0 join              168    group 16, process id 152, flags 160
+ *  1 leave             160    group 16, process id 152
+ *  2 multicast          40+n  guarantee 24, length 32, data 40
+ *  3 membership        152    group 16
+ *  4 local node         16
+ *  5 start iteration   160    group 16, type 152
+ *  6 next               24    handle 16
+ *  7 end iteration      24    handle 16
+ *  8 finalize           16
+ *  9 zc alloc          152    size 16, path 24
+ * 10 zc free            32    size 16, address 24
+ * 11 zc execute         24    address 16
+ * 12 part               56+n  guarantee 24, total length 32, length 40, type 48, data 56
  * group: length u32, 128 bytes from 8
  * </pre>
  */
@@ -43,7 +44,7 @@ final class CpgRequests {
     static final int ZERO_COPY_EXECUTE = 11;
     static final int PART = 12;
 
-    /** Flag of a join: the ring that is, behind the own join. */
+    /** Join flag: send the client the current ring after its own join. */
     static final int CURRENT_RING = 1;
 
     /** Iteration over the names of groups. */
@@ -53,9 +54,9 @@ final class CpgRequests {
     /** Iteration over the members of all groups. */
     static final int ALL = 3;
 
-    /** Bytes before the data of a multicast. */
+    /** Offset of the data in a multicast request. */
     static final int MULTICAST_BYTES = 40;
-    /** Bytes before the data of a part. */
+    /** Offset of the data in a part request. */
     static final int PART_BYTES = 56;
 
     /** Types of parts. */
@@ -89,22 +90,22 @@ final class CpgRequests {
         return id >= 0 && id < SMALLEST.length ? SMALLEST[id] : IpcService.UNKNOWN_REQUEST;
     }
 
-    /** Bytes that a client shares by {@link #ZERO_COPY_ALLOCATE}, unsigned. */
+    /** Returns the size of the buffer in a {@link #ZERO_COPY_ALLOCATE} request. Unsigned. */
     static long zeroCopyBytes(ByteBuffer request) {
         return request.getLong(ZERO_COPY_SIZE);
     }
 
-    /** The file that it shares. */
+    /** Returns the path of the zero-copy buffer's file. */
     static String zeroCopyPath(ByteBuffer request) {
         return Messages.text(request, ZERO_COPY_PATH, ZERO_COPY_PATH_BYTES);
     }
 
-    /** The address that the client got for the shared memory when it was allocated. */
+    /** Returns the address that the client was given when it allocated the zero-copy buffer. */
     static long zeroCopyAddress(ByteBuffer request) {
         return request.getLong(request.getInt(0) == ZERO_COPY_FREE ? ZERO_COPY_FREE_ADDRESS : ZERO_COPY_SIZE);
     }
 
-    /** The group of a join, leave, membership or iteration; null when its length is more than a group's name may have. */
+    /** Returns the group of a join, leave, membership or iteration request, or null if the name is too long. */
     static @Nullable GroupName group(ByteBuffer request) {
         int length = request.getInt(GROUP);
         if (length < 0 || length > Cpg.MAX_GROUP_NAME_BYTES) {
@@ -131,12 +132,12 @@ final class CpgRequests {
         return request.getLong(HANDLE);
     }
 
-    /** The message of a multicast, or null when its length is not that of the request. */
+    /** Returns the data of a multicast request, or null if the length field exceeds the request. */
     static @Nullable ByteBuffer message(ByteBuffer request) {
         return data(request, MULTICAST_BYTES, request.getInt(MULTICAST_LENGTH));
     }
 
-    /** Length of the whole message that a part is of. */
+    /** Returns the total length of the message that this part belongs to. */
     static int wholeLength(ByteBuffer request) {
         return request.getInt(WHOLE_LENGTH);
     }
@@ -145,7 +146,7 @@ final class CpgRequests {
         return request.getInt(PART_TYPE);
     }
 
-    /** The bytes of a part, or null when their number is not that of the request. */
+    /** Returns the data of a part request, or null if the length field exceeds the request. */
     static @Nullable ByteBuffer part(ByteBuffer request) {
         return data(request, PART_BYTES, request.getInt(PART_LENGTH));
     }

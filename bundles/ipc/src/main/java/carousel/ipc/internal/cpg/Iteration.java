@@ -9,15 +9,15 @@ import java.util.Queue;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** A walk over groups as they were when it began. */
+/** Iterates over a snapshot of the groups, taken when the iteration starts. */
 final class Iteration {
     private final Queue<ByteBuffer> answers = new ArrayDeque<>();
 
     /**
-     * At the beginning.
+     * Creates an iteration.
      *
      * @param type {@link CpgRequests#NAMES}, {@link CpgRequests#ONE_GROUP} or {@link CpgRequests#ALL}
-     * @param only the group of ONE_GROUP
+     * @param only the group to list if the type is ONE_GROUP
      */
     Iteration(int type, GroupName only, SortedMap<GroupName, List<GroupMember>> groups) {
         groups.forEach((name, members) -> {
@@ -29,7 +29,7 @@ final class Iteration {
         });
     }
 
-    /** The next answer, or null at the end. */
+    /** Returns the next response, or null at the end. */
     @Nullable
     ByteBuffer next() {
         return answers.poll();

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How many buffers all programs of a node may share with it. The kernel allows a process so many mappings, and a virtual machine that can map no more
- * ends. On the loop only.
+ * Limits the total number of zero-copy buffers that clients may share with the node. The kernel limits the memory
+ * mappings of a process, and a JVM that reaches the limit terminates. Use it on the event loop only.
  */
 final class MappingAllowance {
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
@@ -23,7 +23,10 @@ final class MappingAllowance {
         this.most = most;
     }
 
-    /** A quarter of what the kernel allows. The reader takes the number at once: behind its first byte the kernel says that the file ends. */
+    /**
+     * Allows a quarter of the kernel's limit. The file must be read in one call, because the kernel reports end of file
+     * to any read that starts after the first byte.
+     */
     static MappingAllowance ofSystem() {
         try (BufferedReader limit = Files.newBufferedReader(LIMIT)) {
             return new MappingAllowance(Integer.parseInt(String.valueOf(limit.readLine())) / 4);
@@ -37,7 +40,7 @@ final class MappingAllowance {
         return most;
     }
 
-    /** Takes one; false when none is left. */
+    /** Reserves one mapping. Returns false if none is left. */
     boolean take() {
         if (taken == most) {
             return false;

@@ -1,4 +1,4 @@
-/** What programs ask of service cpg (ipc-wire 9). */
+/** The client protocol of the cpg service (ipc-wire 9). */
 @NullMarked
 package carousel.ipc.internal.cpg;
 

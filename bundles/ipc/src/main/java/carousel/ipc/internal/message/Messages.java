@@ -9,13 +9,14 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 
 /**
- * Answers and events (ipc-wire 6), in the machine's order: id at 0, size at 8, error at 16, fields from 24.
+ * Builds responses and events (ipc-wire 6). They use the native byte order, with the id at offset 0, the size at 8, the
+ * error at 16 and the fields from 24.
  */
 public final class Messages {
     /** Bytes of the header. */
     public static final int HEADER_BYTES = 24;
 
-    /** The error of success. */
+    /** The error code for success. */
     public static final int OK = 1;
 
     private static final int ID = 0;
@@ -24,7 +25,7 @@ public final class Messages {
 
     private Messages() {}
 
-    /** A message whose fields are zero. */
+    /** Creates a message with all fields set to zero. */
     public static ByteBuffer message(int id, int sizeBytes, int error) {
         return ByteBuffer.allocate(sizeBytes)
                 .order(ByteOrder.nativeOrder())
@@ -33,27 +34,27 @@ public final class Messages {
                 .putInt(ERROR, error);
     }
 
-    /** A success that is still to be filled. */
+    /** Creates a success message for the caller to fill. */
     public static ByteBuffer message(int id, int sizeBytes) {
         return message(id, sizeBytes, OK);
     }
 
-    /** An answer that says no more than that it went well. */
+    /** Creates a success response without fields. */
     public static ByteBuffer ok(int id) {
         return message(id, HEADER_BYTES, OK);
     }
 
-    /** An answer that says no more than what is wrong. */
+    /** Creates an error response without fields. */
     public static ByteBuffer error(int id, CorosyncStatus status) {
         return message(id, HEADER_BYTES, status.number());
     }
 
-    /** The size in a message that is made bigger. */
+    /** Updates the size field of a message that has been extended. */
     public static void setSize(ByteBuffer message, int sizeBytes) {
         message.putInt(SIZE, sizeBytes);
     }
 
-    /** Writes numbers of four bytes one behind the other; answers the place behind the last. */
+    /** Writes consecutive 32-bit integers and returns the offset after the last one. */
     public static int putInts(ByteBuffer message, int at, List<Integer> numbers) {
         int next = at;
         for (int number : numbers) {
@@ -63,13 +64,13 @@ public final class Messages {
         return next;
     }
 
-    /** Writes a text, cut to what fits with a zero behind it. */
+    /** Writes a string, truncated if necessary to leave space for the terminating NUL. */
     public static void putText(ByteBuffer message, int at, int roomBytes, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         message.put(at, bytes, 0, Math.min(bytes.length, roomBytes - 1));
     }
 
-    /** A text that ends with a zero, or with its room. */
+    /** Reads a string that ends at a NUL or at the end of its field. */
     public static String text(ByteBuffer request, int at, int roomBytes) {
         byte[] bytes = new byte[roomBytes];
         request.get(at, bytes);
@@ -80,7 +81,7 @@ public final class Messages {
         return new String(bytes, 0, length, StandardCharsets.UTF_8);
     }
 
-    /** The status of a failed call. */
+    /** Returns the status code for a failed call. */
     public static CorosyncStatus status(Throwable problem) {
         Throwable cause =
                 problem instanceof CompletionException && problem.getCause() != null ? problem.getCause() : problem;

@@ -9,28 +9,28 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers a client's requests, at once or when a result is there. */
+/** Responds to one client's requests, immediately or when a result becomes available. */
 public final class Replies {
     private static final Logger LOG = LoggerFactory.getLogger("QB");
 
     private final IpcClient client;
 
-    /** For one client. */
+    /** Creates an instance for one client. */
     public Replies(IpcClient client) {
         this.client = client;
     }
 
-    /** Answers at once. */
+    /** Responds immediately. */
     public Progress now(ByteBuffer answer) {
         client.respond(answer);
         return Progress.DONE;
     }
 
     /**
-     * Answers when the result is there, which may be at once.
+     * Responds when the result is available, which may be immediately.
      *
-     * @param answer makes the answer of a result, on the loop
-     * @param refusal makes the answer of a failure, on the loop
+     * @param answer builds the response for a result; called on the event loop
+     * @param refusal builds the response for a failure; called on the event loop
      */
     public <T> Progress when(
             CompletableFuture<T> result,
@@ -63,7 +63,7 @@ public final class Replies {
         return problem == null ? answer.apply(value) : refusal.apply(Messages.status(problem));
     }
 
-    /** Answers when a call without a result is done, by a status alone. */
+    /** Responds with only a status when a call without a result completes. */
     public Progress status(int answerId, CompletableFuture<Void> done) {
         return when(done, unused -> Messages.ok(answerId), status -> Messages.error(answerId, status));
     }

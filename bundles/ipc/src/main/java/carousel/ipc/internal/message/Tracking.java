@@ -9,29 +9,29 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a program follows that tracks quorum or votequorum: how things stand is told before the answer, also to who tracks already
- * (ipc-wire 10). On the loop only.
+ * A client's subscription to quorum or votequorum events. The current state, if requested, is sent before the response,
+ * even to a client that is already tracking (ipc-wire 10). Use it on the event loop only.
  */
 public final class Tracking {
-    /** Flag: how things stand. */
+    /** Flag: send the current state. */
     public static final int CURRENT = 1;
 
-    /** Flag: how things stand, and every change. */
+    /** Flag: send the current state and every change. */
     public static final int CHANGES = 2;
 
-    /** Flag: every change from now on. */
+    /** Flag: send only future changes. */
     public static final int CHANGES_ONLY = 4;
 
     private final IpcClient client;
     private final int answerId;
 
-    /** The one that goes on. */
+    /** The active subscription, or null. */
     private @Nullable Follower following;
 
     /**
-     * For one client that does not track yet.
+     * Creates the state for a client that is not tracking yet.
      *
-     * @param answerId of the message that answers the request
+     * @param answerId the message id of the response to a track request
      */
     public Tracking(IpcClient client, int answerId) {
         this.client = client;
@@ -39,9 +39,9 @@ public final class Tracking {
     }
 
     /**
-     * Answers a request to track.
+     * Handles a track request.
      *
-     * @param follow has somebody tell the follower, in later turns of the loop
+     * @param follow subscribes the follower; events must reach it in later event loop iterations, not during the call
      */
     public Progress begin(int flags, Function<Follower, QuorumTrack> follow) {
         boolean current = (flags & (CURRENT | CHANGES)) != 0;
@@ -60,7 +60,7 @@ public final class Tracking {
         return Progress.ANSWER_FOLLOWS;
     }
 
-    /** Nothing more is told; false when nothing was. */
+    /** Ends the subscription. Returns false if there was none. */
     public boolean end() {
         Follower follower = following;
         following = null;
@@ -70,7 +70,7 @@ public final class Tracking {
         return follower != null;
     }
 
-    /** One request to track. */
+    /** Forwards the events of one track request to the client. */
     public final class Follower {
         private final boolean current;
         private final boolean goesOn;
@@ -85,14 +85,14 @@ public final class Tracking {
             this.answer = answer;
         }
 
-        /** Tells the program, if it wants to know. */
+        /** Sends an event to the client. Skips the initial state unless the client requested it. */
         public void tell(ByteBuffer event) {
             if (!over && client.isOpen() && (begun || current)) {
                 client.send(event);
             }
         }
 
-        /** The first state was told. */
+        /** Marks the initial state as reported and sends the response to the track request. */
         public void begin() {
             if (!begun) {
                 begun = true;

@@ -1,4 +1,4 @@
-/** What the messages of all services have in common (ipc-wire 6). */
+/** The message handling that all services share (ipc-wire 6). */
 @NullMarked
 package carousel.ipc.internal.message;
 

@@ -9,14 +9,13 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 
-/** Service quorum for clients of libqb (ipc-wire 10), while the service is there. */
+/** Serves quorum to libqb clients (ipc-wire 10) while the quorum service is available. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class QuorumIpcService implements IpcService {
     private static final int ID = 3;
 
     private final Quorum quorum;
 
-    /** Called by DS. */
     @Activate
     public QuorumIpcService(@Reference Quorum quorum) {
         this.quorum = quorum;

@@ -12,7 +12,7 @@ import carousel.ipc.internal.message.Replies;
 import carousel.ipc.internal.message.Tracking;
 import java.nio.ByteBuffer;
 
-/** A program's connection to quorum: of model 0 until it chooses another. */
+/** One client's quorum connection. It uses model 0 until the client selects another. */
 final class QuorumIpcSession implements IpcSession {
     private static final int MODEL_0 = 0;
     private static final int MODEL_1 = 1;
@@ -68,7 +68,7 @@ final class QuorumIpcSession implements IpcSession {
         tracking.end();
     }
 
-    /** Told by another thread, does all on the loop. */
+    /** Creates a listener that may be called on any thread and does its work on the event loop. */
     private QuorumListener listener(Tracking.Follower follower) {
         return new QuorumListener() {
             @Override

@@ -8,15 +8,16 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Messages of libquorum (ipc-wire 10): requests behind a header of 16 bytes, answers and events behind one of 24.
+ * The layouts of libquorum's messages (ipc-wire 10). Each field is listed with its offset. The header takes 16 bytes in
+ * requests, and 24 in responses and events.
  *
  * <pre>
- * request            size          answer           size
+ * request            size          response         size
  * 0 quorate           16           0 quorate          32   quorate 24
- * 1 track             24 flags 16  1 tracks           24
- * 2 track no more     16           2 tracks no more   24
+ * 1 track             24 flags 16  1 track            24
+ * 2 stop tracking     16           2 stop tracking    24
  * 3 type              16           4 type             32   type 24
- * 4 choose a model    24 model 16  5 model chosen     32   type 24
+ * 4 select model      24 model 16  5 select model     32   type 24
  * event
  * 3 state, model 0    48+4n        quorate 24, ring sequence u64 32, count 40, nodes from 44
  * 6 quorum, model 1   56+4n        quorate 24, ring 32, count 48, nodes from 52
@@ -50,12 +51,12 @@ final class QuorumMessages {
         return id >= 0 && id < SMALLEST.length ? SMALLEST[id] : IpcService.UNKNOWN_REQUEST;
     }
 
-    /** Flags of a track, or the model that is chosen. */
+    /** Returns the flags of a track request, or the model of a model request. */
     static int number(ByteBuffer request) {
         return request.getInt(NUMBER);
     }
 
-    /** An answer with one number. */
+    /** Builds a response that carries one number. */
     static ByteBuffer answer(int id, int error, int number) {
         return Messages.message(id, SHORT_BYTES, error).putInt(24, number);
     }

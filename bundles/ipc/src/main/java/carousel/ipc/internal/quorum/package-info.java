@@ -1,4 +1,4 @@
-/** What programs ask of service quorum (ipc-wire 10). */
+/** The client protocol of the quorum service (ipc-wire 10). */
 @NullMarked
 package carousel.ipc.internal.quorum;
 

@@ -13,15 +13,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The users that may connect (ipc-wire 1.3): root, and those that the configuration or keys of the map let in. On the loop only. */
+/**
+ * Decides which users may connect (ipc-wire 1.3): root, and the users and groups that the configuration or cmap keys
+ * allow. Use it on the event loop unless a method states otherwise.
+ */
 final class Admission {
-    /** Whether a client may come in. */
+    /** Whether a client may connect. */
     enum Decision {
-        /** Yes. */
+        /** The client is accepted. */
         WELCOME,
-        /** The node has not been in a synchronised ring yet: the client may try again. */
+        /** The node has not yet been in a synchronised ring. The client may retry. */
         NOT_READY,
-        /** No. */
+        /** The client has no permission. */
         DENIED
     }
 
@@ -32,14 +35,14 @@ final class Admission {
     private final Supplier<CompletableFuture<AccessRules>> rules;
     private final Executor loop;
 
-    /** Set by any thread. */
+    /** May be set by any thread. */
     private volatile @Nullable Cmap map;
 
     private boolean ready;
 
     /**
-     * @param synchronised whether the node's ring is synchronised now
-     * @param rules what the configuration says now
+     * @param synchronised supplies whether the node's ring is currently synchronised
+     * @param rules supplies the access rules of the current configuration
      */
     Admission(
             Supplier<CompletableFuture<Boolean>> synchronised,
@@ -50,19 +53,19 @@ final class Admission {
         this.loop = loop;
     }
 
-    /** Takes the map in which programs let others in. May be called by any thread. */
+    /** Sets the cmap service, in which clients can grant access to other users. Thread-safe. */
     void setMap(@Nullable Cmap newMap) {
         map = newMap;
     }
 
-    /** Lets go of a map that is gone. May be called by any thread. */
+    /** Forgets a cmap service that has gone away. Thread-safe. */
     void forgetMap(Cmap gone) {
         if (gone.equals(map)) {
             map = null;
         }
     }
 
-    /** Decides whether a client may come in; answers on the loop, perhaps at once. */
+    /** Decides whether a client may connect. The callback runs on the event loop, possibly during this call. */
     void decide(int userId, int groupId, Consumer<Decision> answer) {
         if (ready && (userId == 0 || groupId == 0)) {
             answer.accept(Decision.WELCOME);
@@ -88,7 +91,10 @@ final class Admission {
                 });
     }
 
-    /** Whether the node has ever been in a synchronised ring: programs that connect while a later one is synchronised are let in. */
+    /**
+     * Returns whether the node has ever been in a synchronised ring. Clients are accepted during later
+     * synchronisations.
+     */
     private CompletableFuture<Boolean> synchronisedOnce() {
         return ready ? CompletableFuture.completedFuture(true) : synchronised.get();
     }

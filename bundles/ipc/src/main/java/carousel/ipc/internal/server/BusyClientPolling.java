@@ -4,15 +4,15 @@ import carousel.api.loop.EventLoop;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A client that asks again as soon as it has its answer is watched for a moment, so that its next request is seen in memory before the kernel has woken
- * anybody: two wakings are most of what a call costs. Only while it keeps up that pace; the loop's other work goes on in between. On the loop
- * only.
+ * Briefly polls the shared memory of a client that sends its requests back to back. The node then sees the next request
+ * without being woken by the kernel; the two wake-ups are most of the cost of a call. Polling continues only while the
+ * client keeps up the pace, and the loop's other tasks run between polls. Use it on the event loop only.
  */
 final class BusyClientPolling {
-    /** Pause between an answer and the next request, wakings included, of a client that is worth it. */
+    /** A client is polled if its request follows the previous response within this time, including the wake-ups. */
     private static final long BRISK_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
-    /** How long it is watched. */
+    /** How long polling continues after a response. */
     private static final long WATCH_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
     private final EventLoop loop;
@@ -24,10 +24,11 @@ final class BusyClientPolling {
     private boolean watching;
 
     /**
-     * Watches nobody yet.
+     * Creates an instance that is not polling yet.
      *
-     * @param look serves what has come
-     * @param processors of the machine: with a single one the client could not ask meanwhile, and nobody is watched
+     * @param look serves the pending requests
+     * @param processors the number of CPUs; with only one, polling is disabled because it would keep the client from
+     *     running
      */
     BusyClientPolling(EventLoop loop, Runnable look, int processors) {
         this.loop = loop;
@@ -35,12 +36,12 @@ final class BusyClientPolling {
         clientCanRun = processors > 1;
     }
 
-    /** A request has come. */
+    /** Records that a request has arrived. */
     void asked() {
         brisk = loop.nanoTime() - answeredNanos < BRISK_NANOS;
     }
 
-    /** Its answer is in the client's memory. */
+    /** Records that the response has been written, and starts polling if the client is fast enough. */
     void answered() {
         answeredNanos = loop.nanoTime();
         if (brisk && !watching && clientCanRun) {

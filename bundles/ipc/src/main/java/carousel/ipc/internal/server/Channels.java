@@ -4,70 +4,74 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The ways between the node and one client: requests come, answers and events go. On the loop only; nothing blocks. */
+/**
+ * The request, response and event channels between the node and one client. Use them on the event loop only. No method
+ * blocks.
+ */
 interface Channels {
-    /** Flow control: everything may be sent. */
+    /** Flow control value: the client may send any request. */
     int FLOW = 0;
 
-    /** Flow control: no messages to groups (ipc-wire 5.2). */
+    /** Flow control value: the client must not send group messages (ipc-wire 5.2). */
     int NO_MULTICAST = 2;
 
     /**
-     * What the client is told of them.
+     * The connection type and channel names that are sent to the client.
      *
-     * @param connectionType 0 sockets, 1 shared memory
+     * @param connectionType 0 for sockets, 1 for shared memory
      */
     record Names(int connectionType, String request, String response, String event) {}
 
-    /** Takes notice of what the client sent. */
+    /** Receives notifications about the client. */
     interface Listener {
-        /** There may be requests. */
+        /** Signals that requests may be pending. */
         void requestsWait();
 
-        /** The client is gone. */
+        /** Signals that the connection has broken. */
         void broken(String reason);
     }
 
-    /** The names that the client is told, to open them. */
+    /** Returns the names that the client needs to open the channels. */
     Names names();
 
     /**
-     * The request whose turn it is, in the machine's order from 0 to its limit; the same until {@link #requestDone}. Null when there is none.
+     * Returns the next request, or null if there is none. The buffer is in native byte order and runs from 0 to its
+     * limit. The same request is returned until {@link #requestDone} is called.
      *
-     * @throws IOException when the client does not keep to the protocol
+     * @throws IOException if the client violates the protocol
      */
     @Nullable
     ByteBuffer nextRequest() throws IOException;
 
-    /** The request was dealt with. */
+    /** Consumes the current request. */
     void requestDone();
 
     /**
-     * Sends an answer.
+     * Sends a response.
      *
-     * @throws IOException when it cannot be sent: the client waits for it, so there is always room
+     * @throws IOException if it cannot be sent; a correct client waits for each response, so the channel is never full
      */
     void respond(ByteBuffer answer) throws IOException;
 
     /**
-     * Sends an event that has two parts.
+     * Sends an event that consists of two buffers.
      *
-     * @return false when there is no room for it now
+     * @return false if the channel is currently full
      */
     boolean send(ByteBuffer head, ByteBuffer tail) throws IOException;
 
-    /** Whether the client has read all events that it was sent. */
+    /** Returns whether the client has read all events sent to it. */
     boolean areEventsRead();
 
-    /** Whether {@link #nextRequest} sees a request sooner than its listener is told of it. */
+    /** Returns whether polling {@link #nextRequest} finds a request sooner than the listener is notified of it. */
     boolean canBeWatched();
 
-    /** Whether each event is announced by a byte on the setup socket. */
+    /** Returns whether each event must be announced by a byte on the setup socket. */
     boolean announcesEvents();
 
-    /** Tells the client what it may send. */
+    /** Sets the flow control value that tells the client what it may send. */
     void flowControl(int word);
 
-    /** Gives everything back and removes all files. */
+    /** Releases all resources and removes all files. */
     void close();
 }

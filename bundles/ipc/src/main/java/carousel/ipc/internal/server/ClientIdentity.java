@@ -1,11 +1,11 @@
 package carousel.ipc.internal.server;
 
 /**
- * Who a client is, as the kernel says.
+ * A client's credentials as reported by the kernel, and its message size limit.
  *
- * @param processId its process
- * @param userId its effective user, unsigned
- * @param groupId its effective group, unsigned
- * @param maxMessageBytes the longest message of its connection
+ * @param processId the process id
+ * @param userId the effective user id, unsigned
+ * @param groupId the effective group id, unsigned
+ * @param maxMessageBytes the maximum message size on this connection
  */
 record ClientIdentity(int processId, int userId, int groupId, int maxMessageBytes) {}

@@ -3,7 +3,10 @@ package carousel.ipc.internal.server;
 import carousel.api.cmap.CmapValue;
 import java.util.SortedMap;
 
-/** Counters of one connection ({@code stats.ipcs.serviceS.PID.PTR.}, services reference 5). On the loop only. */
+/**
+ * The counters of one connection ({@code stats.ipcs.serviceS.PID.PTR.}, services reference 5). Use them on the event
+ * loop only.
+ */
 final class ConnectionStatistics {
     private final String prefix;
     private final String processName;
@@ -20,9 +23,9 @@ final class ConnectionStatistics {
     long sent;
 
     /**
-     * Nothing counted yet.
+     * Creates the counters.
      *
-     * @param prefix of its keys, with the dot at the end
+     * @param prefix the prefix of the keys, including the trailing dot
      * @param processName at most 15 characters
      */
     ConnectionStatistics(String prefix, String processName) {
@@ -30,14 +33,14 @@ final class ConnectionStatistics {
         this.processName = processName;
     }
 
-    /** Events have caught up. */
+    /** Resets the queue figures when the event backlog has been sent. */
     void queuesEmpty() {
         queueing = false;
         queued = 0;
         sent = 0;
     }
 
-    /** Sets back what only grows. */
+    /** Resets the cumulative counters. */
     void clear() {
         requests = 0;
         responses = 0;
@@ -47,7 +50,10 @@ final class ConnectionStatistics {
         invalidRequests = 0;
     }
 
-    /** Adds the keys. {@code recv_retries} and {@code overload} count what cannot happen here: nothing is read before it is there. */
+    /**
+     * Adds the keys. {@code recv_retries} and {@code overload} are always 0, because requests are only read once they
+     * are available.
+     */
     void put(SortedMap<String, CmapValue> keys) {
         keys.put(prefix + "procname", CmapValue.of(processName));
         keys.put(prefix + "requests", CmapValue.unsigned64(requests));

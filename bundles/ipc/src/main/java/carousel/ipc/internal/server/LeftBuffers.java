@@ -16,29 +16,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Memory that a program was just about to share to send from when it was killed, or when the node ended (ipc-wire 9). A node takes the name away as soon as it is
- * told, so a file that is still there much later is nobody's. On the loop only.
+ * Removes orphaned zero-copy buffer files (ipc-wire 9). A file is orphaned if its client was killed, or the node
+ * exited, before the client handed it over. The node unlinks each file as soon as it is handed over, so an old file has
+ * no owner. Use it on the event loop only.
  */
 final class LeftBuffers {
     private static final Logger LOG = LoggerFactory.getLogger("QB");
     private static final String NAMES = "corosync_zerocopy-*";
 
-    /** Much more than a program takes from making a file to telling the node of it. */
+    /** The age at which a file counts as orphaned. A client needs far less time to create a file and hand it over. */
     static final Duration LONGEST_WAY = Duration.ofMinutes(1);
 
     private final LoopTimer timer;
 
     /**
-     * Looks at nothing yet.
+     * Creates an instance without scheduling a cleanup.
      *
      * @param sharedMemory {@code /dev/shm}
-     * @param clock that of files
+     * @param clock the clock that file timestamps use
      */
     LeftBuffers(Path sharedMemory, EventLoop loop, Clock clock) {
         timer = loop.newTimer(() -> remove(sharedMemory, clock.instant().minus(LONGEST_WAY)));
     }
 
-    /** A program is gone: looks for what it may have left as soon as that can be told from what others are about to share. */
+    /**
+     * Schedules a cleanup after a client has disconnected. It is delayed until that client's files can be distinguished
+     * by age from those that other clients are about to hand over.
+     */
     void lookLater() {
         if (!timer.isRunning()) {
             timer.start(LONGEST_WAY.plusSeconds(1).toNanos());
@@ -49,7 +53,7 @@ final class LeftBuffers {
         timer.cancel();
     }
 
-    /** Removes files that were last written before an instant. */
+    /** Removes the buffer files that were last modified before the given time. */
     static void remove(Path sharedMemory, Instant before) {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(sharedMemory, NAMES)) {
             for (Path file : all) {
@@ -68,7 +72,7 @@ final class LeftBuffers {
                 Files.deleteIfExists(file);
             }
         } catch (IOException e) {
-            LOG.debug("{} stays: {}", file, e.toString()); // its program was quicker, or is of another user
+            LOG.debug("{} stays: {}", file, e.toString()); // its client removed it first, or it belongs to another user
         }
     }
 }

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * libqb's ring buffer (ipc-wire 2.1, 2.2): a header file and a data file, mapped by the node and one client, each of which writes or reads. The
- * client may write whatever it likes wherever it likes, so nothing that comes from there is believed, and the node's own index is its own.
+ * libqb's ring buffer (ipc-wire 2.1, 2.2). It consists of a header file and a data file, which the node and one client
+ * both map; one side writes and the other reads. The client can modify any of this memory, so the node validates what
+ * it reads and keeps a private copy of its own index.
  *
  * <pre>
  * header   0  write_pt, next word to write        data   p    length of the message in bytes
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *         12  path of the header file, 4096
  *       4108  path of the data file, 4096
  *       8204  ref_count
- *       8208  semaphore, 32: how many messages wait
+ *       8208  semaphore, 32: number of unread messages
  *       8240  flow control word
  * </pre>
  */
@@ -46,11 +47,11 @@ final class MessageRing implements AutoCloseable {
     private static final int ALLOCATED = 0xA110CED0;
     private static final int CONSUMED = 0xD0D0D0D0;
 
-    /** Length and magic of a chunk. */
+    /** A chunk's header: its length and magic. */
     private static final int CHUNK_HEADER_WORDS = 2;
-    /** Bytes that must be free besides the message: its chunk's header, and a word so that full is not empty. */
+    /** Free bytes needed in addition to the message: the chunk header, and one word to distinguish full from empty. */
     private static final int CHUNK_MARGIN_BYTES = 12;
-    /** Bytes that the size of the data file allows for one message besides itself. */
+    /** Bytes added to the maximum message size to get the size of the data file. */
     private static final int FILE_MARGIN_BYTES = 13;
 
     private static final VarHandle INTS = MethodHandles.byteBufferViewVarHandle(int[].class, ByteOrder.nativeOrder());
@@ -62,18 +63,18 @@ final class MessageRing implements AutoCloseable {
     private final ByteBuffer header;
     private final ByteBuffer data;
     private final int words;
-    /** The node's side: next word to write, or to read. */
+    /** The node's own position: the next word to write or read. */
     private int index;
-    /** The semaphore was taken down for the message at the index. */
+    /** Whether the semaphore has been decremented for the message at the index. */
     private boolean taken;
 
     private boolean closed;
 
     /**
-     * Makes both files.
+     * Creates both files.
      *
-     * @param base path without {@code -header} or {@code -data}
-     * @throws IOException when the system refuses; no file is left
+     * @param base the path without {@code -header} or {@code -data}
+     * @throws IOException if a file cannot be created; no file is left behind
      */
     MessageRing(SharedMemory memory, Path base, int maxMessageBytes, int userId, int groupId) throws IOException {
         headerPath = base.resolveSibling(base.getFileName() + "-header");
@@ -101,15 +102,15 @@ final class MessageRing implements AutoCloseable {
         header.put(at, path.toString().getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Length of the data file, which a client works out for itself. */
+    /** Returns the length of the data file. The client calculates the same value independently. */
     static int dataBytes(int maxMessageBytes, int pageBytes) {
         return (maxMessageBytes + FILE_MARGIN_BYTES + pageBytes - 1) / pageBytes * pageBytes;
     }
 
     /**
-     * Adds a message of two parts, which stay as they are.
+     * Appends a message that consists of two buffers. The buffers are not modified.
      *
-     * @return false when there is no room
+     * @return false if the ring is full
      */
     boolean write(ByteBuffer head, ByteBuffer tail) throws ProtocolException {
         int length = head.remaining() + tail.remaining();
@@ -146,12 +147,15 @@ final class MessageRing implements AutoCloseable {
         return headerRegion.value(SEMAPHORE) > 0 ? 0 : words * Integer.BYTES;
     }
 
-    /** Whether every message was read. */
+    /** Returns whether all messages have been read. */
     boolean isEmpty() {
         return headerRegion.value(SEMAPHORE) == 0;
     }
 
-    /** The message whose turn it is, from 0 to its limit, or null; the same until {@link #consumed}. */
+    /**
+     * Returns the next message, from 0 to its limit, or null. It stays the next message until {@link #consumed} is
+     * called.
+     */
     @Nullable
     ByteBuffer peek() throws ProtocolException {
         if (!taken) {
@@ -174,7 +178,10 @@ final class MessageRing implements AutoCloseable {
         return data.slice(at + CHUNK_HEADER_WORDS * Integer.BYTES, length).order(ByteOrder.nativeOrder());
     }
 
-    /** The message was read, and what its sender wrote over its length since does not matter. */
+    /**
+     * Consumes the current message. The caller passes the validated length, because the client may have overwritten the
+     * length field since.
+     */
     void consumed(int length) {
         taken = false;
         int at = index * Integer.BYTES;
@@ -189,23 +196,32 @@ final class MessageRing implements AutoCloseable {
         return (chunk + CHUNK_HEADER_WORDS + (length + Integer.BYTES - 1) / Integer.BYTES) % words;
     }
 
-    /** In the doubled memory a chunk may begin with the last word. */
+    /**
+     * Returns the offset of a chunk's magic. The data is mapped twice in a row, so this need not wrap even if the chunk
+     * starts at the last word.
+     */
     private static int magicAt(int chunk) {
         return (chunk + 1) * Integer.BYTES;
     }
 
-    /** Sets the word that its writer looks at before it writes. */
+    /** Sets the flow control word, which the client checks before it writes. */
     void flowControl(int word) {
         INTS.setVolatile(header, FLOW_CONTROL, word);
         tellOfFaults();
     }
 
-    /** A client may have made the files shorter: an InternalError says so here, not later where nobody expects it. */
+    /**
+     * Forces a pending memory fault to surface. If the client has truncated the files, the InternalError is thrown here
+     * instead of at some later, unexpected point.
+     */
     private void tellOfFaults() {
         int unused = headerRegion.value(SEMAPHORE);
     }
 
-    /** A client that is told to wait looks here whether there is still somebody who would let it go on. */
+    /**
+     * Decrements the reference count. A client that is blocked by flow control checks it to detect that the node has
+     * gone.
+     */
     private void leave() {
         try {
             int unused = (int) INTS.getAndAdd(header, REF_COUNT, -1);
@@ -215,17 +231,17 @@ final class MessageRing implements AutoCloseable {
         }
     }
 
-    /** Path of the files without {@code -header} and {@code -data}. */
+    /** Returns the path of the files without {@code -header} and {@code -data}. */
     String name() {
         String path = headerPath.toString();
         return path.substring(0, path.length() - "-header".length());
     }
 
-    /** Gives the memory back and removes the files. */
+    /** Unmaps the memory and removes the files. */
     @Override
     public void close() {
         if (closed) {
-            return; // the memory is not there any more
+            return; // the memory is already unmapped
         }
         closed = true;
         leave();

@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The socket that a connection began with. It lives as long as the connection; through it a client is told of events in shared memory, by one byte
- * for each (ipc-wire 2.3). The bytes of one turn of the loop go in one call.
+ * The socket on which a connection was set up. It stays open for the life of the connection and notifies the client of
+ * events in shared memory, with one byte per event (ipc-wire 2.3). The bytes of one event loop iteration are written
+ * together.
  */
 final class SetupChannel implements ClientConnection.Setup {
     private static final Logger LOG = LoggerFactory.getLogger("QB");
@@ -47,7 +48,7 @@ final class SetupChannel implements ClientConnection.Setup {
         try {
             while (owedBytes > 0) {
                 int written = channel.fd().write(BYTES, 0, (int) Math.min(owedBytes, BYTES.capacity()));
-                if (written <= 0) { // its socket is full; these bytes are owed
+                if (written <= 0) { // the socket is full; retry the remaining bytes later
                     again.start(FULL_PAUSE_NANOS);
                     return;
                 }

@@ -6,7 +6,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The two messages that begin a connection (ipc-wire 1.1, 1.2). All numbers in the machine's order, each field padded to 8 bytes.
+ * The two messages that set up a connection (ipc-wire 1.1, 1.2). Numbers are in native byte order, and the columns show
+ * the offset of each field.
  *
  * <pre>
  * request                      response
@@ -36,7 +37,7 @@ public final class SetupMessages {
 
     private SetupMessages() {}
 
-    /** Returns the fault of a request of {@link #REQUEST_BYTES}, or null. */
+    /** Validates a request of {@link #REQUEST_BYTES}. Returns a description of the problem, or null if it is valid. */
     public static @Nullable String validate(ByteBuffer request) {
         int id = request.getInt(0);
         if (id != AUTHENTICATE) {
@@ -46,26 +47,27 @@ public final class SetupMessages {
         return size == REQUEST_BYTES ? null : "its first message has the size " + size + ", expected 24";
     }
 
-    /** The longest message that the client would like to send or receive. */
+    /** Returns the maximum message size that the client requests. */
     public static int maxMessageBytes(ByteBuffer request) {
         return request.getInt(REQUEST_MAX_MESSAGE);
     }
 
-    /** A refusal. */
+    /** Builds a response that rejects the client. */
     public static ByteBuffer refusal(int errno) {
         return response().putInt(ERROR, -errno);
     }
 
-    /** The client is in. */
+    /** Builds a response that accepts the client. */
     static ByteBuffer welcome(Channels.Names names, int maxMessageBytes) {
         return welcome(names.connectionType(), names.request(), names.response(), names.event(), maxMessageBytes);
     }
 
     /**
-     * The client is in.
+     * Builds a response that accepts the client.
      *
-     * @param connectionType 0 sockets, 1 shared memory
-     * @param request path, like the other two; empty when the type has none
+     * @param connectionType 0 for sockets, 1 for shared memory
+     * @param request the path of the request channel; each of the three paths is empty if the connection type does not
+     *     use it
      */
     public static ByteBuffer welcome(
             int connectionType, String request, String response, String event, int maxMessageBytes) {

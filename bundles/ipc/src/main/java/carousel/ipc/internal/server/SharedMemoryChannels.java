@@ -6,7 +6,7 @@ import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Three ring buffers in memory that node and client share (ipc-wire 2). */
+/** Implements the channels as three ring buffers in memory shared with the client (ipc-wire 2). */
 final class SharedMemoryChannels implements Channels {
     private static final int CONNECTION_TYPE = 1;
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
@@ -18,9 +18,9 @@ final class SharedMemoryChannels implements Channels {
     private int requestBytes;
 
     /**
-     * Makes everything in a directory, which it then owns.
+     * Creates the ring buffers in a directory and takes ownership of the directory.
      *
-     * @throws IOException when the system refuses; nothing is left
+     * @throws IOException if they cannot be created; nothing is left behind
      */
     SharedMemoryChannels(SharedMemory memory, ConnectionDirectory directory, String service, ClientIdentity client)
             throws IOException {

@@ -23,11 +23,11 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two pairs of datagram sockets and a small file in memory that node and client share (ipc-wire 3). The kernel may allow datagrams no longer
- * than some 400 KB; longer messages cannot be sent then, as with Corosync.
+ * Implements the channels as two pairs of datagram sockets and a small control file in shared memory (ipc-wire 3). The
+ * kernel may limit datagrams to about 400 KB. Longer messages then cannot be sent, as with Corosync.
  *
  * <pre>
- * file  0  request channel: int32 messages under way, int32 flow control
+ * file  0  request channel: int32 unread messages, int32 flow control
  *       8  response channel
  *      16  event channel
  * </pre>
@@ -60,9 +60,9 @@ final class SocketChannels implements Channels {
     private boolean closed;
 
     /**
-     * Makes everything in a directory, which it then owns.
+     * Creates the sockets and the control file in a directory and takes ownership of the directory.
      *
-     * @throws IOException when the system refuses; nothing is left
+     * @throws IOException if they cannot be created; nothing is left behind
      */
     SocketChannels(
             SharedMemory memory,
@@ -200,21 +200,21 @@ final class SocketChannels implements Channels {
     @Override
     public void close() {
         closed = true;
-        flowControl(FLOW); // who is told to wait does not look whether there is still anybody
+        flowControl(FLOW); // a client blocked by flow control would never notice that the node has gone
         received.forEach(ByteBuf::release);
         received.clear();
         var unused = requests.close();
         try {
             events.close();
         } catch (IOException e) {
-            listener.broken(e.toString()); // closed it is all the same
+            listener.broken(e.toString()); // the descriptor is closed regardless
         }
         control.close();
         ConnectionDirectory.delete(controlFile);
         directory.close();
     }
 
-    /** Takes datagrams in, and no more while some wait. */
+    /** Reads datagrams, and pauses reading while requests are pending. */
     private final class RequestReader extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
@@ -235,7 +235,7 @@ final class SocketChannels implements Channels {
         }
 
         @Override
-        @SuppressWarnings("MissingSuperCall") // nobody is behind it
+        @SuppressWarnings("MissingSuperCall") // this is the last handler
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             if (!closed) {
                 listener.broken(cause.toString());

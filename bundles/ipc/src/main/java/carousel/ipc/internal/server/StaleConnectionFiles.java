@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a process of this instance that was killed has left in shared memory (ipc-wire 14.3): some megabytes for each program that was connected
- * and did not outlive it. The file {@code ipc-process} in the instance's folder names the process whose connections are there: its id and when it
- * began, in a line each.
+ * Removes the files that a killed process of this instance left in shared memory (ipc-wire 14.3). Each connected client
+ * that did not outlive the node leaves a few megabytes. The file {@code ipc-process} in the instance directory
+ * identifies the process that owns the connections: one line has its pid, the next its start time.
  */
 final class StaleConnectionFiles {
     private static final Logger LOG = LoggerFactory.getLogger("QB");
@@ -26,7 +26,7 @@ final class StaleConnectionFiles {
 
     /**
      * @param sharedMemory {@code /dev/shm}
-     * @param instance the instance's folder
+     * @param instance the instance directory
      */
     StaleConnectionFiles(Path sharedMemory, Path instance) {
         this.sharedMemory = sharedMemory;
@@ -39,13 +39,13 @@ final class StaleConnectionFiles {
                 process.info().startInstant().map(Instant::toString).orElse(""));
     }
 
-    /** Removes what is left, and notes this process; before the first program connects. */
+    /** Removes stale files and records this process. Call it before the first client connects. */
     void clear() {
         List<String> own = identity(ProcessHandle.current());
         try {
             List<String> before = Files.exists(file) ? Files.readAllLines(file) : List.of();
             if (before.equals(own)) {
-                return; // what is there may be another node's of this process
+                return; // the files may belong to another node in this process
             }
             if (!before.isEmpty() && before.get(0).matches("[0-9]{1,10}") && !isAlive(before)) {
                 remove("qb-" + before.get(0) + "-");
@@ -65,7 +65,10 @@ final class StaleConnectionFiles {
                 .isPresent();
     }
 
-    /** The folders belong to the programs' users, who may put links in their places at any time: none is followed. */
+    /**
+     * Removes the connection directories with this prefix. They belong to the clients' users, who could replace them
+     * with symbolic links at any time, so links are never followed.
+     */
     private void remove(String prefix) throws IOException {
         int removed = 0;
         try (DirectoryStream<Path> all = Files.newDirectoryStream(sharedMemory)) {
@@ -92,7 +95,7 @@ final class StaleConnectionFiles {
             folders.deleteDirectory(name);
             return true;
         } catch (IOException | DirectoryIteratorException e) {
-            LOG.debug("{} stays: {}", name, e.toString()); // no folder, or a program removed it itself
+            LOG.debug("{} stays: {}", name, e.toString()); // not a directory, or the client removed it
             return false;
         }
     }

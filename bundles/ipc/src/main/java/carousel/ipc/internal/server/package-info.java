@@ -1,4 +1,7 @@
-/** libqb's transport (ipc-wire 1 to 5): sockets under the names of services, connections by shared memory or datagrams. */
+/**
+ * The server side of libqb's IPC transport (ipc-wire 1 to 5): a setup socket per service, and connections over shared
+ * memory or datagram sockets.
+ */
 @NullMarked
 package carousel.ipc.internal.server;
 

@@ -7,20 +7,21 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests of libvotequorum (ipc-wire 11): where their fields are, behind a header of 16 bytes.
+ * The layouts of libvotequorum's requests (ipc-wire 11). Each field is listed with its offset; the header takes 16
+ * bytes.
  *
  * <pre>
  * id                        size     fields
- *  0 information             24      node 16, 0 for this one
+ *  0 information             24      node 16 (0 for the local node)
  *  1 set expected votes      24      votes 16
  *  2 set votes               24      votes 16, node 20
  *  3 track                   32      context u64 16, flags 24
- *  4 track no more           16
- *  5 register a device      272      name 16 (255 bytes)
- *  6 unregister it          272      name 16
- *  7 rename it              528      old name 16, new name 271
- *  8 it is there            296      name 16, casts its vote 272, ring 280
- *  9 master wins            280      name 16, whether 272
+ *  4 stop tracking           16
+ *  5 register device        272      name 16 (255 bytes)
+ *  6 unregister device      272      name 16
+ *  7 rename device          528      old name 16, new name 271
+ *  8 poll device            296      name 16, cast vote 272, ring 280
+ *  9 master wins            280      name 16, allow 272
  * 10 set extra information   24+n    length 16, data 20 (after 3.1.10)
  * 11 get extra information   24      node 16 (after 3.1.10)
  * </pre>
@@ -39,7 +40,7 @@ final class VotequorumRequests {
     static final int SET_EXTRA = 10;
     static final int GET_EXTRA = 11;
 
-    /** Most bytes of extra information. */
+    /** Maximum size of the extra information. */
     private static final int MAX_EXTRA_BYTES = 4096;
 
     private static final int[] SMALLEST = {24, 24, 24, 32, 16, 272, 272, 528, 296, 280, 24, 24};
@@ -57,7 +58,7 @@ final class VotequorumRequests {
         return id >= 0 && id < SMALLEST.length ? SMALLEST[id] : IpcService.UNKNOWN_REQUEST;
     }
 
-    /** The node that is asked for. */
+    /** Returns the node that the request queries. */
     static int nodeId(ByteBuffer request) {
         return request.getInt(FIRST);
     }
@@ -66,7 +67,7 @@ final class VotequorumRequests {
         return Integer.toUnsignedLong(request.getInt(FIRST));
     }
 
-    /** The node whose votes are set. */
+    /** Returns the node whose votes are being set. */
     static int votesNodeId(ByteBuffer request) {
         return request.getInt(SECOND);
     }
@@ -87,7 +88,7 @@ final class VotequorumRequests {
         return Messages.text(request, NEW_NAME, NAME_BYTES);
     }
 
-    /** Null when the request is shorter than it says, or says more than is allowed. */
+    /** Returns the extra information, or null if its length field exceeds the request or the maximum. */
     static byte @Nullable [] extraInformation(ByteBuffer request) {
         long length = Integer.toUnsignedLong(request.getInt(FIRST));
         if (length > Math.min(MAX_EXTRA_BYTES, request.remaining() - SECOND)) {
@@ -98,7 +99,7 @@ final class VotequorumRequests {
         return information;
     }
 
-    /** Whether the device casts its vote, or its vote alone decides. */
+    /** Returns the flag of a poll request (cast vote) or of a master wins request (allow). */
     static boolean isSet(ByteBuffer request) {
         return request.getInt(BEHIND_NAME) != 0;
     }

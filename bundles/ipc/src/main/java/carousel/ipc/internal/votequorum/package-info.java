@@ -1,4 +1,4 @@
-/** What programs ask of service votequorum (ipc-wire 11). */
+/** The client protocol of the votequorum service (ipc-wire 11). */
 @NullMarked
 package carousel.ipc.internal.votequorum;
 
