@@ -17,22 +17,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the jars that are no bundles, which FileInstall would pass over in silence, and those whose signature does not do, and logs why. FileInstall asks again only
- * when the file changes, so each is told once; when it has become a bundle, it is FileInstall's again.
+ * Claims the jars that cannot be deployed and logs the reason. These are jars that fail the signature check, and jars
+ * that are not bundles, which FileInstall would skip silently. FileInstall checks a file again only when it changes, so
+ * each problem is logged once. A file that has been fixed is deployed as usual.
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = {ArtifactInstaller.class, ArtifactListener.class},
-        // asked before those of FileInstall, which take every bundle
+        // Ranked above FileInstall's own handlers, which accept every bundle.
         property = "service.ranking:Integer=1000",
         immediate = true)
 public final class BrokenJarReport implements ArtifactInstaller {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
-    /** Of the launcher: why a jar may not be run, empty when it may. */
+    /** The launcher's signature check. It returns why a jar must not be run, or an empty string if it may. */
     private final @Nullable UnaryOperator<String> check;
 
-    /** Called by DS. */
     @Activate
     public BrokenJarReport(
             @Reference(target = "(carousel.check=signature)", cardinality = ReferenceCardinality.OPTIONAL) @Nullable
@@ -69,7 +69,7 @@ public final class BrokenJarReport implements ArtifactInstaller {
         return unsigned.isEmpty() ? null : unsigned;
     }
 
-    /** Why a file cannot be a bundle, null when nothing speaks against it. */
+    /** Returns why a file is not a bundle, or null if it appears to be one. */
     static @Nullable String problem(File file) {
         try (JarFile jar = new JarFile(file)) {
             Manifest manifest = jar.getManifest();

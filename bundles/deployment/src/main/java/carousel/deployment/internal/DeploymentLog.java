@@ -11,7 +11,7 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs what comes, changes and goes while the node runs, and where it came from. */
+/** Logs the deployment, replacement, start, stop and removal of bundles while the node runs. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = {},
@@ -21,14 +21,14 @@ public final class DeploymentLog implements BundleListener {
 
     private final BundleContext context;
 
-    /** Listens from now on. */
+    /** Starts listening for bundle events. */
     @Activate
     public DeploymentLog(BundleContext context) {
         this.context = context;
         context.addBundleListener(this);
     }
 
-    /** Listens no more. */
+    /** Stops listening for bundle events. */
     @Deactivate
     public void close() {
         context.removeBundleListener(this);
@@ -42,7 +42,10 @@ public final class DeploymentLog implements BundleListener {
         }
     }
 
-    /** What an event means for the administrator; empty when it means nothing. The distribution's own bundles are installed by reference. */
+    /**
+     * Returns the log message for an event, or an empty string if it is not logged. The distribution's own bundles,
+     * which are installed by reference, are not logged.
+     */
     static String sentence(BundleEvent event) {
         Bundle bundle = event.getBundle();
         if (bundle.getLocation().startsWith("reference:") || bundle.getBundleId() == 0) {

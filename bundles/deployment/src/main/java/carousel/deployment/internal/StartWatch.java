@@ -21,35 +21,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Interrupts a deployed bundle that hangs in its start, because all that are dropped in behind it wait for the same thread. A synchronous
- * listener is told of a start by the thread that starts.
+ * Interrupts a deployed bundle that hangs while starting, because it blocks the thread that deploys all later bundles.
+ * This is a synchronous listener so that it is called on the starting thread and can record it.
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = {},
         immediate = true)
 public final class StartWatch implements SynchronousBundleListener {
-    /** By the process's own time; a start is a matter of milliseconds. */
+    /** The start timeout, measured with {@code ownNanos}. A normal start takes milliseconds. */
     static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long LOOK_MILLIS = 1000;
 
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
-    /** A bundle in its start, and the thread that starts it. */
+    /** A bundle that is starting, and the thread that starts it. */
     private record Start(Bundle bundle, Thread starter, long beginNanos) {}
 
     private final Map<Long, Start> watched = new ConcurrentHashMap<>();
-    /** With the first bundle that is deployed: most nodes need none. Guarded by this. */
+    /** Created when the first deployed bundle starts, because most nodes have none. Guarded by this. */
     private @Nullable ScheduledExecutorService timer;
 
     private final BundleContext context;
     private final LongSupplier ownNanos;
 
     /**
-     * Listens from now on.
+     * Starts listening for bundle events.
      *
-     * @param ownNanos time that stands still while the process waits for a processor: a busy machine interrupts no start
+     * @param ownNanos a clock that stops while the process waits for a CPU, so that a busy machine causes no timeout
      */
     @Activate
     public StartWatch(
@@ -61,7 +61,7 @@ public final class StartWatch implements SynchronousBundleListener {
         context.addBundleListener(this);
     }
 
-    /** Listens no more. */
+    /** Stops listening for bundle events. */
     @Deactivate
     public synchronized void close() {
         context.removeBundleListener(this);
@@ -82,7 +82,7 @@ public final class StartWatch implements SynchronousBundleListener {
         }
     }
 
-    /** Interrupts every start that has had its time. */
+    /** Interrupts every start that has timed out. */
     synchronized void look() {
         if (watched.isEmpty()) {
             return;
