@@ -4,38 +4,38 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Sees to it that the virtual machine's compilers are not left without a processor by threads in real time, of this process or others: the code would
- * stay slow for minutes. Compilers that wait in vain get real time themselves for a while, with the lowest priority; never for longer than
- * they need it, because programs that are not in real time wait for them then.
+ * Prevents real-time threads, of this or other processes, from starving the JIT compiler threads, which would leave the
+ * code slow for minutes. A starved compiler thread temporarily gets the lowest real-time priority. The boost is kept
+ * short because it delays all processes that are not real-time.
  */
 final class CompilerWatch {
-    /** Pause between looks while compilers have work. */
+    /** The polling interval while a compiler has work. */
     static final long BUSY_MILLIS = 200;
 
-    /** Pause while they have none: each look takes a processor from somebody. */
+    /** The polling interval while all compilers are idle. It is longer because each poll preempts another thread. */
     static final long IDLE_MILLIS = 1000;
 
-    /** Looks until compilers are looked for again: the virtual machine starts and ends them as it needs them. */
+    /** Number of polls between scans for compiler threads, which the JVM starts and stops on demand. */
     private static final int LOOKS_PER_LIST = 25;
 
-    /** Looks that help lasts for. */
+    /** Number of polls that a boost lasts. */
     private static final int LOOKS_OF_HELP = 3;
 
-    /** Share of the time that is enough, of those who want all of it. */
+    /** A runnable compiler thread that gets less than this share of a CPU is considered starved. */
     private static final double ENOUGH = 0.1;
 
-    /** Threads of the process. */
+    /** Access to the threads of this process. */
     interface Threads {
-        /** The compilers that there are. */
+        /** Returns the ids of the current compiler threads. */
         int[] compilers();
 
-        /** Whether a thread runs or would like to. */
+        /** Returns whether a thread is running or waiting for a CPU. */
         boolean isRunnable(int threadId);
 
-        /** Processor time that a thread has had. */
+        /** Returns the CPU time that a thread has used. */
         long runNanos(int threadId);
 
-        /** Schedules a thread in real time with the lowest priority, or as usual. */
+        /** Gives a thread the lowest real-time priority, or restores normal scheduling. */
         void setRealTime(int threadId, boolean realTime);
     }
 
@@ -54,7 +54,7 @@ final class CompilerWatch {
         this.threads = threads;
     }
 
-    /** Looks at every compiler. Answers the milliseconds until the next look. */
+    /** Checks every compiler thread. Returns the milliseconds until the next poll. */
     long look(long nanoTime) {
         if (looks++ % LOOKS_PER_LIST == 0) {
             list();
@@ -92,14 +92,14 @@ final class CompilerWatch {
             if (compiler.wasRunnable && runNanos - compiler.lastRunNanos < enoughNanos) {
                 threads.setRealTime(threadId, true);
                 compiler.looksOfHelp = LOOKS_OF_HELP;
-                isRunnable = false; // once it is on its own again, a whole period counts
+                isRunnable = false; // after the boost, measure a full interval again
             }
             compiler.lastRunNanos = runNanos;
         }
         compiler.wasRunnable = isRunnable;
     }
 
-    /** Takes help back. */
+    /** Ends all boosts. */
     void end() {
         compilers.forEach((threadId, compiler) -> {
             if (compiler.looksOfHelp > 0) {

@@ -11,18 +11,23 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code struct msghdr} of 64-bit Linux that an entry of an error queue is received into, together with the memory it
- * points to: the packet's destination and the control messages. What the packet contained is not wanted.
+ * A {@code struct msghdr} of 64-bit Linux for receiving one entry of a socket's error queue. It includes the memory
+ * that the structure points to: the packet's destination and the control messages. The packet's content is not read.
  */
 final class ErrorMessage {
-    /** The structure, the name (up to {@code sockaddr_storage}) and the control messages, one after another. */
+    /**
+     * The memory holds the structure, the address (up to {@code sockaddr_storage}) and the control messages, in this
+     * order.
+     */
     private static final int NAME_OFFSET = 64;
 
     private static final int NAME_BYTES = 128;
     private static final int CONTROL_OFFSET = NAME_OFFSET + NAME_BYTES;
     private static final int CONTROL_BYTES = 512;
 
-    /** One buffer without room for the packet's content. Without any, QEMU takes no entry when it runs a program of another processor. */
+    /**
+     * One iovec of length zero. Without any iovec, no entry is received when QEMU emulates another CPU architecture.
+     */
     private static final int IOVEC_OFFSET = CONTROL_OFFSET + CONTROL_BYTES;
 
     private static final int IOVEC_BYTES = 16;
@@ -74,15 +79,15 @@ final class ErrorMessage {
 
     private final ByteBuffer memory = ByteBuffer.allocateDirect(TOTAL_BYTES).order(ByteOrder.nativeOrder());
 
-    /** The structure and all that it points to. */
+    /** Returns the memory of the structure and of everything that it points to. */
     ByteBuffer memory() {
         return memory;
     }
 
     /**
-     * Fills the structure in for the next call.
+     * Initialises the structure for the next call.
      *
-     * @param address of {@link #memory()}
+     * @param address the native address of {@link #memory()}
      */
     void prepare(long address) {
         memory.putLong(MSG_NAME, address + NAME_OFFSET);
@@ -95,7 +100,7 @@ final class ErrorMessage {
         memory.putShort(NAME_OFFSET, (short) 0);
     }
 
-    /** What was received, null when it is about something else than a failed packet. */
+    /** Returns the received error, or null if the entry does not describe a failed packet. */
     @Nullable
     SocketError error() {
         int end = CONTROL_OFFSET + (int) Math.min(CONTROL_BYTES, memory.getLong(MSG_CONTROLLEN));
@@ -157,7 +162,7 @@ final class ErrorMessage {
         }
     }
 
-    /** Java makes an IPv4 address of one that is mapped to IPv6. */
+    /** Returns the IPv6 destination. Java converts an IPv4-mapped address to an IPv4 address. */
     private InetAddress address6() throws UnknownHostException {
         byte[] bytes = bytes(SIN6_ADDR, SIN6_ADDR_BYTES);
         int scope = memory.getInt(NAME_OFFSET + SIN6_SCOPE_ID);

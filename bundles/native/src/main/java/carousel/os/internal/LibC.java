@@ -7,8 +7,9 @@ import com.sun.jna.Platform;
 import com.sun.jna.Pointer;
 
 /**
- * The C library that the JVM itself runs on. Functions are mapped directly; those of the packet path take no objects but
- * pointers, so that a call makes no garbage. {@link Native#getLastError()} has the errno of the thread's last call.
+ * JNA direct mappings of the C library that the JVM runs on. The functions on the packet path take only primitives and
+ * pointers, so calling them creates no garbage. {@link Native#getLastError()} returns the errno of the thread's last
+ * call.
  */
 final class LibC {
     static final int EINTR = 4;
@@ -20,10 +21,10 @@ final class LibC {
     private LibC() {}
 
     /**
-     * Binds the functions, unless it was done.
+     * Binds the functions, unless they are already bound.
      *
-     * @throws UnsatisfiedLinkError when JNA cannot load its own library, or on a system whose structures are not known
-     * @throws NoClassDefFoundError when JNA failed to load before
+     * @throws UnsatisfiedLinkError if JNA cannot load its own library, or the platform's structures are not known
+     * @throws NoClassDefFoundError if JNA has failed to load before
      */
     static synchronized void load() {
         if (loaded) {
@@ -39,7 +40,7 @@ final class LibC {
         loaded = true;
     }
 
-    /** See recvmsg(2); -1 for a failure. */
+    /** See recvmsg(2); returns -1 on failure. */
     static native long recvmsg(int fileDescriptor, Pointer message, int flags);
 
     /** See socket(2). */
@@ -72,7 +73,7 @@ final class LibC {
     /** See ioctl(2). */
     static native int ioctl(int fileDescriptor, long request, long argument);
 
-    /** See ioctl(2); the argument is one int, given and returned. */
+    /** See ioctl(2); the argument is one int, used for input and output. */
     static native int ioctl(int fileDescriptor, long request, int[] value);
 
     /** See read(2). */
@@ -105,10 +106,10 @@ final class LibC {
     /** See fchown(2). */
     static native int fchown(int fileDescriptor, int userId, int groupId);
 
-    /** See posix_fallocate(3): answers the errno itself. */
+    /** See posix_fallocate(3); returns the error number instead of setting errno. */
     static native int posix_fallocate(int fileDescriptor, long offset, long length);
 
-    /** See mmap(2): the address, or -1. */
+    /** See mmap(2); returns the address, or -1 on failure. */
     static native long mmap(long address, long length, int protection, int flags, int fileDescriptor, long offset);
 
     /** See getpagesize(2). */
@@ -126,13 +127,13 @@ final class LibC {
     /** See mlockall(2). */
     static native int mlockall(int flags);
 
-    /** See setrlimit(2); the limits are the soft and the hard one. */
+    /** See setrlimit(2); the array holds the soft and the hard limit. */
     static native int setrlimit(int resource, long[] limits);
 
     /** See getrlimit(2). */
     static native int getrlimit(int resource, long[] limits);
 
-    /** See sched_setscheduler(2); the parameters are the priority alone. */
+    /** See sched_setscheduler(2); the array holds only the priority. */
     static native int sched_setscheduler(int threadId, int policy, int[] parameters);
 
     /** See sched_get_priority_max(2). */
@@ -144,13 +145,13 @@ final class LibC {
     /** See setpriority(2). */
     static native int setpriority(int which, int who, int nice);
 
-    /** See getaddrinfo(3): answers a failure's number itself. */
+    /** See getaddrinfo(3); returns the error code instead of setting errno. */
     static native int getaddrinfo(String node, Pointer service, Pointer hints, Pointer result);
 
     /** See getaddrinfo(3). */
     static native void freeaddrinfo(Pointer first);
 
-    /** See getnameinfo(3): answers a failure's number itself. */
+    /** See getnameinfo(3); returns the error code instead of setting errno. */
     static native int getnameinfo(
             Pointer address,
             int addressLength,
@@ -166,12 +167,12 @@ final class LibC {
     /** See strerror(3). */
     static native String strerror(int errno);
 
-    /** What the thread's last call failed with. */
+    /** Returns an exception for the errno of this thread's last call. */
     static SystemCallException failure() {
         return failure(Native.getLastError());
     }
 
-    /** A failure by its number. */
+    /** Returns an exception for the given errno. */
     static SystemCallException failure(int errno) {
         return new SystemCallException(strerror(errno), errno);
     }

@@ -13,7 +13,10 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Asks by {@code getaddrinfo} and {@code getnameinfo}. Calls may last, so they get native memory alone: an array would stay pinned. */
+/**
+ * Resolves names with {@code getaddrinfo} and {@code getnameinfo}. The calls can block for a long time, so they get
+ * only native memory; a Java array would stay pinned.
+ */
 final class LibCHostNames implements HostNames {
     private static final int AF_INET = 2;
     private static final int AF_INET6 = 10;
@@ -39,15 +42,15 @@ final class LibCHostNames implements HostNames {
     private static final int SCOPE_OFFSET = 24;
     private static final int SOCKADDR_IN6_BYTES = 28;
 
-    /** What the JDK takes for it; with 0 it would print one. */
+    /** The JDK's value for "no scope". With 0 it would print a scope. */
     private static final int NO_SCOPE = -1;
 
     private static final int NAME_BYTES = 1025;
 
     /**
-     * Ready to ask.
+     * Loads the C library.
      *
-     * @throws LinkageError when the C library cannot be called
+     * @throws LinkageError if the C library cannot be called
      */
     LibCHostNames() {
         LibC.load();

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
-/** Sockets of the family {@code AF_UNIX}. */
+/** Datagram sockets of the family {@code AF_UNIX}. */
 final class LibCLocalDatagrams implements LocalDatagrams {
     private static final int AF_UNIX = 1;
     private static final int SOCK_DGRAM = 2;
@@ -16,15 +16,15 @@ final class LibCLocalDatagrams implements LocalDatagrams {
     private static final int ENAMETOOLONG = 36;
     private static final int EBADF = 9;
 
-    /** {@code sun_path} behind the family. */
+    /** Length of the address family, which precedes {@code sun_path}. */
     private static final int FAMILY_BYTES = 2;
 
     private static final int MAX_PATH_BYTES = 107;
 
     /**
-     * Ready to connect.
+     * Loads the C library.
      *
-     * @throws LinkageError when the C library cannot be called
+     * @throws LinkageError if the C library cannot be called
      */
     LibCLocalDatagrams() {
         LibC.load();
@@ -54,7 +54,7 @@ final class LibCLocalDatagrams implements LocalDatagrams {
         if (isAbstract) {
             path[0] = 0;
         }
-        return ByteBuffer.allocate(FAMILY_BYTES + path.length + (isAbstract ? 0 : 1)) // a path ends with a zero
+        return ByteBuffer.allocate(FAMILY_BYTES + path.length + (isAbstract ? 0 : 1)) // a path is NUL-terminated
                 .order(ByteOrder.nativeOrder())
                 .putShort((short) AF_UNIX)
                 .put(path)

@@ -8,7 +8,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** Sockets under addresses of 110 bytes, and at files. */
+/** Unix domain sockets, bound to 110-byte addresses in the abstract namespace or to files. */
 public final class LibCLocalSockets implements LocalSockets {
     private static final int AF_UNIX = 1;
     private static final int SOCK_STREAM = 1;
@@ -19,11 +19,14 @@ public final class LibCLocalSockets implements LocalSockets {
     private static final int SO_SNDBUF = 7;
     private static final int SO_RCVBUF = 8;
 
-    /** The family, and the whole {@code sun_path}: who leaves out the zeros at the end has another name (ipc-wire 1). */
+    /**
+     * The family and the whole {@code sun_path}. The trailing zeros are part of an abstract name, so a shorter address
+     * would name a different socket (ipc-wire 1).
+     */
     private static final int ADDRESS_BYTES = 2 + 108;
 
     private static final int MAX_PATH_BYTES = 107;
-    /** libqb's servers let everybody connect, and decide then. */
+    /** Like libqb's servers, allow all users to connect and check their credentials afterwards. */
     private static final int EVERYBODY = 0777;
 
     private static final int EAGAIN = 11;
@@ -31,9 +34,9 @@ public final class LibCLocalSockets implements LocalSockets {
     private static final int EADDRINUSE = 98;
 
     /**
-     * Ready to be asked.
+     * Loads the C library.
      *
-     * @throws LinkageError when the C library cannot be called
+     * @throws LinkageError if the C library cannot be called
      */
     public LibCLocalSockets() {
         LibC.load();
@@ -83,7 +86,7 @@ public final class LibCLocalSockets implements LocalSockets {
         return descriptor;
     }
 
-    /** What the system refuses only makes long messages impossible. */
+    /** Increases a socket buffer. A failure is ignored, because it only prevents long messages. */
     private static void raise(int descriptor, int option, int bytes) {
         int[] now = new int[1];
         if (LibC.getsockopt(descriptor, SOL_SOCKET, option, now, new int[] {Integer.BYTES}) != 0 || now[0] <= bytes) {

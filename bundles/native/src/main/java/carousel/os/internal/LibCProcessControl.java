@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The calls mlockall, sched_setscheduler and setpriority. */
+/** Controls memory locking and scheduling with mlockall, sched_setscheduler and setpriority. */
 final class LibCProcessControl implements ProcessControl, AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
@@ -26,7 +26,7 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
 
     private static final int SCHED_OTHER = 0;
     private static final int SCHED_RR = 2;
-    /** What a scheduled thread starts is scheduled as usual. */
+    /** Threads and processes started by a real-time thread get normal scheduling. */
     private static final int SCHED_RESET_ON_FORK = 0x40000000;
 
     private static final int PRIO_PROCESS = 0;
@@ -41,16 +41,17 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
     private @Nullable Thread compilerWatch;
 
     /**
-     * Ready to be asked.
+     * Loads the C library.
      *
-     * @throws LinkageError when the C library cannot be called
+     * @throws LinkageError if the C library cannot be called
      */
     LibCProcessControl() {
         LibC.load();
     }
 
     /**
-     * Not under a finite limit: each later mapping counts against it in full, and a virtual machine that is refused one dies.
+     * Locks the memory unless a finite RLIMIT_MEMLOCK applies. Every later mapping would count in full against that
+     * limit, and the JVM terminates when a mapping fails.
      */
     @Override
     public void lockMemory() throws MemoryLimitException, SystemCallException {
@@ -80,7 +81,7 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            return false; // it cannot be known, so do not rely on it
+            return false; // unknown, so assume that the capability is missing
         }
         return false;
     }
@@ -106,7 +107,7 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
         }
     }
 
-    /** In real time too: else it would wait for a processor together with those that it is to help. */
+    /** Starts the {@link CompilerWatch} thread. It is real-time too, or it would starve along with the compilers. */
     private synchronized void watchCompilers(int priority) {
         if (compilerWatch != null) {
             return;
@@ -126,7 +127,7 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
                     Thread.sleep(watch.look(System.nanoTime()));
                 }
             } catch (InterruptedException e) {
-                watch.end(); // the bundle goes
+                watch.end(); // the bundle is stopping
             }
         } catch (SchedulingRefusedException e) {
             LOGGER.debug("Compilers are not watched", e);
@@ -144,7 +145,7 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
         }
     }
 
-    /** Nothing is watched any more; what was scheduled stays so. */
+    /** Stops watching the compilers. Other threads keep their scheduling. */
     @Override
     public synchronized void close() {
         Thread watch = compilerWatch;

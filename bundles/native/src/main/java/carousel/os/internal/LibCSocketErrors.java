@@ -7,7 +7,7 @@ import com.sun.jna.Pointer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads error queues by {@code recvmsg(MSG_ERRQUEUE)}. */
+/** Reads socket error queues with {@code recvmsg(MSG_ERRQUEUE)}. */
 public final class LibCSocketErrors implements SocketErrors {
     private static final int MSG_DONTWAIT = 0x40;
     private static final int MSG_ERRQUEUE = 0x2000;
@@ -18,9 +18,9 @@ public final class LibCSocketErrors implements SocketErrors {
     private final long address;
 
     /**
-     * A reader for any number of sockets.
+     * Creates a reader that can serve any number of sockets.
      *
-     * @throws LinkageError when the C library cannot be called
+     * @throws LinkageError if the C library cannot be called
      */
     public LibCSocketErrors() {
         LibC.load();

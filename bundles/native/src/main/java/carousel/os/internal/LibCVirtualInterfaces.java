@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** Interfaces of the driver {@code tun}, for whole frames. */
+/** TAP interfaces of the {@code tun} driver, which carry whole Ethernet frames. */
 final class LibCVirtualInterfaces implements VirtualInterfaces {
     private static final int READ_WRITE = 2;
     private static final int NON_BLOCKING = 0x800;
@@ -22,9 +22,9 @@ final class LibCVirtualInterfaces implements VirtualInterfaces {
     private static final int EINVAL = 22;
 
     /**
-     * Ready to open.
+     * Loads the C library.
      *
-     * @throws LinkageError when the C library cannot be called
+     * @throws LinkageError if the C library cannot be called
      */
     LibCVirtualInterfaces() {
         LibC.load();
@@ -61,7 +61,9 @@ final class LibCVirtualInterfaces implements VirtualInterfaces {
         return failure;
     }
 
-    /** Frames are copied by way of buffers whose addresses are known, so that a call makes no garbage. */
+    /**
+     * An open TAP device. Frames are copied through direct buffers with known addresses, so calls create no garbage.
+     */
     private static final class Tap implements VirtualInterface {
         private static final int EAGAIN = 11;
         private static final int EBADF = 9;
@@ -71,7 +73,7 @@ final class LibCVirtualInterfaces implements VirtualInterfaces {
         private final int device;
         private final int alarm;
 
-        /** Two entries of poll(2): the device, and the alarm that ends a wait. */
+        /** Two entries for poll(2): the device, and the eventfd that interrupts a wait. */
         private final Memory polled = new Memory(2 * POLL_BYTES);
 
         private final Memory one = new Memory(Long.BYTES);
@@ -81,7 +83,10 @@ final class LibCVirtualInterfaces implements VirtualInterfaces {
         private final long outgoingAddress = Pointer.nativeValue(Native.getDirectBufferPointer(outgoing));
         private boolean isClosed;
 
-        /** Whether the thread that reads is in a call, so that its numbers may not be given to others. */
+        /**
+         * Whether the reader thread is in a system call. The descriptors must stay open until it returns, so that their
+         * numbers are not reused.
+         */
         private boolean isReading;
 
         Tap(int device, int alarm) {

@@ -5,11 +5,11 @@ import carousel.api.os.Watchdogs;
 import com.sun.jna.Native;
 import java.nio.file.Path;
 
-/** The interface of Linux to watchdogs (Documentation/watchdog/watchdog-api.rst), and reboot(2). */
+/** Implements watchdogs with the Linux watchdog API (Documentation/watchdog/watchdog-api.rst) and reboot(2). */
 final class LibCWatchdogs implements Watchdogs {
     private static final int O_WRONLY = 1;
 
-    /** So that a pipe in place of a device keeps nobody waiting. */
+    /** Prevents blocking if the path is a pipe instead of a device. */
     private static final int O_NONBLOCK = 0x800;
 
     private static final int O_CLOEXEC = 0x80000;
@@ -18,12 +18,12 @@ final class LibCWatchdogs implements Watchdogs {
     private static final int RB_AUTOBOOT = 0x0123_4567;
     private static final int RB_POWER_OFF = 0x4321_fedc;
 
-    /** Any byte but the magic one says that all is well. */
+    /** Writing any byte other than the magic character is a keepalive. */
     private static final byte[] TICKLE = {0};
 
     private static final byte[] MAGIC = {'V'};
 
-    /** Ready to be asked; throws a {@link LinkageError} when the C library cannot be called. */
+    /** Loads the C library. Throws a {@link LinkageError} if it cannot be called. */
     LibCWatchdogs() {
         LibC.load();
     }

@@ -16,13 +16,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads of this process in proc(5). Of a thread that is gone, or where there is no /proc, is told what makes nobody act. Who looks here often is in
- * real time: files stay open, and of threads that are known already nothing is read again.
+ * Reads the state of this process's threads from proc(5). If a thread has exited or /proc is missing, the methods
+ * return values that trigger no action. The caller polls from a real-time thread, so files are kept open and thread
+ * names are cached.
  */
 final class ProcessThreads implements CompilerWatch.Threads, AutoCloseable {
     private static final Path TASKS = Path.of("/proc/self/task");
 
-    /** What changes the scheduling of a thread; a thread that is gone does not matter. */
+    /** Changes the scheduling of a thread. A thread that has exited is ignored. */
     interface Scheduler {
         void setRealTime(int threadId, boolean realTime);
     }
@@ -36,7 +37,7 @@ final class ProcessThreads implements CompilerWatch.Threads, AutoCloseable {
         this.scheduler = scheduler;
     }
 
-    /** Threads whose names begin like one of these. */
+    /** Returns the ids of the threads whose names start with one of these prefixes. */
     static int[] named(String... names) {
         return threads(threadId -> {
             String name = name(threadId);
@@ -75,7 +76,7 @@ final class ProcessThreads implements CompilerWatch.Threads, AutoCloseable {
             return known.computeIfAbsent(threadId, unknown -> isCompiler(name(unknown)));
         });
         if (known.keySet().retainAll(present)) {
-            close(); // files of threads that are gone are among them
+            close(); // some of the open files belong to threads that have exited
         }
         return compilers;
     }
@@ -130,7 +131,7 @@ final class ProcessThreads implements CompilerWatch.Threads, AutoCloseable {
         scheduler.setRealTime(threadId, realTime);
     }
 
-    /** Closes all files; they are opened again when they are needed. */
+    /** Closes all files. They are reopened when needed. */
     @Override
     public void close() {
         files.values().forEach(ProcessThreads::close);

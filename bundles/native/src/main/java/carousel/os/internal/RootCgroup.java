@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The control group that all others are in. With CONFIG_RT_GROUP_SCHED the others have no share of real-time by default, and a
- * process in them is refused it (corosync.conf(5), {@code move_to_root_cgroup}).
+ * Moves the process to the root control group. With CONFIG_RT_GROUP_SCHED, other groups have no real-time budget by
+ * default, so their processes cannot use real-time scheduling (corosync.conf(5), {@code move_to_root_cgroup}).
  */
 final class RootCgroup {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
@@ -22,16 +22,16 @@ final class RootCgroup {
     }
 
     /**
-     * Moves this process with all its threads.
+     * Moves this process and all its threads.
      *
-     * @return false when the system has no such group, or none that matters
-     * @throws IOException when the system refuses it
+     * @return false if the system has no root group that is relevant to real-time scheduling
+     * @throws IOException if the kernel rejects the move
      */
     boolean enter() throws IOException {
         Path members = files.resolve("cgroup.procs");
         int version = 2;
         if (Files.exists(files.resolve("cpu/cpu.rt_runtime_us"))) {
-            members = files.resolve("cpu/cgroup.procs"); // unlike "tasks" for the whole process, not for one thread
+            members = files.resolve("cpu/cgroup.procs"); // unlike "tasks", this moves all threads
             version = 1;
         } else if (!Files.exists(members)) {
             LOGGER.debug("cpu.rt_runtime_us or cgroup.procs doesn't exist -> system without cgroup or with disabled"

@@ -1,4 +1,4 @@
-/** Services of the operating system on libc, through JNA. ("native" cannot be the name of a Java package.) */
+/** Operating system services, implemented on libc through JNA. ("native" is not a valid Java package name.) */
 @NullMarked
 package carousel.os.internal;
 
