@@ -3,16 +3,16 @@ package carousel.totemudp.internal;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
-/** Open sockets. To be used on the node's loop. */
+/** The transport's open sockets. Use them on the node's event loop only. */
 interface Sockets extends AutoCloseable {
-    /** Gets datagrams, on the node's loop. */
+    /** Receives datagrams on the node's event loop. */
     @FunctionalInterface
     interface Receiver {
-        /** A datagram came; its bytes are the receiver's during the call. */
+        /** Handles a datagram. The buffer is valid only during the call. */
         void received(InetSocketAddress source, ByteBuffer datagram);
     }
 
-    /** Sends the bytes between position and limit, or loses them: nothing waits. */
+    /** Sends the bytes between position and limit. A datagram that cannot be sent immediately is dropped. */
     void send(ByteBuffer datagram, InetSocketAddress target);
 
     @Override
