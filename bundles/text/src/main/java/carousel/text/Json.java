@@ -8,41 +8,41 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Text for programs (RFC 8259). Names are in the style of Corosync's keys, {@code latency_us}. What holds no other objects stands on one
- * line, so that a list of things is a line a thing.
+ * Writes JSON (RFC 8259). By convention, names follow the style of Corosync's keys, such as {@code latency_us}. A
+ * nested value that contains no objects is written on one line, so a list of simple objects has one line per object.
  */
 public final class Json {
     private static final String INDENT = "  ";
 
     private Json() {}
 
-    /** An object whose members come in the order in which they are added. */
+    /** A JSON object that keeps its members in insertion order. Not thread-safe. */
     public static final class JsonObject {
         private final Map<String, Object> members = new LinkedHashMap<>();
 
-        /** A text, number, truth value, object or list of these. */
+        /** Adds a member: a string, number, boolean, object, or list of these. */
         public JsonObject with(String name, Object value) {
             members.put(name, value);
             return this;
         }
 
-        /** A node's id, which is an unsigned number. */
+        /** Adds a node id as an unsigned number. */
         public JsonObject withNode(String name, int nodeId) {
             return with(name, Integer.toUnsignedLong(nodeId));
         }
 
-        /** Over several lines, also when it holds only single values. */
+        /** Formats the object with one member per line, even if all its values are simple. */
         public String text() {
             return members.isEmpty() ? "{}" : spread("{", lines(members, INDENT), "}", "");
         }
 
-        /** On one line. */
+        /** Formats the object on one line. */
         public String line() {
             return flat(this);
         }
     }
 
-    /** One line for a map or anything that a member may be. */
+    /** Formats a map, or any value that a member can have, on one line. */
     public static String line(Object value) {
         return flat(value);
     }
@@ -92,7 +92,7 @@ public final class Json {
             return "[" + String.join(", ", list.stream().map(Json::flat).toList()) + "]";
         }
         if (value instanceof Double number && !Double.isFinite(number)) {
-            return string(number.toString()); // a number cannot say it
+            return string(number.toString()); // JSON numbers cannot express NaN or infinity
         }
         return value instanceof Number || value instanceof Boolean ? value.toString() : string(value.toString());
     }
