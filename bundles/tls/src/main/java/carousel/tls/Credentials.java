@@ -17,17 +17,18 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A key pair of this process, and a certificate whose name proves that whoever made it has the cluster's key: a MAC of the public key. TLS then proves that the
- * peer has the private one. Nothing has to be handed out or renewed, and the cluster's key itself never crosses the network.
+ * A key pair of this process and a self-signed certificate. The certificate's common name is an HMAC of the public key,
+ * which proves that its creator has the cluster key. The TLS handshake then proves that the peer has the private key.
+ * No certificates need to be distributed or renewed, and the cluster key never crosses the network.
  */
 record Credentials(PrivateKey key, X509Certificate certificate) {
     private static final String CURVE = "secp256r1";
     private static final String NAME = "CN=";
 
     /**
-     * Makes new ones.
+     * Generates a key pair and its certificate.
      *
-     * @param purpose keeps what is proven here from being taken for a proof elsewhere
+     * @param purpose included in the HMAC, so that the certificate is not valid for another purpose
      */
     static Credentials make(byte[] clusterKey, String purpose) throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
@@ -48,7 +49,7 @@ record Credentials(PrivateKey key, X509Certificate certificate) {
                 CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(whole)));
     }
 
-    /** Whether a certificate was made by somebody with the cluster's key, for this purpose. */
+    /** Returns whether a certificate was created with the cluster key and for this purpose. */
     static boolean isProven(byte[] clusterKey, String purpose, X509Certificate certificate)
             throws GeneralSecurityException {
         String expected = NAME + proof(clusterKey, purpose, certificate.getPublicKey());
@@ -56,7 +57,7 @@ record Credentials(PrivateKey key, X509Certificate certificate) {
         return MessageDigest.isEqual(expected.getBytes(StandardCharsets.UTF_8), name.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** As long as a common name may be. */
+    /** Returns the HMAC as 64 hexadecimal digits, which is the maximum length of a common name. */
     private static String proof(byte[] clusterKey, String purpose, PublicKey key) throws GeneralSecurityException {
         Mac mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(clusterKey, "HmacSHA256"));

@@ -3,7 +3,7 @@ package carousel.tls;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** The few kinds of DER values that a certificate without extensions is made of (X.690). */
+/** Encodes the few DER types that a certificate without extensions needs (X.690). */
 final class Der {
     private static final int INTEGER = 0x02;
     private static final int BIT_STRING = 0x03;
@@ -13,7 +13,7 @@ final class Der {
     private static final int SEQUENCE = 0x30;
     private static final int SET = 0x31;
 
-    /** Lengths from here on are written as their own length and so many bytes. */
+    /** Lengths from this value up use the long form: a byte count followed by the length. */
     private static final int LONG_LENGTH = 0x80;
 
     private Der() {}
@@ -26,12 +26,12 @@ final class Der {
         return value(SET, parts);
     }
 
-    /** Of the number one. */
+    /** Encodes the INTEGER 1. */
     static byte[] one() {
         return value(INTEGER, new byte[] {1});
     }
 
-    /** Of an identifier in its encoded form. */
+    /** Encodes an OBJECT IDENTIFIER from its already encoded content bytes. */
     static byte[] objectId(int... encoded) {
         byte[] bytes = new byte[encoded.length];
         for (int i = 0; i < encoded.length; i++) {
@@ -44,12 +44,12 @@ final class Der {
         return value(UTF8_STRING, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Of a time like {@code 20150331000000Z}. */
+    /** Encodes a GeneralizedTime such as {@code 20150331000000Z}. */
     static byte[] time(String time) {
         return value(GENERALIZED_TIME, time.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Of whole bytes. */
+    /** Encodes a BIT STRING that consists of whole bytes. */
     static byte[] bits(byte[] bytes) {
         return value(BIT_STRING, new byte[1], bytes);
     }

@@ -1,4 +1,4 @@
-/** TLS between those that have the cluster's key. */
+/** TLS between peers that authenticate each other with the cluster key. */
 @NullMarked
 package carousel.tls;
 
