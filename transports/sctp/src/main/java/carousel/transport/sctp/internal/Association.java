@@ -2,15 +2,15 @@ package carousel.transport.sctp.internal;
 
 import java.nio.ByteBuffer;
 
-/** A connection of SCTP, which keeps messages apart. To be used on the node's loop only. */
+/** An SCTP association: a connection that preserves message boundaries. Use it on the node's event loop only. */
 interface Association {
     /**
      * Sends the bytes between position and limit as one message.
      *
-     * @return false when there is no room for it, or the association is over
+     * @return false if the send buffer is full or the association has ended
      */
     boolean send(ByteBuffer packet);
 
-    /** Ends it at once: what is on its way is given up, and no news follows. */
+    /** Closes the association immediately. Data in flight is discarded, and the listener receives no further events. */
     void abort();
 }

@@ -2,18 +2,18 @@ package carousel.transport.sctp.internal;
 
 import java.nio.ByteBuffer;
 
-/** What becomes of an association, told on the node's loop. */
+/** Receives the events of an association on the node's event loop. */
 interface AssociationListener {
-    /** The peer has answered. Not told of one that the peer made. */
+    /** Signals that an outgoing association is established. Not called for associations that the peer opened. */
     void connected();
 
-    /** A message came; its bytes are the listener's during the call. */
+    /** Delivers a message. The buffer is valid only during the call. */
     void received(ByteBuffer packet);
 
     /**
-     * It could not be made, or is over.
+     * Signals that the association could not be established or has ended.
      *
-     * @param isRefused whether the peer's host answered that nobody listens
+     * @param isRefused whether the peer's host reported that the port is closed
      */
     void ended(String reason, boolean isRefused);
 }

@@ -6,21 +6,21 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** An association of the kernel's. The loop sends on it, the thread of the sockets reads it. */
+/** An association on a kernel SCTP socket. The event loop sends on it, and the socket thread reads from it. */
 final class KernelAssociation implements Association {
     private final KernelSctp owner;
     private final SctpChannel channel;
 
-    /** Stream 0, in order, as libknet sends. */
+    /** Ordered delivery on stream 0, as in libknet. */
     private final MessageInfo outgoing = MessageInfo.createOutgoing(null, 0);
 
-    /** The loop's; null before the peer was let in. */
+    /** Used on the event loop only. Null until an incoming association has been accepted. */
     private @Nullable AssociationListener listener;
 
-    /** The loop's. */
+    /** Used on the event loop only. */
     private boolean isOver;
 
-    /** Of the thread that reads. */
+    /** Used on the socket thread only. */
     private final Pieces pieces = new Pieces();
 
     KernelAssociation(KernelSctp owner, SctpChannel channel, @Nullable AssociationListener listener) {
@@ -49,7 +49,7 @@ final class KernelAssociation implements Association {
         try {
             return channel.send(packet, outgoing) > 0;
         } catch (IOException e) {
-            return false; // the thread that reads learns of the end, and tells it
+            return false; // the socket thread detects and reports the end of the association
         }
     }
 

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** What goes to one address, and comes from it. */
+/** The outgoing links to one peer address and the associations accepted from it. */
 final class Peer {
-    /** A peer that lost its association makes a new one before this end knows; a third is one too many. */
+    /** Two are allowed because a peer that has lost its association opens a new one before this node notices. */
     private static final int ACCEPTED_PER_LINK = 2;
 
     final List<SctpLink> links = new ArrayList<>();
@@ -30,7 +30,7 @@ final class Peer {
         }
     }
 
-    /** No link goes there any more. */
+    /** Aborts the accepted associations when the last link to this peer has been closed. */
     void abortAccepted() {
         accepted.forEach(Association::abort);
         accepted.clear();

@@ -4,16 +4,20 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Puts messages together that the kernel hands over in pieces. Others' messages may come between them. */
+/**
+ * Reassembles the messages of one association that the kernel delivers in parts. Messages of other associations may
+ * arrive between the parts.
+ */
 final class Pieces {
     private @Nullable ByteBuffer before;
 
     /**
-     * Takes a piece, or a whole message.
+     * Processes one part of a message, or a whole message.
      *
-     * @param room what was received, with the piece from {@code start} to its position
-     * @return whether the room now ends with a whole message; otherwise it ends at {@code start}, also when this throws
-     * @throws IOException when the message is longer than any
+     * @param room the receive buffer, with the new part from {@code start} to its position
+     * @return true if the buffer now ends with a whole message; otherwise, and on an exception, its position is reset
+     *     to {@code start}
+     * @throws IOException if the message exceeds the maximum packet size
      */
     boolean complete(ByteBuffer room, int start, boolean isLast) throws IOException {
         ByteBuffer joined = before;

@@ -4,25 +4,25 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/** A local address at which associations are taken, and from which they are made. To be used on the node's loop only. */
+/** A local SCTP address that accepts and opens associations. Use it on the node's event loop only. */
 interface Sctp {
-    /** Decides about associations that peers make, on the node's loop. */
+    /** Accepts or rejects incoming associations. Called on the node's event loop. */
     interface Gate {
-        /** Who is told of this one; null when it is to be aborted. */
+        /** Returns the listener for the association, or null to abort it. */
         @Nullable
         AssociationListener accepted(Association association, InetSocketAddress source);
     }
 
-    /** Address and port in use. */
+    /** Returns the bound address and port. */
     InetSocketAddress localAddress();
 
     /**
-     * Begins to make an association.
+     * Starts to open an association.
      *
-     * @throws IOException when the system refuses it at once
+     * @throws IOException if the attempt fails immediately
      */
     Association connect(InetSocketAddress remote, AssociationListener listener) throws IOException;
 
-    /** Aborts all associations, and listens no more. */
+    /** Aborts all associations and stops listening. */
     void close();
 }

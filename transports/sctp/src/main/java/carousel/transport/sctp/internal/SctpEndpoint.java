@@ -13,7 +13,10 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** An address that is listened at. Only peers that a link goes to may come: others are cut off before they are read. */
+/**
+ * A listening SCTP address. It accepts associations only from peers that have a link, and aborts others without reading
+ * from them.
+ */
 final class SctpEndpoint implements TransportEndpoint, Sctp.Gate {
     private final EventLoop loop;
     private final TransportListener listener;

@@ -12,19 +12,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to one peer: an association that this end makes, and sends on. What a peer sends comes on the one that the peer makes. One that is
- * lost is made again for as long as the link is there, and always anew: the kernel waits longer and longer for an old one, up to minutes.
+ * The link to one peer. This node opens an association and sends on it; the peer sends on an association that the peer
+ * opens. A lost association is replaced until the link is closed. It is always a new association, because the kernel's
+ * retry interval for an old one grows to minutes.
  */
 final class SctpLink implements TransportLink {
-    /** libknet puts no longer message together. */
+    /** The longest message that libknet reassembles. */
     static final int MAX_PACKET_BYTES = 65_562;
 
     static final long CONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
 
-    /** Attempts begin so far apart. */
+    /** Minimum time between the starts of two connection attempts. */
     static final long ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Pings are answered; an association on which nothing was is of no use, whatever the kernel hopes for. */
+    /**
+     * A live peer answers pings. So a new association is replaced if nothing arrives from the peer for this long, even
+     * if the kernel still considers it connected.
+     */
     static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private enum State {
@@ -44,7 +48,7 @@ final class SctpLink implements TransportLink {
     private @Nullable Association association;
     private long attemptNanos;
 
-    /** Whether the peer was heard since the association was made. */
+    /** Whether a packet has arrived from the peer since the current association was opened. */
     private boolean isHeard;
 
     private long lostPackets;
@@ -76,7 +80,7 @@ final class SctpLink implements TransportLink {
         }
     }
 
-    /** News of one association; that of an earlier one is not the link's any more. */
+    /** Handles the events of one association. Events from earlier associations are ignored. */
     private final class Attempt implements AssociationListener {
         private @Nullable Association association;
 
@@ -141,7 +145,7 @@ final class SctpLink implements TransportLink {
         }
     }
 
-    /** The peer was heard, on whatever association. */
+    /** Records that a packet arrived from the peer on any association. */
     void heard() {
         if (!isHeard) {
             isHeard = true;

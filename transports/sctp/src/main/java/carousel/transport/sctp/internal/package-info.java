@@ -1,4 +1,7 @@
-/** The transport {@code sctp}. {@link carousel.transport.sctp.internal.SctpLink} decides, {@link carousel.transport.sctp.internal.KernelSctp} has the sockets. */
+/**
+ * The {@code sctp} transport. {@link carousel.transport.sctp.internal.SctpLink} has the connection logic, and {@link
+ * carousel.transport.sctp.internal.KernelSctp} manages the sockets.
+ */
 @NullMarked
 package carousel.transport.sctp.internal;
 

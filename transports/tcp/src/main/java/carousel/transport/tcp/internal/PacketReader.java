@@ -6,21 +6,24 @@ import java.nio.ByteOrder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Takes packets out of a stream. Whole ones are handed over where they are; only one that ends in a later piece is copied. */
+/**
+ * Splits a byte stream into packets. Complete packets are delivered in place; only a packet that spans several reads is
+ * copied.
+ */
 final class PacketReader {
     private static final int LONGEST_BYTES = Wire.LENGTH_BYTES + TcpLink.MAX_PACKET_BYTES;
 
     private final Consumer<ByteBuffer> receiver;
 
-    /** The beginning of a packet, with its length; null until there was one. */
+    /** The start of an incomplete packet, including its length field. Null until first needed. */
     private @Nullable ByteBuffer begun;
 
-    /** @param receiver may change the bytes, and has them during the call */
+    /** @param receiver receives each packet; it may modify the buffer, which is valid only during the call */
     PacketReader(Consumer<ByteBuffer> receiver) {
         this.receiver = receiver;
     }
 
-    /** Reads all that is there. */
+    /** Consumes all readable bytes. */
     void read(ByteBuf in) {
         ByteBuffer before = begun;
         if (before != null && before.position() > 0) {
@@ -33,7 +36,7 @@ final class PacketReader {
             }
             int start = in.readerIndex() + Wire.LENGTH_BYTES;
             in.readerIndex(start + length);
-            // whoever saw the view before may have left it little endian
+            // A previous user of this shared view may have set it to little endian.
             deliver(in.internalNioBuffer(start, length).order(ByteOrder.BIG_ENDIAN));
         }
         if (in.isReadable()) {

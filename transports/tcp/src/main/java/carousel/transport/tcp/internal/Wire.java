@@ -4,11 +4,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
 /**
- * What is on a connection, in network order and the same in both directions.
+ * The stream format of a connection. It uses network byte order and is the same in both directions.
  *
  * <pre>
- * greeting: u32 0x4341524f ("CARO"), u16 version, u16 port that the sender listens at
- * then packets: u16 length, 1 or more, and so many bytes
+ * greeting: u32 0x4341524f ("CARO"), u16 version, u16 port that the sender listens on
+ * then packets: u16 length (at least 1), followed by that many bytes
  * </pre>
  */
 final class Wire {
@@ -18,7 +18,7 @@ final class Wire {
     private static final int MAGIC = 0x4341524f;
     private static final int VERSION = 1;
 
-    /** First byte of whoever wants to speak TLS. */
+    /** The first byte of a TLS handshake. */
     private static final int TLS_HANDSHAKE = 0x16;
 
     private Wire() {}
@@ -31,13 +31,13 @@ final class Wire {
                 .writeShort(port);
     }
 
-    /** The port in a greeting; 0 when it is none that this end understands. */
+    /** Returns the port in a greeting, or 0 if the magic or version is unknown. */
     static int port(ByteBuf greeting) {
         boolean isKnown = greeting.getInt(0) == MAGIC && greeting.getUnsignedShort(4) == VERSION;
         return isKnown ? greeting.getUnsignedShort(6) : 0;
     }
 
-    /** Whether what came in the place of a greeting is the beginning of TLS. */
+    /** Returns whether the peer started a TLS handshake instead of sending a greeting. */
     static boolean isTls(ByteBuf greeting) {
         return greeting.getByte(0) == TLS_HANDSHAKE;
     }

@@ -1,6 +1,7 @@
 /**
- * The transports {@code tcp} and {@code tls}. {@link carousel.transport.tcp.internal.TcpLink} decides, {@link carousel.transport.tcp.internal.NettySockets} has
- * the sockets, {@link carousel.transport.tcp.internal.ClusterSeal} the keys.
+ * The {@code tcp} and {@code tls} transports. {@link carousel.transport.tcp.internal.TcpLink} has the connection logic,
+ * {@link carousel.transport.tcp.internal.NettySockets} manages the sockets, and {@link
+ * carousel.transport.tcp.internal.ClusterSeal} holds the keys.
  */
 @NullMarked
 package carousel.transport.tcp.internal;

@@ -7,9 +7,9 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Packets that the system had no room for (ENOBUFS, which the full queue of an interface gives), tried again a little later
- * and in their order. libknet sleeps meanwhile and tries without end (knet-wire 6.2); here other links go on, and what does
- * not fit is dropped.
+ * Queues packets that the kernel rejected with ENOBUFS (the interface's queue is full), and retries them in order after
+ * a short delay. libknet sleeps and retries indefinitely (knet-wire 6.2). Here the other links keep sending, and
+ * packets that exceed the queue limit are dropped.
  */
 final class Backlog {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -27,7 +27,9 @@ final class Backlog {
         timer = loop.newTimer(this::retry);
     }
 
-    /** Takes the content over, unless there is no room for it here either. */
+    /**
+     * Queues the content and takes ownership of it. Returns false, without taking ownership, if the backlog is full.
+     */
     boolean add(UdpLink link, ByteBuf content, int packetSizeBytes) {
         if (bytes + content.readableBytes() > SocketOptions.QUEUE_LIMIT_BYTES) {
             return false;
@@ -42,7 +44,7 @@ final class Backlog {
         return true;
     }
 
-    /** Gives everything to the sender once more. What the system refuses again comes back to the end of the queue. */
+    /** Resubmits all queued packets. Packets that are rejected again return to the end of the queue. */
     void retry() {
         stopTimer();
         for (int count = queue.size(); count > 0; count--) {
@@ -58,7 +60,7 @@ final class Backlog {
         sender.flush();
     }
 
-    /** Drops everything. */
+    /** Drops all queued packets. */
     void close() {
         stopTimer();
         for (Waiting waiting : queue) {
@@ -67,7 +69,7 @@ final class Backlog {
         queue.clear();
     }
 
-    /** Not touched unless it runs: an endpoint that could not be bound is closed on any thread. */
+    /** Cancels the timer only if it is running, because an endpoint that failed to bind may be closed on any thread. */
     private void stopTimer() {
         if (timerRuns) {
             timerRuns = false;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Hands received packets to the listener without copying them. Netty has already taken coalesced packets apart. */
+/** Passes received packets to the listener without copying them. Netty has already split coalesced packets. */
 final class DatagramReceiver extends ChannelInboundHandlerAdapter {
     private static final Logger LOGGER = LoggerFactory.getLogger("KNET");
 
@@ -42,7 +42,7 @@ final class DatagramReceiver extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Follows the packets of a wake-up, also when there were none. */
+    /** Runs at the end of every wake-up, even if no packet was read. */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         if (errorQueue != null) {
@@ -51,7 +51,7 @@ final class DatagramReceiver extends ChannelInboundHandlerAdapter {
         received = false;
     }
 
-    /** The channel goes on reading: datagrams are independent of each other, and an error may be about one that was sent. */
+    /** Keeps the channel open, because datagrams are independent and the error may concern a packet that was sent. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (errorQueue != null && errorQueue.isInUse() && SendFailure.mayBeOfAnotherPacket(cause)) {
@@ -61,12 +61,12 @@ final class DatagramReceiver extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** No listener call follows. */
+    /** Stops all further listener calls. */
     void close() {
         closed = true;
     }
 
-    /** Gives the buffer back, once the channel does not read any more. */
+    /** Releases the buffer. Call it after the channel has stopped reading. */
     void release() {
         buffer.release();
     }

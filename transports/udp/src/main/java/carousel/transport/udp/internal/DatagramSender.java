@@ -12,29 +12,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the packets of an endpoint's links. What is sent in one turn of the loop is copied and goes to the kernel together
- * at the end of the turn, in one system call where the system can ({@code sendmmsg}); packets of equal size to the same
- * address, be they of one message or of several, travel through the kernel as one ({@code UDP_SEGMENT}).
+ * Sends the packets of an endpoint's links. Packets sent during one event loop iteration are copied and passed to the
+ * kernel together at its end, in one system call where possible ({@code sendmmsg}). Packets of equal size to the same
+ * address form a group that passes through the kernel as one unit ({@code UDP_SEGMENT}), even if they belong to
+ * different messages.
  *
- * <p>A send that fails with the error of another packet ({@link PendingErrors}) is tried again at once.
+ * <p>A send that fails with the error of another packet ({@link PendingErrors}) is retried immediately.
  */
 final class DatagramSender {
-    /** What the oldest kernels with segmentation take in one group. */
+    /** Maximum number of packets per group in the oldest kernels that support segmentation. */
     static final int MAX_SEGMENTS = 64;
 
     /** The longest UDP payload over IPv6; over IPv4 it could be 20 bytes more. */
     static final int MAX_GROUP_BYTES = 65_535 - 40 - 8;
 
     /**
-     * A turn that sends more than this does not wait for its end: receivers work while the rest is made. It is well below a chunk of the loop's
-     * allocator, which would take a further one from the system and give it back in every turn.
+     * Packets are flushed early once this many bytes are pending, so that receivers can work while the rest is
+     * produced. The limit is well below the chunk size of the loop's allocator, which would otherwise allocate and free
+     * an extra chunk in every iteration.
      */
     private static final int FLUSH_BYTES = 256 << 10;
 
-    /** Promises kept for reuse: more than a turn needs, so that a queue once full leaves little behind. */
+    /**
+     * Maximum number of promises kept for reuse. It is enough for one iteration, but limits the memory that stays
+     * allocated after a burst.
+     */
     private static final int MAX_FREE = 1024;
 
-    /** How often a packet is tried at once while errors of others keep failing it; in a flood of them it has to wait. */
+    /**
+     * Maximum number of immediate retries while other packets' errors keep failing a send. After that the packet goes
+     * to the backlog.
+     */
     private static final int MAX_FAILURES = 8;
 
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -62,9 +70,9 @@ final class DatagramSender {
     private long lossLoggedNanos;
 
     /**
-     * A sender for one channel.
+     * Creates a sender for one channel.
      *
-     * @param segmentation whether the channel takes {@link SegmentedDatagramPacket}
+     * @param segmentation whether the channel supports {@link SegmentedDatagramPacket}
      */
     DatagramSender(
             Channel channel, EventLoop loop, LinkReports reports, PendingErrors pendingErrors, boolean segmentation) {
@@ -101,7 +109,7 @@ final class DatagramSender {
         scheduleFlush();
     }
 
-    /** Puts packets behind those that the turn sent on the link before, as long as they can travel as one. */
+    /** Appends packets to the link's open group if they fit. Otherwise writes that group and starts a new one. */
     private void collect(UdpLink link, ByteBuffer packets, int packetSizeBytes) {
         OpenGroup group = link.openGroup();
         if (!group.isEmpty()) {
@@ -137,13 +145,13 @@ final class DatagramSender {
         }
     }
 
-    /** Gives the content, which waited, to Netty. */
+    /** Retries content from the backlog. */
     void sendAgain(UdpLink link, ByteBuf content, int packetSizeBytes) {
         link.retried(packetCount(content.readableBytes(), packetSizeBytes));
         write(link, content, packetSizeBytes, false, 0);
     }
 
-    /** Has Netty send what was given to it. */
+    /** Writes all open groups and flushes the channel. */
     void flush() {
         flushScheduled = false;
         unflushedBytes = 0;
@@ -151,7 +159,7 @@ final class DatagramSender {
         channel.flush();
     }
 
-    /** Sends what waits and refuses the rest. */
+    /** Tries once more to send the pending packets, and ignores all later ones. */
     void close() {
         if (!closed) {
             backlog.retry();
@@ -168,7 +176,7 @@ final class DatagramSender {
         return droppedPackets;
     }
 
-    /** Longest run of packets that may go in one group. */
+    /** Returns the maximum size in bytes of a group of packets of this size. */
     private int groupBytes(int packetSizeBytes) {
         if (!segmentation) {
             return packetSizeBytes;
@@ -184,7 +192,7 @@ final class DatagramSender {
         return channel.alloc().directBuffer(packets.remaining()).writeBytes(packets);
     }
 
-    /** Gives the content to Netty, which releases it. */
+    /** Passes the content to Netty, which releases it. */
     @SuppressWarnings("FutureReturnValueIgnored") // the pending send is the future
     private void write(UdpLink link, ByteBuf content, int packetSizeBytes, boolean ofRefusedGroup, int failures) {
         PendingSend pending = free.poll();
@@ -210,7 +218,7 @@ final class DatagramSender {
         }
     }
 
-    /** The kernel took it. */
+    /** Handles a send that the kernel accepted. */
     void succeeded(PendingSend pending) {
         pending.content().release();
         if (pending.isOfRefusedGroup() && segmentation) {
@@ -222,7 +230,7 @@ final class DatagramSender {
         recycle(pending);
     }
 
-    /** The kernel refused it, or the channel closed before it could be sent. */
+    /** Handles a send that the kernel rejected, or that was pending when the channel closed. */
     void failed(PendingSend pending, Throwable cause) {
         UdpLink link = pending.link();
         ByteBuf content = pending.content();
@@ -255,8 +263,10 @@ final class DatagramSender {
     }
 
     /**
-     * Whether a packet deserves another try: when an error from the network stood at the socket, and in any case once, since
-     * the kernel sets the socket's error a moment after it fills the queue. Not when the system says why it refused this one.
+     * Returns whether the failure may belong to another packet, so that this one should be retried. That is the case if
+     * a network error was pending on the socket. It is also assumed for the first failure, because the kernel sets the
+     * socket error slightly after it fills the error queue. It is not the case if the kernel reported this packet as
+     * too long.
      */
     private boolean isOfAnotherPacket(UdpLink link, SendFailure failure, Throwable cause, int failures) {
         if (!SendFailure.mayBeOfAnotherPacket(cause)) {
@@ -267,7 +277,10 @@ final class DatagramSender {
         return !ownError && (networkError || failures == 0 || SendFailure.isOfTheNetwork(cause));
     }
 
-    /** A packet that is too long is no error, but part of the search for the path MTU (knet-wire 2.8). */
+    /**
+     * Reports a failed send. A packet that is too long is a normal part of path MTU discovery, not an error (knet-wire
+     * 2.8).
+     */
     private void report(UdpLink link, int packets, int packetSizeBytes, SendFailure failure, Throwable cause) {
         switch (failure) {
             case TOO_LONG -> reports.tooLong(link, packetSizeBytes);
@@ -285,7 +298,7 @@ final class DatagramSender {
         }
     }
 
-    /** Keeps it until the system has room again. */
+    /** Adds the content to the backlog, or drops it if the backlog is full. */
     private void await(UdpLink link, ByteBuf content, int packetSizeBytes) {
         if (!backlog.add(link, content, packetSizeBytes)) {
             drop(link, packetCount(content.readableBytes(), packetSizeBytes));
@@ -294,8 +307,8 @@ final class DatagramSender {
     }
 
     /**
-     * Sends the packets of a refused group one by one. Only when the kernel then takes a packet of full size was the group
-     * itself to blame; a route that does not take our address refuses both.
+     * Sends the packets of a rejected group individually. Segmentation was the cause only if the kernel then accepts a
+     * full-size packet; a route that does not accept our source address rejects both.
      */
     private void resend(UdpLink link, ByteBuf group, int packetSizeBytes) {
         try {

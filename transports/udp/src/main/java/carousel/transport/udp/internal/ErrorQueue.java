@@ -11,23 +11,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The error queue of one epoll socket (knet-wire 6.2). Netty does not know it: an entry keeps epoll reporting an error, and
- * the error of an ICMP message, whatever peer it is about, fails the next receive or send on the socket. So it is emptied
- * as soon as either is seen:
+ * Drains the kernel's error queue of one epoll socket (knet-wire 6.2), which Netty does not support. While the queue
+ * has an entry, epoll keeps reporting an error. An ICMP error about any peer also fails the next receive or send on the
+ * socket. So the queue is drained in these cases:
  *
  * <ul>
- *   <li>a receive or a send fails with an error that may come from the queue;
- *   <li>the socket was woken and there was nothing to receive: with an entry in the queue this happens at once when traffic
- *       leaves room for it;
- *   <li>now and then under traffic that leaves none, for {@code sendmmsg} hides the error from Netty when it has sent
- *       something before.
+ * <li>A receive or send fails with an error that may come from the queue.
+ * <li>The socket wakes up with nothing to receive. An entry in the queue causes this at the first gap in the traffic.
+ * <li>Periodically under continuous traffic, because {@code sendmmsg} hides the error from Netty if it has already sent
+ *     a packet.
  * </ul>
  */
 final class ErrorQueue implements PendingErrors {
-    /** Entries taken at once: enough to empty the queue in all but a flood, which leaves the rest to the next turn. */
+    /**
+     * Maximum number of entries per drain. Only a flood exceeds it, and the rest is then read in the next iteration.
+     */
     private static final int READ_LIMIT = 1024;
 
-    /** Wake-ups under traffic between two looks at the queue. */
+    /** Under continuous traffic, the queue is drained after this many wake-ups. */
     private static final int WAKE_UPS_PER_LOOK = 64;
 
     private static final int IPPROTO_IP = 0;
@@ -54,7 +55,7 @@ final class ErrorQueue implements PendingErrors {
         this.reports = reports;
     }
 
-    /** Reads the queue by this service from now on, or with null has the kernel put nothing into it. */
+    /** Sets the service that reads the queue. Null disables the kernel's error queue. */
     void use(@Nullable SocketErrors reader) {
         service = null;
         if (!channel.isOpen()) {
@@ -63,7 +64,8 @@ final class ErrorQueue implements PendingErrors {
         try {
             if (reader == null) {
                 channel.config().setOption(receiveErrors, 0);
-                // Empties the queue too, but one error may still stand at the socket: asking for it takes it away.
+                // Disabling empties the queue, but one error may still be pending on the socket. Reading SO_ERROR
+                // clears it.
                 Integer unused = channel.config().getOption(SO_ERROR);
             } else {
                 channel.config().setOption(receiveErrors, 1);
@@ -80,9 +82,9 @@ final class ErrorQueue implements PendingErrors {
     }
 
     /**
-     * The socket was woken.
+     * Handles a wake-up of the socket.
      *
-     * @param received whether there was something to receive
+     * @param received whether a packet was received
      */
     void wokenUp(boolean received) {
         if (service != null && (!received || ++wakeUps >= WAKE_UPS_PER_LOOK)) {

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The MTU of the interface that an endpoint sends by. Asking the system takes long and every fragment of a frame may be too
- * long at once, so an answer is used for a short time.
+ * Looks up the MTU of the interface that an endpoint sends on. The result is cached briefly, because the lookup is slow
+ * and all fragments of a frame may be rejected as too long together.
  */
 final class InterfaceMtu {
     private static final long VALID_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -28,7 +28,7 @@ final class InterfaceMtu {
         this.local = local;
     }
 
-    /** Bytes of the largest IP packet towards the address that the interface takes, 0 when unknown. */
+    /** Returns the MTU in bytes of the interface that leads to this address, or 0 if it is unknown. */
     int towards(InetSocketAddress remote) {
         long now = loop.nanoTime();
         if (!remote.equals(askedFor) || now - askedNanos >= VALID_NANOS) {
@@ -53,7 +53,7 @@ final class InterfaceMtu {
         if (owner != null || !local.isLoopbackAddress()) {
             return owner;
         }
-        // All of 127.0.0.0/8 is ours, but only 127.0.0.1 is listed.
+        // All of 127.0.0.0/8 is local, but only 127.0.0.1 is listed.
         return NetworkInterface.networkInterfaces()
                 .filter(InterfaceMtu::isLoopback)
                 .findFirst()
@@ -68,7 +68,7 @@ final class InterfaceMtu {
         }
     }
 
-    /** The address the routing table would send from; nothing is sent to find it. */
+    /** Returns the source address that the routing table selects. No packet is sent. */
     private static InetAddress sourceTowards(InetSocketAddress remote) throws IOException {
         try (DatagramChannel unsent = DatagramChannel.open()) {
             unsent.connect(remote);

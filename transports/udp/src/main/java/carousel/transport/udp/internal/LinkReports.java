@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tells the listener what the system found out about an endpoint's links. It is told in a later turn of the loop, never from
- * within a send, and once for all that came up until then.
+ * Reports the kernel's errors for an endpoint's links to the listener. Reports are made in a later event loop
+ * iteration, never during a send. Repeated ICMP errors for a link are combined into one report.
  */
 final class LinkReports {
     private static final int UDP_HEADER_BYTES = 8;
@@ -39,13 +39,13 @@ final class LinkReports {
         links.remove(link);
     }
 
-    /** No listener call follows. */
+    /** Stops all further listener calls. */
     void close() {
         closed = true;
         links.clear();
     }
 
-    /** Nobody listens at this address, says its host; the port is 0 when the system does not tell it. */
+    /** Records that a host reported a closed port. The peer's port is 0 if the kernel did not report it. */
     void refused(InetSocketAddress peer, String reason) {
         for (UdpLink link : links) {
             if (peer.getPort() == 0
@@ -57,7 +57,7 @@ final class LinkReports {
         }
     }
 
-    /** Nothing gets to the host now, says the system about whatever port (knet-wire 6.2: IP only). */
+    /** Marks all links to a host as unreachable, regardless of port (knet-wire 6.2: IP only). */
     void unreachable(InetAddress host, String reason) {
         for (UdpLink link : links) {
             if (link.isTo(host)) {
@@ -66,13 +66,16 @@ final class LinkReports {
         }
     }
 
-    /** Nothing gets to the link's host now. */
+    /** Marks one link as unreachable. */
     void unreachable(UdpLink link, String reason) {
         link.findings().unreachable = reason;
         schedule();
     }
 
-    /** A router refused some packet to the host: all that is known is the shortest that it would refuse. */
+    /**
+     * Records that a router rejected a packet to the host as too long. The packet's size is unknown, so the smallest
+     * size that exceeds the path MTU is reported.
+     */
     void tooLongOnPath(InetAddress host, int pathMtuBytes) {
         int headerBytes = UDP_HEADER_BYTES + (host instanceof Inet6Address ? IPV6_HEADER_BYTES : IPV4_HEADER_BYTES);
         for (UdpLink link : links) {
@@ -84,7 +87,7 @@ final class LinkReports {
         }
     }
 
-    /** The interface towards the host takes no more. Reported with the packet that was refused. */
+    /** Records the MTU of the local interface towards the host. It is reported together with the rejected packet. */
     void localMtu(InetAddress host, int mtuBytes) {
         for (UdpLink link : links) {
             if (link.isTo(host)) {
@@ -93,7 +96,7 @@ final class LinkReports {
         }
     }
 
-    /** The interface refused a packet. */
+    /** Reports a packet that was too long for the local interface. */
     void tooLong(UdpLink link, int packetSizeBytes) {
         int knownBytes = link.findings().localMtuBytes;
         link.findings().localMtuBytes = 0;
@@ -101,7 +104,9 @@ final class LinkReports {
         loop.execute(() -> tell(link, packetSizeBytes, mtuBytes));
     }
 
-    /** A packet filter refused a packet, as some do with long ones. */
+    /**
+     * Reports a packet that a packet filter rejected. It counts as too long, because some filters reject long packets.
+     */
     void filtered(UdpLink link, int packetSizeBytes) {
         loop.execute(() -> tell(link, packetSizeBytes, 0));
     }

@@ -5,15 +5,16 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a turn of the loop sent on a link so far and the system has not got yet. Packets of equal size stand back to back, so
- * that they travel through the kernel as one, also when they are of different messages.
+ * The packets that were sent on a link during the current event loop iteration and have not yet been passed to the
+ * kernel. Packets of equal size are stored consecutively so that the kernel handles them as one unit, even if they
+ * belong to different messages.
  */
 final class OpenGroup {
     private @Nullable ByteBuf content;
     private int packetSizeBytes;
     private boolean listed;
 
-    /** Whether the sender has it in its list; also an empty one may be there. */
+    /** Returns whether the group is in the sender's list of open groups. A listed group may be empty. */
     boolean isListed() {
         return listed;
     }
@@ -27,11 +28,11 @@ final class OpenGroup {
     }
 
     /**
-     * Whether more may stand behind what is there: all packets have the same size but for the last of all.
+     * Returns whether more packets can be appended. All packets of a group except the last must have the same size.
      *
-     * @param bytes length of the packets together
-     * @param sizeBytes of each packet but perhaps the last
-     * @param limitBytes longest group of the size that is there
+     * @param bytes the total length of the new packets
+     * @param sizeBytes the size of each new packet; the last may be shorter
+     * @param limitBytes the maximum length of this group
      */
     boolean takes(int bytes, int sizeBytes, int limitBytes) {
         ByteBuf open = content;
@@ -58,7 +59,7 @@ final class OpenGroup {
         return packetSizeBytes;
     }
 
-    /** Gives the content away. */
+    /** Removes the content and transfers its ownership to the caller. */
     @Nullable
     ByteBuf take() {
         ByteBuf taken = content;

@@ -1,8 +1,8 @@
 package carousel.transport.udp.internal;
 
-/** Errors of earlier packets that stand at a socket and fail its next send, whomever that is to. */
+/** Errors caused by earlier packets that are pending on a socket. They fail its next send, whatever the destination. */
 interface PendingErrors {
-    /** A socket at which no errors stand, because the system was not asked for them. */
+    /** For a socket on which error reporting is not enabled. */
     PendingErrors NONE = new PendingErrors() {
         @Override
         public boolean isInUse() {
@@ -15,13 +15,13 @@ interface PendingErrors {
         }
     };
 
-    /** Whether the system was asked for them. */
+    /** Returns whether error reporting is enabled on the socket. */
     boolean isInUse();
 
     /**
-     * Takes them off the socket.
+     * Removes the pending errors from the socket.
      *
-     * @return whether there was an error from the network, as may have failed a send that was not to blame
+     * @return whether one of them was a network error, which may have failed an unrelated send
      */
     boolean drain();
 }

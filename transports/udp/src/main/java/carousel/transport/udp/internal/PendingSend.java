@@ -7,8 +7,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of one datagram or group of datagrams, told to the sender. Netty wants a promise for each write to say which
- * one failed; this one is used again and again, never looks done, and so costs no allocation.
+ * Reports the outcome of sending one datagram or group to the sender. Netty needs a promise per write to identify the
+ * one that failed. This promise never completes, so it can be reused and avoids an allocation per write.
  */
 final class PendingSend extends DefaultChannelPromise {
     private final DatagramSender sender;
@@ -24,12 +24,12 @@ final class PendingSend extends DefaultChannelPromise {
     }
 
     /**
-     * Takes it into use.
+     * Prepares the promise for a write.
      *
-     * @param bytes one packet, or more for a segmented send; with a reference of its own, since Netty releases what it could
-     *     not send before it says so
-     * @param ofRefusedGroup whether it was refused as part of a group before
-     * @param failedBefore how often it failed with an error that may have been another packet's
+     * @param bytes one packet, or several for a segmented send; it needs a reference of its own, because Netty releases
+     *     the buffer before it reports a failure
+     * @param ofRefusedGroup whether the packet was rejected earlier as part of a group
+     * @param failedBefore how often it has failed with an error that may have been another packet's
      */
     void begin(UdpLink sentOn, ByteBuf bytes, int sizeBytes, boolean ofRefusedGroup, int failedBefore) {
         link = sentOn;
@@ -56,7 +56,7 @@ final class PendingSend extends DefaultChannelPromise {
         return packetSizeBytes;
     }
 
-    /** Whether it is a full packet of a group that was refused, and so says whether the group was to blame. */
+    /** Returns whether this is a full-size packet from a rejected group. If it succeeds, segmentation was the cause. */
     boolean isOfRefusedGroup() {
         return split;
     }

@@ -8,18 +8,18 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * The one buffer an endpoint receives into, again and again: listeners are done with a packet when they return. It has room
- * for the longest datagram, which with {@code UDP_GRO} may be dozens of coalesced packets, and costs 64 KiB an endpoint, of
- * which only pages that packets were written to become resident.
+ * The single receive buffer of an endpoint. It can be reused because listeners do not keep a packet after they return.
+ * It fits the longest datagram, which with {@code UDP_GRO} may be dozens of coalesced packets. It takes 64 KiB per
+ * endpoint, of which only the pages that have been written to become resident.
  */
 final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
-    /** UDP payloads, and what the kernel coalesces, end before. */
+    /** Larger than any UDP payload, coalesced or not. */
     private static final int SIZE_BYTES = 65_536;
 
-    /** Packets of one wake-up before other channels and timers have their turn. */
+    /** Maximum number of packets read per wake-up before other channels and timers run. */
     private static final int EPOLL_PACKETS_PER_READ = 256;
 
-    /** NIO collects the datagrams of a wake-up before it hands them over, each in a buffer of its own. */
+    /** Lower for NIO, which reads each datagram of a wake-up into a separate buffer before it delivers them. */
     private static final int NIO_PACKETS_PER_READ = 8;
 
     private final ByteBufAllocator allocator;
@@ -28,7 +28,7 @@ final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
     private boolean released;
 
     /**
-     * A buffer for one channel.
+     * Creates the buffer for one channel.
      *
      * @param epoll whether the channel is an {@link io.netty.channel.epoll.EpollDatagramChannel}
      */
@@ -40,18 +40,18 @@ final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // the interface still names it
+    @SuppressWarnings("deprecation") // the interface still requires the deprecated type
     public Handle newHandle() {
         return new ReusingHandle();
     }
 
-    /** The readable bytes of a received datagram, valid until the next call. */
+    /** Returns a view of a received datagram's bytes, valid until the next call. */
     ByteBuffer view(ByteBuf datagram) {
         int length = datagram.readableBytes();
         if (datagram.hasMemoryAddress() && buffer.hasMemoryAddress()) {
             long offset = datagram.memoryAddress() + datagram.readerIndex() - buffer.memoryAddress();
             if (offset >= 0 && offset + length <= SIZE_BYTES) {
-                // Whoever saw it before may have left it little endian.
+                // A previous listener may have set the view to little endian.
                 return view.order(ByteOrder.BIG_ENDIAN)
                         .limit((int) offset + length)
                         .position((int) offset);
@@ -60,7 +60,7 @@ final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
         return datagram.nioBuffer();
     }
 
-    /** Ends its use; what is still being read from it keeps it until then. */
+    /** Releases the buffer. A read in progress keeps it alive until that read completes. */
     void release() {
         if (!released) {
             released = true;

@@ -4,17 +4,17 @@ import carousel.api.os.SocketError;
 import io.netty.channel.unix.Errors.NativeIoException;
 import java.net.PortUnreachableException;
 
-/** Why the system refused to send a packet (knet-wire 6.2). */
+/** The reasons why the kernel rejects a packet (knet-wire 6.2). */
 enum SendFailure {
     /** Longer than the interface allows. */
     TOO_LONG,
-    /** Refused by a packet filter: skipped like a packet that is too long, and taken for it in the search for the MTU. */
+    /** Rejected by a packet filter. It is handled like a packet that is too long, including in path MTU discovery. */
     FILTERED,
-    /** There is no way to the peer. */
+    /** The peer is unreachable. */
     UNREACHABLE,
-    /** The system has no room for it now. */
+    /** The kernel currently has no buffer space. */
     NO_ROOM,
-    /** The system cannot do it like this: segmentation that is not supported, or an address that is not ours any more. */
+    /** The request is invalid: segmentation is not supported, or the source address is no longer local. */
     INVALID,
     /** Anything else; the packet is lost. */
     OTHER;
@@ -38,7 +38,7 @@ enum SendFailure {
     private static final int EHOSTDOWN = 112;
     private static final int EHOSTUNREACH = 113;
 
-    /** The reason behind an exception of Netty's epoll or NIO channels. */
+    /** Classifies an exception from Netty's epoll or NIO channels. */
     static SendFailure of(Throwable cause) {
         if (cause instanceof NativeIoException refused) {
             return ofErrno(-refused.expectedErr());
@@ -49,7 +49,7 @@ enum SendFailure {
         return ofText(String.valueOf(cause.getMessage()));
     }
 
-    /** The reason by the system's number, which for ICMP messages is the kernel's translation of type and code. */
+    /** Classifies an errno. For an ICMP error, the kernel derives the errno from the ICMP type and code. */
     static SendFailure ofErrno(int errno) {
         return switch (errno) {
             case EMSGSIZE -> TOO_LONG;
@@ -61,7 +61,10 @@ enum SendFailure {
         };
     }
 
-    /** Whether an ICMP message about another packet, to whatever peer, can be behind it: what the kernel translates to. */
+    /**
+     * Returns whether the error may stem from an ICMP message about another packet, to any peer. These are the errnos
+     * that the kernel maps ICMP messages to.
+     */
     static boolean mayBeOfAnotherPacket(Throwable cause) {
         if (cause instanceof NativeIoException refused) {
             return switch (-refused.expectedErr()) {
@@ -78,17 +81,17 @@ enum SendFailure {
                 default -> false;
             };
         }
-        // Netty's epoll channels make one of ECONNREFUSED where they send a single packet.
+        // Netty's epoll channels throw this for ECONNREFUSED when they send a single packet.
         return cause instanceof PortUnreachableException;
     }
 
-    /** Whether only an ICMP message can be behind it: a system does not find out at once that nobody listens. */
+    /** Returns whether the error can only stem from an ICMP message. A send cannot itself detect a closed port. */
     static boolean isOfTheNetwork(Throwable cause) {
         return cause instanceof PortUnreachableException
                 || (cause instanceof NativeIoException refused && -refused.expectedErr() == ECONNREFUSED);
     }
 
-    /** A sentence about an entry of the error queue. */
+    /** Describes an entry of the error queue. */
     static String reason(SocketError error) {
         String name = switch (error.errno()) {
             case ECONNREFUSED -> "Connection refused";
@@ -104,7 +107,7 @@ enum SendFailure {
                 + " code " + error.code() + ")";
     }
 
-    /** NIO gives no number, only the system's text. */
+    /** Classifies an error by its message, because NIO does not expose the errno. */
     private static SendFailure ofText(String text) {
         if (text.contains("Message too long")) {
             return TOO_LONG;

@@ -14,15 +14,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The socket options of knet-wire 6.1; those for errors follow the service that reads them ({@link ErrorQueue}). NIO has no
- * raw options: there an address must exist before it can be bound, and DF is set where the JDK can (19 and newer; then the
- * system minds the path MTU it knows), else the system's path MTU discovery stays as it is.
+ * Sets the socket options of knet-wire 6.1, except those for error reporting, which {@link ErrorQueue} manages.
+ *
+ * <p>NIO has no raw socket options, so with NIO an address must exist before it can be bound. On JDK 19 and later, NIO
+ * sets the "don't fragment" flag, and the kernel then enforces the path MTU that it knows. On older JDKs the kernel's
+ * default path MTU discovery applies.
  */
 final class SocketOptions {
     /** SO_RCVBUF and SO_SNDBUF. */
     static final int BUFFER_BYTES = 8_388_608;
 
-    /** Bytes that may wait in Netty for room in the socket's send buffer; what comes then is dropped. */
+    /** Maximum bytes queued in Netty while the socket's send buffer is full. Further packets are dropped. */
     static final int QUEUE_LIMIT_BYTES = 16 << 20;
 
     private static final Logger LOGGER = LoggerFactory.getLogger("KNET");
@@ -50,7 +52,7 @@ final class SocketOptions {
     private static final IntegerUnixChannelOption IPV6_DONTFRAG =
             new IntegerUnixChannelOption("IPV6_DONTFRAG", IPPROTO_IPV6, 62);
 
-    /** Of {@code jdk.net.ExtendedSocketOptions}. */
+    /** The name of an option in {@code jdk.net.ExtendedSocketOptions}. */
     private static final String IP_DONTFRAGMENT = "IP_DONTFRAGMENT";
 
     private static final AtomicBoolean CAP_LOGGED = new AtomicBoolean();
@@ -58,16 +60,16 @@ final class SocketOptions {
     private SocketOptions() {}
 
     /**
-     * Sets all options a channel needs before it is registered and bound.
+     * Sets all options that a channel needs before it is registered and bound.
      *
-     * @throws ChannelException when the system refuses an option that matters to the wire
+     * @throws ChannelException if the kernel rejects an option that affects the packets on the wire
      */
     static void apply(DatagramChannel channel, boolean ipv6, TransportSettings settings) {
         ChannelConfig config = channel.config();
         config.setWriteBufferWaterMark(new WriteBufferWaterMark(QUEUE_LIMIT_BYTES, QUEUE_LIMIT_BYTES));
         setBuffer(config, ChannelOption.SO_RCVBUF, SO_RCVBUFFORCE, channel instanceof EpollDatagramChannel);
         setBuffer(config, ChannelOption.SO_SNDBUF, SO_SNDBUFFORCE, channel instanceof EpollDatagramChannel);
-        // The priority comes last: setting the type of service sets a priority of its own.
+        // Set this before the priority, because setting the type of service also changes the priority.
         config.setOption(ChannelOption.IP_TOS, typeOfService(settings));
         if (channel instanceof EpollDatagramChannel) {
             config.setOption(EpollChannelOption.IP_FREEBIND, true);
@@ -84,7 +86,7 @@ final class SocketOptions {
         }
     }
 
-    /** Looks for the option among those the JDK has, for it is not there to compile against on 17. */
+    /** Sets IP_DONTFRAGMENT if the JDK has it. It is looked up by name because it does not exist in JDK 17. */
     @SuppressWarnings("unchecked") // the JDK documents it as Boolean
     private static void dontFragment(ChannelConfig config) {
         for (ChannelOption<?> option : config.getOptions().keySet()) {
@@ -121,7 +123,9 @@ final class SocketOptions {
         }
     }
 
-    /** What the system granted: Linux tells twice of it, and the JDK, but not Netty, takes that back. */
+    /**
+     * Returns the granted buffer size. Linux reports twice that value; the JDK corrects for this, but Netty does not.
+     */
     static int bufferBytes(ChannelConfig config, ChannelOption<Integer> option, boolean epoll) {
         return epoll ? config.getOption(option) / 2 : config.getOption(option);
     }

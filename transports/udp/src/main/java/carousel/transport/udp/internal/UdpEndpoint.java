@@ -61,10 +61,10 @@ final class UdpEndpoint implements TransportEndpoint {
     }
 
     /**
-     * Makes the socket ready. May be called from any thread.
+     * Configures, registers and binds the socket. May be called from any thread.
      *
-     * @throws IOException when the address cannot be bound
-     * @throws ChannelException when the system refuses an option
+     * @throws IOException if the address cannot be bound
+     * @throws ChannelException if the kernel rejects an option
      */
     void bind(InetSocketAddress local, TransportSettings settings) throws IOException {
         SocketOptions.apply(channel, ipv6, settings);
@@ -86,7 +86,7 @@ final class UdpEndpoint implements TransportEndpoint {
         return new UdpLink(sender, reports, remote);
     }
 
-    /** What was sent before, for instance the node's goodbye, still goes out. */
+    /** Closes the socket after flushing the packets already submitted, such as the node's leave message. */
     @Override
     public void close() {
         if (closed) {
@@ -105,7 +105,7 @@ final class UdpEndpoint implements TransportEndpoint {
         }
     }
 
-    /** Learns of failed packets by this service from now on, or with null not at all. On the loop only. */
+    /** Sets the service that reads packet errors; null disables error reporting. Call it on the event loop only. */
     void useSocketErrors(@Nullable SocketErrors service) {
         if (errorQueue != null && !closed) {
             errorQueue.use(service);
@@ -120,7 +120,7 @@ final class UdpEndpoint implements TransportEndpoint {
         return sender;
     }
 
-    /** Waits for an operation; on the loop's own thread Netty has it done before it returns. */
+    /** Waits for an operation. On the event loop there is no need to wait, because Netty completes it synchronously. */
     private void complete(ChannelFuture operation) throws IOException {
         if (!loop.inEventLoop()) {
             operation.awaitUninterruptibly();
@@ -132,8 +132,9 @@ final class UdpEndpoint implements TransportEndpoint {
     }
 
     /**
-     * Lets the kernel hand over the packets of one sender in one piece, where it can. Netty takes them apart by the size that
-     * {@code recvmsg} tells; with {@code recvmmsg} (MAX_DATAGRAM_PAYLOAD_SIZE) 4.2.18 loses that size, so it is not used.
+     * Enables coalescing of one sender's packets (UDP_GRO) if the kernel supports it. Netty splits them by the segment
+     * size that {@code recvmsg} reports. {@code recvmmsg} (MAX_DATAGRAM_PAYLOAD_SIZE) is not used, because Netty 4.2.18
+     * loses that size with it.
      */
     private void coalesceOnReceive() {
         try {

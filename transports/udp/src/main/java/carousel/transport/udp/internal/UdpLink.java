@@ -6,14 +6,14 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The way from an endpoint to one remote address: only the address, UDP knows no connections. */
+/** The link from an endpoint to one remote address. UDP is connectionless, so there is nothing to establish. */
 final class UdpLink implements TransportLink {
-    /** What the system told about the way and the listener does not know yet. */
+    /** Errors that the kernel has reported for this link and that have not yet been passed to the listener. */
     static final class Findings {
         @Nullable
         String unreachable;
 
-        /** The reason is that nobody listens there. */
+        /** Whether the peer is unreachable because its port is closed. */
         boolean refused;
 
         int refusedByPathBytes;
@@ -98,7 +98,7 @@ final class UdpLink implements TransportLink {
         return openGroup;
     }
 
-    /** Whether packets wait because the system had no room for them; what comes later must not overtake them. */
+    /** Returns whether the link has packets in the backlog. Later packets must not overtake them. */
     boolean isWaiting() {
         return waitingPackets > 0;
     }

@@ -97,7 +97,7 @@ public final class UdpTransportProvider implements TransportProvider {
     }
 
     void unbindSocketErrors(SocketErrors service) {
-        // with a better service this comes after it was bound
+        // When a higher-ranked service replaces this one, the new service is bound before this call.
         if (service.equals(socketErrors)) {
             socketErrors = null;
             endpoints.forEach(this::followSocketErrors);
@@ -107,7 +107,10 @@ public final class UdpTransportProvider implements TransportProvider {
         }
     }
 
-    /** Takes the newest service there is, so that it does not matter in which order the news of them reaches the loop. */
+    /**
+     * Applies the current service on the endpoint's loop. The task reads the field when it runs, so the order of the
+     * tasks does not matter.
+     */
     private void followSocketErrors(UdpEndpoint endpoint) {
         if (endpoint.loop().inEventLoop()) {
             endpoint.useSocketErrors(socketErrors);
@@ -135,7 +138,7 @@ public final class UdpTransportProvider implements TransportProvider {
         }
     }
 
-    /** Closes what is still open, each on its own loop. */
+    /** Closes the remaining endpoints, each on its own event loop. */
     @Deactivate
     void deactivate() {
         for (UdpEndpoint endpoint : endpoints) {
@@ -147,7 +150,7 @@ public final class UdpTransportProvider implements TransportProvider {
         }
     }
 
-    /** The address and the system's reason, as both stand in one line of the log and in the list of links. */
+    /** Creates an exception with the address and the reason. Its message appears in the log and in the link status. */
     private static IOException openFailure(InetSocketAddress local, Exception cause) {
         String host = local.getAddress().getHostAddress();
         return new IOException(
@@ -163,7 +166,7 @@ public final class UdpTransportProvider implements TransportProvider {
                 case EADDRNOTAVAIL -> {
                     return "Cannot assign requested address";
                 }
-                default -> {} // in the system's words
+                default -> {} // use the exception's message
             }
         }
         return String.valueOf(cause.getMessage());

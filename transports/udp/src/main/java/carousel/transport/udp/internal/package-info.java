@@ -1,4 +1,4 @@
-/** UDP links on Netty datagram channels that live on the node's own event loop (knet-wire 6.1, 6.2). */
+/** UDP links, implemented with Netty datagram channels on the node's event loop (knet-wire 6.1, 6.2). */
 @NullMarked
 package carousel.transport.udp.internal;
 
