@@ -5,17 +5,23 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * A node of a cluster in this program. It speaks Corosync's protocol: the others may be programs like this one, Carousel's distributions, or Corosync daemons.
+ * Starts a cluster node inside this application. The node uses Corosync's protocol, so its peers can be other embedded
+ * nodes, Carousel distributions or Corosync daemons.
  *
  * <pre>{@code
  * try (ClusterNode node = Carousel.join("orders", "10.0.0.1", "10.0.0.2", "10.0.0.3")) {
+ *     node.awaitMembers(3);
  *     CpgSession chat = node.cpg().join("chat", listener);
  *     chat.multicast(ByteBuffer.wrap("hello".getBytes(UTF_8)));
+ *     // Keep the node open for as long as it should send and receive.
  * }
  * }</pre>
  *
- * <p>Several nodes may run in one JVM. A node whose program ends without having closed it leaves its cluster then. What nodes log goes to the
- * program's SLF4J provider.
+ * <p>The {@code join} methods block for up to 60 seconds, until the node is in a ring. That first ring often contains
+ * only this node; use {@link ClusterNode#awaitMembers} to wait for the others.
+ *
+ * <p>All methods are thread-safe, and several nodes can run in one JVM. By default, a node that is still open when the
+ * JVM exits leaves its cluster in a shutdown hook. Nodes log to the application's SLF4J provider.
  */
 public final class Carousel {
     static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -23,42 +29,43 @@ public final class Carousel {
     private Carousel() {}
 
     /**
-     * Joins a cluster, in clear and on UDP port 5405. {@link #cluster} has all other choices.
+     * Joins a cluster without encryption, on UDP port 5405. Use {@link #cluster} for all other options.
      *
-     * @param cluster its name
-     * @param addresses of all members, in any order, the same everywhere. This program is the one whose address this machine has; when it has
-     *     several of them, the first that no other program has taken, so that a program may be started several times on one machine
-     * @return a node that is in a ring: with the others, as far as they are there
-     * @throws IllegalStateException when the node cannot run; the message says why
-     * @throws IllegalArgumentException when the addresses are none
+     * @param cluster the cluster name
+     * @param addresses the addresses of all members, in any order; every member must use the same set. The node takes
+     *     the address that belongs to this machine. If several do, it takes the first free one, so an application can
+     *     be started several times on one machine. See {@link NodeBuilder#members} for the limits of host names
+     * @return the running node, which may still be alone in its ring
+     * @throws IllegalStateException if the node cannot start; the message gives the reason
+     * @throws IllegalArgumentException if no address is given, or an address is malformed or repeated
      */
     public static ClusterNode join(String cluster, String... addresses) {
         return cluster(cluster).members(addresses).join();
     }
 
-    /** A node to be described: members with ids of their own, several links, a key, settings. */
+    /** Returns a builder for a node of the named cluster, to set node ids, several links, a key or other options. */
     public static NodeBuilder cluster(String name) {
         return new NodeBuilder(name);
     }
 
     /**
-     * Runs the node that a configuration has for this machine, found by host name or address as Corosync finds it.
+     * Starts this machine's node from a configuration file. Like Corosync, it finds the node by host name or address.
      *
-     * @param configuration a {@code corosync.conf}
-     * @return as {@link #join(String, String...)}
-     * @throws IllegalStateException when the node cannot run; the message says why
+     * @param configuration the path of a {@code corosync.conf}
+     * @return the running node, which may still be alone in its ring
+     * @throws IllegalStateException if the node cannot start; the message gives the reason
      */
     public static ClusterNode join(Path configuration) {
         return ClusterNode.start(null, readable(configuration), new NodeHome(null), PATIENCE, true);
     }
 
     /**
-     * Runs a node of a configuration.
+     * Starts the given node from a configuration file.
      *
-     * @param configuration a {@code corosync.conf}
-     * @param node its name or address there
-     * @return as {@link #join(String, String...)}
-     * @throws IllegalStateException when the node cannot run; the message says why
+     * @param configuration the path of a {@code corosync.conf}
+     * @param node the node's name or address in that file
+     * @return the running node, which may still be alone in its ring
+     * @throws IllegalStateException if the node cannot start; the message gives the reason
      */
     public static ClusterNode join(Path configuration, String node) {
         return ClusterNode.start(node, readable(configuration), new NodeHome(null), PATIENCE, true);
@@ -73,12 +80,13 @@ public final class Carousel {
     }
 
     /**
-     * A whole cluster in this JVM, for tests: on loopback addresses that nobody else uses, also when several tests run at once. To part and to heal one,
-     * take {@code carousel.itest.support}.
+     * Starts a whole cluster in this JVM for tests, and blocks until all nodes are in one ring. The cluster reserves
+     * its own loopback addresses, so tests can run in parallel. To simulate partitions, use {@code
+     * carousel.itest.support}.
      *
-     * @param nodes 1 to 250; their ids are 1 and up
-     * @return when all are in one ring
-     * @throws IllegalStateException when one does not start; the others are closed then
+     * @param nodes the number of nodes, 1 to 250; node ids start at 1
+     * @throws IllegalArgumentException if the number is out of range
+     * @throws IllegalStateException if a node does not start; the other nodes are then closed
      */
     public static LoopbackCluster loopback(int nodes) {
         return LoopbackCluster.start(nodes);

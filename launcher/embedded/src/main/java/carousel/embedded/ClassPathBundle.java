@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.osgi.framework.connect.ConnectContent;
 
-/** One bundle of the class path. Of its files the framework sees those that describe components. */
+/** A bundle on the class path. Only its component descriptors are visible to the framework as entries. */
 final class ClassPathBundle implements ConnectContent {
     private final BundleIndex.Entry entry;
     private final ClassLoader classPath;
@@ -42,12 +42,12 @@ final class ClassPathBundle implements ConnectContent {
 
     @Override
     public void open() {
-        // the class path is open
+        // The class path needs no opening.
     }
 
     @Override
     public void close() {
-        // and stays so
+        // The class path stays open.
     }
 
     private record Resource(String path, ClassLoader classPath) implements ConnectEntry {

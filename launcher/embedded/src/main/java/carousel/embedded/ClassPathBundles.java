@@ -13,7 +13,10 @@ import org.osgi.framework.BundleActivator;
 import org.osgi.framework.connect.ConnectModule;
 import org.osgi.framework.connect.ModuleConnector;
 
-/** The bundles that the program's class path has: the framework wires them, and the program's own class loader loads their classes. */
+/**
+ * Connects the bundles on the application's class path to the framework. The framework wires them, but the
+ * application's class loader loads their classes.
+ */
 final class ClassPathBundles implements ModuleConnector {
     private static final String SCHEME = "classpath:";
 
@@ -21,9 +24,9 @@ final class ClassPathBundles implements ModuleConnector {
     private final Map<String, BundleIndex.Entry> bundles;
 
     /**
-     * Looks at a class path.
+     * Reads the bundle index from a class path.
      *
-     * @throws IllegalStateException when it has no bundles of Carousel
+     * @throws IllegalStateException if the class path contains no Carousel bundles
      */
     ClassPathBundles(ClassLoader classPath) {
         this.classPath = classPath;
@@ -50,7 +53,7 @@ final class ClassPathBundles implements ModuleConnector {
 
     @Override
     public void initialize(File storage, Map<String, String> configuration) {
-        // nothing of it matters here
+        // The connector needs neither storage nor configuration.
     }
 
     @Override

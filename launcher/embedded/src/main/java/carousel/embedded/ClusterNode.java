@@ -24,7 +24,12 @@ import org.osgi.util.tracker.ServiceTracker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node that runs in this program, from its start to {@link #close}. May be used from any thread. */
+/**
+ * A node that runs in this application until {@link #close} is called. Thread-safe.
+ *
+ * <p>The methods that return a service or the node's state throw {@link IllegalStateException} once the node has
+ * stopped. A blocking method that is interrupted throws the same exception and keeps the thread's interrupt status.
+ */
 public final class ClusterNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Carousel.class);
     private static final long POLL_MILLIS = 10;
@@ -43,7 +48,7 @@ public final class ClusterNode implements AutoCloseable {
         services = new NodeServices(framework::context);
     }
 
-    /** Starts a node and returns when it is in a ring. The home is closed with it, also when it does not start. */
+    /** Starts a node and blocks until it is in a ring. Closes {@code home} when the node closes or fails to start. */
     static ClusterNode start(
             @Nullable String name, Path configuration, NodeHome home, Duration patience, boolean closeAtExit) {
         CountDownLatch inRing = new CountDownLatch(1);
@@ -114,7 +119,9 @@ public final class ClusterNode implements AutoCloseable {
         }
     }
 
-    /** A node whose addresses others have would be alone in a ring for ever, and look well. */
+    /**
+     * Fails if another process uses one of the node's addresses. Such a node would look healthy but stay alone forever.
+     */
     private void checkAddresses() {
         NodeStatus status = status();
         for (LinkStatus link : status.links()) {
@@ -125,45 +132,45 @@ public final class ClusterNode implements AutoCloseable {
         }
     }
 
-    /** Its node id. */
+    /** Returns the node id. */
     public int id() {
         return status().nodeId();
     }
 
-    /** Its name in the configuration; where addresses alone were given, its first address. */
+    /** Returns the node's name in the configuration, or its first address if only addresses were given. */
     public String name() {
         return status().nodeName();
     }
 
-    /** Process groups: messages that all members hear in the same order. */
+    /** Returns the process group service, which delivers messages to all members of a group in the same order. */
     public Cpg cpg() {
         return service(Cpg.class);
     }
 
-    /** Whether this node's part of the cluster may go on. */
+    /** Returns the quorum service, which reports whether this node's partition is quorate. */
     public Quorum quorum() {
         return service(Quorum.class);
     }
 
-    /** The votes behind {@link #quorum}. */
+    /** Returns the votequorum service, which manages the votes on which {@link #quorum} is based. */
     public Votequorum votequorum() {
         return service(Votequorum.class);
     }
 
-    /** The node's configuration and other keys of its memory. */
+    /** Returns the node's in-memory key-value store, which holds its configuration and runtime keys. */
     public Cmap cmap() {
         return service(Cmap.class);
     }
 
-    /** Reloads of the configuration, links, other nodes. */
+    /** Returns the administration service, which reloads the configuration and manages links and other nodes. */
     public Cfg cfg() {
         return service(Cfg.class);
     }
 
     /**
-     * How the node stands: ring, members, links.
+     * Returns the current state of the node: its ring, members and links. Blocks for up to 2 seconds.
      *
-     * @throws IllegalStateException when it does not run any more
+     * @throws IllegalStateException if the node has stopped or does not respond in time
      */
     public NodeStatus status() {
         try {
@@ -178,9 +185,9 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * Any service of the node's bundles, also of those that were installed later.
+     * Returns a service of any of the node's bundles, including those added with {@link #install}.
      *
-     * @throws IllegalStateException when there is none, or the node does not run any more
+     * @throws IllegalStateException if there is no such service or the node has stopped
      */
     public <T> T service(Class<T> type) {
         T found = services.find(type);
@@ -199,9 +206,10 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * Waits until so many nodes, this one included, are in one ring.
+     * Blocks until the ring has at least {@code count} nodes, including this one, and its services have synchronised.
      *
-     * @throws IllegalStateException when they are not in time ({@link NodeBuilder#patience}); the message says what is there instead
+     * @throws IllegalStateException if the node stops or the timeout ({@link NodeBuilder#patience}, 60 seconds by
+     *     default) expires; after a timeout the message describes the current state
      */
     public void awaitMembers(int count) {
         long deadlineNanos = System.nanoTime() + patience.toNanos();
@@ -226,11 +234,11 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * Installs a further bundle into the running node, and starts it: a transport, a service of the cluster. It takes Carousel's API from the program's
-     * class path.
+     * Installs and starts an additional bundle, such as a transport or a cluster service, in the running node. The
+     * bundle uses Carousel's API from the application's class path.
      *
-     * @return the bundle, which can be updated and uninstalled
-     * @throws IllegalStateException when it cannot be installed or started; it is uninstalled then
+     * @return the bundle, which the caller can update or uninstall
+     * @throws IllegalStateException if the bundle cannot be installed or started; it is not left installed
      */
     public Bundle install(Path jar) {
         Bundle bundle = null;
@@ -255,9 +263,9 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * The framework's own context, for those who know OSGi.
+     * Returns the context of the OSGi system bundle, for direct access to the framework.
      *
-     * @throws IllegalStateException when the node does not run any more
+     * @throws IllegalStateException if the node has stopped
      */
     public BundleContext context() {
         BundleContext context = framework.context();
@@ -268,9 +276,10 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * Leaves the cluster in order: its sessions end, the others are told, and nothing of the node is left. The second call does nothing.
+     * Leaves the cluster cleanly and blocks until the node has stopped. This ends the node's sessions, notifies the
+     * other nodes and releases its resources. Further calls do nothing.
      *
-     * @throws IllegalStateException when it does not stop
+     * @throws IllegalStateException if the node does not stop within 15 seconds
      */
     @Override
     public synchronized void close() {
@@ -281,7 +290,7 @@ public final class ClusterNode implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(exitHook);
         } catch (IllegalStateException e) {
-            // the program ends already
+            // The JVM is already shutting down.
         }
         try {
             framework.stop();

@@ -10,8 +10,9 @@ import org.osgi.framework.ServiceRegistration;
 import org.osgi.util.tracker.ServiceTracker;
 
 /**
- * The crypto model {@code nss}, which files mean that name none, done by the JDK as {@code openssl} is: they are the same on the wire. The bundle that
- * distributions have for it brings a part of Bouncy Castle, which would get into the way of the program's own.
+ * Provides the default crypto model, {@code nss}, by delegating to the JDK-based {@code openssl} provider. Both models
+ * have the same wire format. The distributions' {@code nss} bundle is not used, because it contains Bouncy Castle
+ * classes that could conflict with the application's own copy.
  */
 final class JdkCrypto extends ServiceTracker<CryptoProvider, ServiceRegistration<CryptoProvider>> {
     private static final String DONE = "openssl";
@@ -35,7 +36,7 @@ final class JdkCrypto extends ServiceTracker<CryptoProvider, ServiceRegistration
         try {
             registration.unregister();
         } catch (IllegalStateException e) {
-            // the framework has stopped, and all services with it
+            // The framework has stopped and has already unregistered all services.
         }
     }
 

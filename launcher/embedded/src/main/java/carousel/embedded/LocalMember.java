@@ -14,8 +14,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which member this program is. Where a machine has the addresses of several, programs take them in turn: a TCP socket that is bound and never listens says
- * to the others that an address has its node, from the choice to the node's end.
+ * Determines which member this application is. If a machine has the addresses of several members, each application
+ * takes the first free one. It claims the address by binding a TCP socket, which never listens, and holds the socket
+ * until the node stops.
  */
 final class LocalMember {
     private final Member member;
@@ -27,10 +28,10 @@ final class LocalMember {
     }
 
     /**
-     * Finds it.
+     * Finds the local member.
      *
-     * @param wanted its first address; null for any that this machine has
-     * @throws IllegalStateException when this machine has none, or others have them all
+     * @param wanted the member's first address, or null for any address of this machine
+     * @throws IllegalStateException if no member matches, or all matching addresses are in use
      */
     static LocalMember find(List<Member> members, @Nullable String wanted, int port) {
         String all = members.stream().map(Member::name).collect(Collectors.joining(", "));
@@ -67,7 +68,7 @@ final class LocalMember {
             InetAddress resolved = InetAddress.getByName(address);
             return resolved.isLoopbackAddress() || NetworkInterface.getByInetAddress(resolved) != null;
         } catch (UnknownHostException | SocketException e) {
-            return false; // of a machine that is not there yet
+            return false; // For example, the name of a machine that does not exist yet.
         }
     }
 
@@ -76,7 +77,8 @@ final class LocalMember {
         try {
             claim.setReuseAddress(false);
             claim.bind(new InetSocketAddress(address, port));
-            new DatagramSocket(new InetSocketAddress(address, port)).close(); // a node that chose nothing, or a daemon
+            // Detects a daemon, or a node that uses the address without a claim.
+            new DatagramSocket(new InetSocketAddress(address, port)).close();
             return claim;
         } catch (IOException e) {
             close(claim);
@@ -96,7 +98,7 @@ final class LocalMember {
         return member;
     }
 
-    /** Others may have the address. */
+    /** Releases the claim so that another node can use the address. */
     void release() {
         if (claim != null) {
             close(claim);

@@ -10,7 +10,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
-/** A whole cluster in this JVM, for tests; made by {@link Carousel#loopback}. */
+/** A whole cluster in this JVM, for tests. Created by {@link Carousel#loopback}. Thread-safe. */
 public final class LoopbackCluster implements AutoCloseable {
     private final LoopbackNetwork network;
     private final List<ClusterNode> nodes = new ArrayList<>();
@@ -43,7 +43,7 @@ public final class LoopbackCluster implements AutoCloseable {
         }
     }
 
-    /** All at once: they wait for each other. */
+    /** Starts the nodes concurrently, because they wait for each other. */
     private void startAll(int size) {
         String[] addresses = IntStream.rangeClosed(1, size)
                 .mapToObj(id -> network.address(id, 0).getHostAddress())
@@ -79,21 +79,26 @@ public final class LoopbackCluster implements AutoCloseable {
         }
     }
 
-    /** All nodes, in the order of their ids. */
+    /** Returns all nodes, ordered by id. */
     public List<ClusterNode> nodes() {
         return List.copyOf(nodes);
     }
 
     /**
-     * A node.
+     * Returns the node with the given id.
      *
-     * @param id from 1
+     * @param id the node id, starting at 1
+     * @throws IndexOutOfBoundsException if there is no such node
      */
     public ClusterNode node(int id) {
         return nodes.get(id - 1);
     }
 
-    /** Closes every node, also those that are closed already. */
+    /**
+     * Closes all nodes that are still open and releases the addresses. Blocks until the nodes have stopped.
+     *
+     * @throws IllegalStateException if a node does not stop; the others are still closed
+     */
     @Override
     public void close() {
         IllegalStateException failure = null;

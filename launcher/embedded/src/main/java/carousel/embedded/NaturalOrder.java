@@ -5,7 +5,10 @@ import java.util.Comparator;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** Texts with the numbers in them by their values: 10.0.0.2 before 10.0.0.10. It does not depend on what a machine's name service says. */
+/**
+ * Orders strings by comparing embedded numbers by value, so 10.0.0.2 comes before 10.0.0.10. It does not resolve names,
+ * so the order is the same on every machine.
+ */
 final class NaturalOrder implements Comparator<String> {
     static final NaturalOrder INSTANCE = new NaturalOrder();
 

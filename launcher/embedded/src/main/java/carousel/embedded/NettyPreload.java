@@ -7,8 +7,9 @@ import org.osgi.framework.SynchronousBundleListener;
 import org.slf4j.LoggerFactory;
 
 /**
- * Initialises Netty on a second processor while the framework starts, once in a JVM. Holds the loop's bundle back until that is done: Netty's classes
- * refer to each other, so two threads that initialise them could wait for each other.
+ * Initialises Netty on a background thread while the framework starts, once per JVM. The start of the loop bundle is
+ * delayed until this has finished: Netty's classes refer to each other, so two threads initialising them could
+ * deadlock.
  */
 final class NettyPreload implements SynchronousBundleListener {
     private static final String FIRST_USER = "carousel.loop";
@@ -27,13 +28,14 @@ final class NettyPreload implements SynchronousBundleListener {
             CompletableFuture.runAsync(NettyPreload::load, task -> new Thread(task, "carousel-preload").start());
 
     private static void load() {
-        // Netty would start the flight recorder, a fifth of a node's start, for events that are off unless asked for.
+        // Netty would initialise Java Flight Recorder for events that are disabled by default. That takes a fifth of a
+        // node's startup time.
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
         for (String name : CLASSES) {
             try {
                 Class.forName(name);
             } catch (ClassNotFoundException | LinkageError e) {
-                // another Netty: whoever needs the class will complain
+                // A different Netty version. If the class is really needed, its user reports the error.
                 LoggerFactory.getLogger(Carousel.class).debug("{} is not loaded ahead", name, e);
             }
         }

@@ -16,8 +16,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node to be started, and the cluster that it belongs to; made by {@link Carousel#cluster}. All members have to agree on everything but {@link #local},
- * {@link #state}, {@link #patience} and {@link #closeAtExit}. What is not set is as in Corosync, with votequorum and a vote for each member. Not for several threads.
+ * Configures and starts an embedded node. Created by {@link Carousel#cluster}. Not thread-safe.
+ *
+ * <p>All members must use the same settings, except for {@link #local}, {@link #state}, {@link #patience} and {@link
+ * #closeAtExit}. By default, traffic is unencrypted and votequorum gives each member one vote. Other settings have
+ * Corosync's defaults.
  *
  * <pre>{@code
  * ClusterNode node = Carousel.cluster("orders")
@@ -28,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class NodeBuilder {
-    /** What programs in all languages may send by, one for each cluster on a machine. */
+    /** Corosync's default UDP port. */
     private static final int DEFAULT_PORT = 5405;
 
     private static final int MAX_PORT = 65_535;
@@ -53,11 +56,15 @@ public final class NodeBuilder {
     }
 
     /**
-     * All members, with one link. Their ids are 1 and up, by the order of their addresses and not by that of this list: to add one while others run, use
-     * {@link #member}.
+     * Sets all members of a cluster with one link. Node ids start at 1 and follow the sorted order of the addresses,
+     * not the order of the arguments. Adding an address can therefore change the ids of other members; use {@link
+     * #member} for ids that stay fixed.
+     *
+     * <p>Host names are resolved only when the configuration is read. Every name must resolve when the node starts, and
+     * a running node rejects a member that returns with a different address.
      *
      * @param addresses IP addresses or host names
-     * @throws IllegalArgumentException when there are none, or one twice
+     * @throws IllegalArgumentException if no address is given, or an address is malformed or repeated
      */
     public NodeBuilder members(String... addresses) {
         List<String> ordered = new ArrayList<>(List.of(addresses));
@@ -72,11 +79,12 @@ public final class NodeBuilder {
     }
 
     /**
-     * One member.
+     * Adds one member. See {@link #members} for the limits of host names.
      *
-     * @param id from 1
-     * @param addresses one for each link, in the order that all members have
-     * @throws IllegalArgumentException when the id or an address is another member's, or there is none
+     * @param id the node id, 1 or higher
+     * @param addresses one address per link, in the same link order for all members
+     * @throws IllegalArgumentException if the id or an address is invalid or belongs to another member, or if no
+     *     address is given
      */
     public NodeBuilder member(int id, String... addresses) {
         if (id < 1 || members.containsKey(id)) {
@@ -98,13 +106,17 @@ public final class NodeBuilder {
         return this;
     }
 
-    /** Which member this is, by its first address; without it, the one whose address this machine has. */
+    /** Selects the local member by its first address. The default is the member whose address this machine has. */
     public NodeBuilder local(String address) {
         local = address;
         return this;
     }
 
-    /** UDP port of all links; 5405 without it. Each cluster that a machine takes part in needs one of its own. */
+    /**
+     * Sets the UDP port of all links. The default is 5405. Clusters that share a machine need different ports.
+     *
+     * @throws IllegalArgumentException if the port is not between 1 and 65535
+     */
     public NodeBuilder port(int number) {
         if (number < 1 || number > MAX_PORT) {
             throw new IllegalArgumentException("The port is " + number + ", expected 1 to " + MAX_PORT + ".");
@@ -114,10 +126,10 @@ public final class NodeBuilder {
     }
 
     /**
-     * Encrypts and signs all traffic (aes256, sha256).
+     * Encrypts and authenticates all cluster traffic with aes256 and sha256. By default, traffic is unencrypted.
      *
-     * @param secret 128 to 4096 bytes, the same for all members
-     * @throws IllegalArgumentException when it is shorter or longer
+     * @param secret the shared key, 128 to 4096 bytes; the array is copied
+     * @throws IllegalArgumentException if the key is too short or too long
      */
     public NodeBuilder key(byte[] secret) {
         if (secret.length < CryptoSettings.MIN_KEY_BYTES || secret.length > CryptoSettings.MAX_KEY_BYTES) {
@@ -130,9 +142,10 @@ public final class NodeBuilder {
     }
 
     /**
-     * The same with a file, as {@code corosync-keygen} and {@code carousel keygen} write it.
+     * Reads the key for {@link #key(byte[])} from a file, as written by {@code corosync-keygen} or {@code carousel
+     * keygen}.
      *
-     * @throws IllegalArgumentException when it cannot be read, or is none
+     * @throws IllegalArgumentException if the file cannot be read, or is too short or too long
      */
     public NodeBuilder key(Path file) {
         try {
@@ -143,11 +156,11 @@ public final class NodeBuilder {
     }
 
     /**
-     * Any other key of corosync.conf but those of nodes and interfaces.
+     * Sets any {@code corosync.conf} key except those of nodes and interfaces.
      *
-     * @param name section and key, for instance {@code totem.token}
-     * @param value as in the file
-     * @throws IllegalArgumentException when there is no such section, or the value is of several lines
+     * @param name the section and key, for example {@code totem.token}
+     * @param value the value as it would appear in the file
+     * @throws IllegalArgumentException if the section is unknown or the value spans several lines
      */
     public NodeBuilder set(String name, String value) {
         text.set(name, value);
@@ -155,40 +168,41 @@ public final class NodeBuilder {
     }
 
     /**
-     * Where the node keeps what shall outlive it: the number of its last ring, its configuration, its key. Without it, a temporary folder that goes with
-     * the node.
+     * Sets the directory for the files that outlive the node: its last ring number, its configuration and its key. The
+     * default is a temporary directory that is deleted when the node closes.
      */
     public NodeBuilder state(Path folder) {
         state = folder;
         return this;
     }
 
-    /** How long {@link #join} and {@link ClusterNode#awaitMembers} wait; a minute without it. */
+    /** Sets the timeout for {@link #join} and {@link ClusterNode#awaitMembers}. The default is 60 seconds. */
     public NodeBuilder patience(Duration time) {
         patience = time;
         return this;
     }
 
     /**
-     * Whether the node closes itself when the JVM ends; true without it. Shutdown hooks run all at once: say false where one of them still needs the node
-     * and then closes it, as Spring's does.
+     * Sets whether a shutdown hook closes the node when the JVM exits. The default is true. Shutdown hooks run
+     * concurrently, so pass false if another hook, such as Spring's, still uses the node and then closes it.
      */
     public NodeBuilder closeAtExit(boolean closes) {
         closeAtExit = closes;
         return this;
     }
 
-    /** For links on which nothing is lost. */
+    /** Adds keys to every interface section. Used to tune loopback links, which lose no packets. */
     NodeBuilder links(Map<String, String> keys) {
         links.putAll(keys);
         return this;
     }
 
     /**
-     * Starts the node.
+     * Starts the node and blocks until it is in a ring. Use {@link ClusterNode#awaitMembers} to wait for the other
+     * members.
      *
-     * @return when it is in a ring: with the others, as far as they are there
-     * @throws IllegalStateException when it cannot run; the message says why
+     * @return the running node, which may still be alone in its ring
+     * @throws IllegalStateException if the node cannot start or the timeout expires; the message gives the reason
      */
     public ClusterNode join() {
         LocalMember self = LocalMember.find(List.copyOf(members.values()), local, port);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a node has as long as it lives: its folder, and its address where several nodes of one machine choose among theirs. */
+/** The resources that a node holds while it runs: its state directory and any claim on its address. */
 final class NodeHome implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Carousel.class);
 
@@ -20,15 +20,15 @@ final class NodeHome implements AutoCloseable {
     private @Nullable Closeable address;
 
     /**
-     * Makes the folder.
+     * Creates the state directory.
      *
-     * @param chosen null for one that goes with the node
-     * @throws IllegalStateException when it cannot be made
+     * @param chosen the directory, or null for a temporary one that is deleted on close
+     * @throws IllegalStateException if the directory cannot be created
      */
     NodeHome(@Nullable Path chosen) {
         temporary = chosen == null;
         try {
-            // readable by nobody else, for there may be a key
+            // A temporary directory is accessible only to its owner, which matters because it may hold the key.
             folder = chosen == null
                     ? Files.createTempDirectory("carousel")
                     : Files.createDirectories(chosen).toAbsolutePath();
@@ -42,7 +42,7 @@ final class NodeHome implements AutoCloseable {
         return folder;
     }
 
-    /** Belongs to the node until it has ended. */
+    /** Holds the claim on the node's address until this object is closed. */
     void keep(Closeable claim) {
         address = claim;
     }
@@ -67,7 +67,7 @@ final class NodeHome implements AutoCloseable {
                 Files.deleteIfExists(file);
             }
         } catch (UncheckedIOException e) {
-            throw e.getCause(); // the folder changed on the way
+            throw e.getCause(); // The directory changed during the walk.
         }
     }
 }

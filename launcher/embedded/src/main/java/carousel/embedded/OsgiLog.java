@@ -11,7 +11,7 @@ import org.osgi.util.tracker.ServiceTracker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the framework's own bundles complain of goes where all other lines go. */
+/** Forwards errors and warnings from the OSGi log service to SLF4J. */
 final class OsgiLog extends ServiceTracker<LogReaderService, LogReaderService> implements LogListener {
     private static final Logger LOG = LoggerFactory.getLogger("OSGI");
 

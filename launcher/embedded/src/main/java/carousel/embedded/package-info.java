@@ -1,6 +1,6 @@
 /**
- * A cluster node in a Java program, without OSGi to know: {@link carousel.embedded.Carousel} joins a cluster, {@link
- * carousel.embedded.ClusterNode} has the node's services.
+ * Runs a cluster node inside a Java application; no knowledge of OSGi is needed. {@link carousel.embedded.Carousel}
+ * joins a cluster, and {@link carousel.embedded.ClusterNode} gives access to the node's services.
  */
 @NullMarked
 @Version("1.1.0")
