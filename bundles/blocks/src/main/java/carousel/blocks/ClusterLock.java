@@ -15,12 +15,22 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock that one member of a group has at a time, in the order in which they asked.
+ * A distributed lock that is granted to the members of a group in the order of their requests. It is not reentrant.
  *
- * <p>A member that is cut off, or whose JVM pauses, hears late that it has lost the lock, and another may have it already. So each holding has a token, higher than
- * those of all before it: hand it to what the lock protects, and have that refuse whoever comes with a lower one than it has seen.
+ * <p><b>Fencing.</b> A holder that is partitioned, or whose JVM pauses, learns late that it has lost the lock. Another
+ * member may already hold it by then. Each grant therefore has a fencing token. Pass the token to the protected
+ * resource, and make the resource reject any token lower than the highest it has seen.
  *
- * <p>Tokens grow with the cluster's rings, also over the death of all members, as long as nodes keep their state folders. May be used from any thread.
+ * <p>Tokens are derived from the ring number. They keep increasing after a restart of all members, provided that the
+ * nodes keep their state directories.
+ *
+ * <p><b>Limits.</b> The limits of {@link ReplicatedState} apply. In particular, members that disagree about the group
+ * size can grant the lock twice with the same token. Also, a member is identified only by its node id and process id.
+ * If a holder restarts with the same process id, as is usual in a container, before the others have detected its
+ * failure, it can get the lock ahead of waiting members and with the previous token.
+ *
+ * <p>Thread-safe. Futures complete on {@link ForkJoinPool#commonPool()}, which has a single thread on a two-CPU
+ * machine. Do not block in their callbacks: that can delay all other results, including {@link Holding#lost}.
  */
 public final class ClusterLock implements AutoCloseable {
     private static final long NOBODY = -1;
@@ -29,10 +39,10 @@ public final class ClusterLock implements AutoCloseable {
     private final LockTable table;
     private final ReplicatedState state;
 
-    // Guarded by this, which may be taken while the state's own lock is held, never the other way round.
+    // Guarded by this. To avoid deadlock, take the monitor of state first and this monitor second.
     private final Map<Long, CompletableFuture<Holding>> waiting = new HashMap<>();
 
-    /** Tickets whose commands are under way. */
+    /** Tickets whose DRAW command is in flight. */
     private final Set<Long> drawing = new HashSet<>();
 
     private final Set<Long> returning = new HashSet<>();
@@ -40,7 +50,7 @@ public final class ClusterLock implements AutoCloseable {
     private long lastTicket;
     private boolean isAvailable;
 
-    /** The lock, while this member has it. */
+    /** One grant of the lock to this member. Thread-safe. */
     public final class Holding implements AutoCloseable {
         private final long ticket;
         private final long token;
@@ -51,24 +61,30 @@ public final class ClusterLock implements AutoCloseable {
             this.token = token;
         }
 
-        /** Higher than that of all who had the lock before. */
+        /**
+         * Returns the fencing token. It is higher than all earlier ones, within the limits given for {@link
+         * ClusterLock}.
+         */
         public long token() {
             return token;
         }
 
-        /** Whether this member knows of nothing that has ended it. */
+        /** Returns whether this member still considers itself the holder. Another member may already hold the lock. */
         public boolean isHeld() {
             synchronized (ClusterLock.this) {
                 return holding == this;
             }
         }
 
-        /** Done when the lock is lost without {@link #close}: most members are out of reach. */
+        /**
+         * Returns a future that completes when the lock is lost other than by {@link #close}, for example because a
+         * majority is unreachable. It completes on the common pool, so it is delayed while that pool is busy.
+         */
         public CompletableFuture<Void> lost() {
             return lost.copy();
         }
 
-        /** Gives the lock to the next. */
+        /** Releases the lock without waiting for the other members. Does nothing if it was already released or lost. */
         @Override
         public void close() {
             synchronized (ClusterLock.this) {
@@ -82,30 +98,31 @@ public final class ClusterLock implements AutoCloseable {
     }
 
     /**
-     * Joins those who share a lock.
+     * Joins the group that shares a lock. This does not acquire the lock.
      *
-     * @param name the lock's, which is its group's
-     * @param size on how many nodes there are members when all are there
+     * @param name the name of the lock and of its process group
+     * @param size the number of nodes that run a member when the group is complete; must be the same on all members
      */
     public static ClusterLock join(Cpg cpg, String name, int size) {
         return new ClusterLock(table -> ReplicatedState.join(cpg, name, size, table), ForkJoinPool.commonPool());
     }
 
-    /** @param answers runs what waits for the lock */
+    /** @param answers the executor that completes the returned futures */
     ClusterLock(Function<StateMachine, ReplicatedState> joined, Executor answers) {
         this.answers = answers;
         table = new LockTable(new Watcher());
-        synchronized (this) { // the watcher may be told before the state is here
+        synchronized (this) { // The watcher may be called before state is assigned.
             state = joined.apply(table);
         }
         watchEnd();
     }
 
     /**
-     * Asks for the lock.
+     * Requests the lock.
      *
-     * @return done when this member has it; waits also while most members are missing. Cancel it, or let it time out, to wait no more. Fails with a {@link
-     *     CorosyncException} BAD_HANDLE when this is closed
+     * @return a future that completes when this member holds the lock. It stays pending while there is no majority.
+     *     Cancel it or let it time out to withdraw the request. It fails with a {@link CorosyncException} with status
+     *     BAD_HANDLE if this object is closed
      */
     public CompletableFuture<Holding> acquire() {
         CompletableFuture<Holding> result = new CompletableFuture<>();
@@ -132,7 +149,7 @@ public final class ClusterLock implements AutoCloseable {
         return waiting.get(ticket);
     }
 
-    /** When most members are there. */
+    /** Submits the ticket as soon as there is a majority. */
     private void draw(long ticket) {
         var unused = state.ready()
                 .thenCompose(ready -> state.submit(LockTable.command(LockTable.DRAW, ticket)))
@@ -157,7 +174,7 @@ public final class ClusterLock implements AutoCloseable {
         }
     }
 
-    /** Until the others know: a ticket that nobody waits for would keep the lock from them. */
+    /** Returns a ticket and retries until that succeeds, because an abandoned ticket would block the other members. */
     private void giveBack(long ticket) {
         synchronized (this) {
             if (!returning.add(ticket)) {
@@ -174,13 +191,13 @@ public final class ClusterLock implements AutoCloseable {
         });
     }
 
-    /** Leaves those who share the lock; the next one has it then. */
+    /** Leaves the group. If this member holds the lock, it passes to the next waiting member. */
     @Override
     public void close() {
         state.close();
     }
 
-    /** Whoever waits hears of the end, when it comes. */
+    /** Arranges for pending requests to fail if the state is closed while it is unavailable. */
     private void watchEnd() {
         var unused = state.ready().whenComplete((ready, problem) -> {
             if (problem != null) {
@@ -202,7 +219,7 @@ public final class ClusterLock implements AutoCloseable {
         return problem.getCause() == null ? problem : problem.getCause();
     }
 
-    /** Called in the order of the group, with the state's own lock held. */
+    /** Called in the group's delivery order, with the monitor of {@code state} held. */
     private final class Watcher implements LockTable.Watcher {
         @Override
         public void changed() {
@@ -235,7 +252,7 @@ public final class ClusterLock implements AutoCloseable {
             Holding granted = new Holding(first, table.token());
             holding = granted;
             answers.execute(() -> {
-                if (!result.complete(granted)) { // cancelled at this very moment
+                if (!result.complete(granted)) { // The request was cancelled in the meantime.
                     granted.close();
                 }
             });
@@ -246,12 +263,13 @@ public final class ClusterLock implements AutoCloseable {
                 own.add(ticket.number());
             }
         }
-        for (long number : own) { // nobody waits for it any more
+        for (long number : own) { // Return the tickets that no caller waits for any more.
             if (!waiting.containsKey(number) && (holding == null || holding.ticket != number)) {
                 giveBack(number);
             }
         }
-        for (long number : List.copyOf(waiting.keySet())) { // taken away while this member was cut off
+        // Resubmit the tickets that were removed while this member was partitioned.
+        for (long number : List.copyOf(waiting.keySet())) {
             if (!own.contains(number) && drawing.add(number)) {
                 draw(number);
             }

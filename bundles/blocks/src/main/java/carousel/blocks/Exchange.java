@@ -9,10 +9,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members tell each other how far they are, because the group or the ring changed. It begins anew with each change.
+ * A round in which members report their positions. Every change of the group or the ring starts a new round.
  *
- * @param beginner null for one that nobody has begun yet
- * @param told what members have said
+ * @param beginner the member that started the round, or null if it has not started yet
+ * @param told the reports received so far
  */
 record Exchange(@Nullable GroupMember beginner, long number, Map<GroupMember, StateMessage.Have> told) {
     static Exchange awaited() {
@@ -23,7 +23,7 @@ record Exchange(@Nullable GroupMember beginner, long number, Map<GroupMember, St
         return new Exchange(beginner, number, new HashMap<>());
     }
 
-    /** Whether a word belongs to this exchange, and not to one before. */
+    /** Returns whether a message belongs to this exchange rather than an earlier one. */
     boolean isMeant(GroupMember itsBeginner, long itsNumber) {
         return itsBeginner.equals(beginner) && itsNumber == number;
     }
@@ -44,7 +44,7 @@ record Exchange(@Nullable GroupMember beginner, long number, Map<GroupMember, St
         return told.values().stream().allMatch(have -> have.position().equals(newest));
     }
 
-    /** Who tells the newest state: the lowest of those who have it. */
+    /** Returns whether this member must send the state: it is the lowest member that has the newest position. */
     boolean isTeller(GroupMember self, List<GroupMember> members) {
         Position newest = newest();
         return members.stream()

@@ -25,10 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Questions to all members of a group, with their answers collected. Asked are those who are members where the question stands in the group's order, the asker
- * too. In a partition those are the members of the asker's part; quorum does not matter.
+ * Sends a request to all members of a group and collects their responses. The recipients are the members at the time
+ * the request is delivered, including the sender. During a partition, these are the members on the sender's side;
+ * quorum is not required.
  *
- * <p>The group is for members of this kind alone. May be used from any thread; nothing blocks.
+ * <p>All members of the group must be instances of this class. Thread-safe; {@link #ask} does not wait for other
+ * members. Futures complete on {@link ForkJoinPool#commonPool()}, so do not block in their callbacks.
  */
 public final class GroupRequests implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupRequests.class);
@@ -37,27 +39,28 @@ public final class GroupRequests implements AutoCloseable {
     private static final byte ANSWER = 1;
     private static final byte NO_ANSWER = 2;
 
-    /** Enough to fill the ring. */
+    /** The maximum number of messages in flight, which is enough to saturate the ring. */
     private static final int SENT_AT_ONCE = 64;
 
-    /** What a member answers with. */
+    /** Computes this member's response to a request. */
     @FunctionalInterface
     public interface Responder {
         /**
-         * Called one call at a time, in the order of the group, which waits meanwhile on this member.
+         * Responds to a request. Calls are serialized and follow the group's delivery order. This member receives no
+         * other message of the group until the call returns.
          *
-         * @param question read-only
-         * @return the answer; who throws instead has none
+         * @param question the request, read-only
+         * @return the response. If the method throws a runtime exception, it is logged and the result omits this member
          */
         byte[] answer(GroupMember asker, ByteBuffer question);
     }
 
-    /** A question of this member. */
+    /** A pending request of this member. */
     private static final class Asked {
         final CompletableFuture<Map<GroupMember, byte[]>> result = new CompletableFuture<>();
         final Map<GroupMember, byte[]> answers = new TreeMap<>();
 
-        /** Who has not answered yet; all of them once the question has its place in the order. */
+        /** The members that have not responded yet. Filled when the request is delivered to this member. */
         final Set<GroupMember> missing = new HashSet<>();
 
         boolean isPlaced;
@@ -75,26 +78,27 @@ public final class GroupRequests implements AutoCloseable {
     private long last;
     private boolean closed;
 
-    /** Joins a group, and answers its questions from now on. */
+    /** Joins a group and starts responding to its requests. */
     public static GroupRequests join(Cpg cpg, String group, Responder responder) {
         return new GroupRequests(cpg, group, responder, ForkJoinPool.commonPool());
     }
 
-    /** @param answers runs what waits for results */
+    /** @param answers the executor that completes the returned futures */
     GroupRequests(Cpg cpg, String group, Responder responder, Executor answers) {
         this.responder = responder;
         this.answers = answers;
-        synchronized (this) { // its first call may come before the session is here
+        synchronized (this) { // The listener may be called before session is assigned.
             session = cpg.join(group, new Listener());
         }
     }
 
     /**
-     * Asks all.
+     * Sends a request to all members. There is no timeout.
      *
-     * @param question copied
-     * @return the answers by member, when each has answered or left; those who left, or threw, are missing. Fails with a {@link CorosyncException} BAD_HANDLE when
-     *     this is closed
+     * @param question the request; its remaining bytes are copied
+     * @return a future with the responses by member, which completes when every recipient has responded or left. It
+     *     omits members that left without responding or whose responder threw. It fails with a {@link
+     *     CorosyncException} with status BAD_HANDLE if this object is closed
      */
     public synchronized CompletableFuture<Map<GroupMember, byte[]>> ask(ByteBuffer question) {
         if (closed) {
@@ -114,7 +118,7 @@ public final class GroupRequests implements AutoCloseable {
         return new CorosyncException(CorosyncStatus.BAD_HANDLE, "This member has left its group.");
     }
 
-    /** Leaves the group. */
+    /** Leaves the group. Pending requests fail with BAD_HANDLE. */
     @Override
     public void close() {
         session.close();
@@ -128,7 +132,10 @@ public final class GroupRequests implements AutoCloseable {
         left.forEach(one -> answers.execute(() -> one.result.completeExceptionally(closed())));
     }
 
-    /** Not all at once: a session takes so many only, and an answer that it refused would be waited for. */
+    /**
+     * Queues a message. A session limits its pending messages, and a rejected response would leave the requester
+     * waiting.
+     */
     private synchronized void send(ByteBuffer message) {
         unsent.add(message);
         sendNext();

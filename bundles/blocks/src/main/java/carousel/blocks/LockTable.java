@@ -8,22 +8,22 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Who has a lock, and who waits for it in which order; the same on all members. */
+/** The replicated state of a lock: its holder and the queue of waiting requests. */
 final class LockTable implements StateMachine {
     private static final int TICKET_BYTES = 2 * Integer.BYTES + Long.BYTES;
 
-    /** One wish of a member to have the lock. */
+    /** One request for the lock. */
     record Ticket(GroupMember member, long number) {}
 
-    /** A command that puts a ticket of its sender at the end, if it is not there. */
+    /** The command that appends the sender's ticket to the queue, unless it is already queued. */
     static final byte DRAW = 0;
 
-    /** One that takes it away, be it the first or not. */
+    /** The command that removes the sender's ticket, whether it holds the lock or is waiting. */
     static final byte RETURN = 1;
 
-    /** Hears of changes on this member. */
+    /** Receives changes on this member. */
     interface Watcher {
-        /** Somebody else may have the lock now. */
+        /** Signals that the holder may have changed. */
         void changed();
 
         /** See {@link StateMachine#availabilityChanged}. */
@@ -43,13 +43,13 @@ final class LockTable implements StateMachine {
         return ByteBuffer.allocate(1 + Long.BYTES).put(kind).putLong(number).flip();
     }
 
-    /** Who has the lock; null for nobody. Called by the watcher. */
+    /** Returns the holder's ticket, or null if the lock is free. Called by the watcher. */
     @Nullable
     Ticket holder() {
         return first;
     }
 
-    /** What the holder proves himself by. */
+    /** Returns the holder's fencing token. */
     long token() {
         return token;
     }

@@ -13,23 +13,23 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link ReplicatedMap} has, the same on all members.
+ * The replicated state of a {@link ReplicatedMap}, and its encoding.
  *
  * <pre>
- * text      i32 length, -1 for none; so many bytes of UTF-8
- * command   u8 kind, text key, text expected, text value
- * answer    text before; i32 -2 when the map is full
- * state     text key, text value; for each key
+ * string    i32 length, or -1 for null; then that many bytes of UTF-8
+ * command   u8 kind, string key, string expected, string value
+ * response  string previous value, or i32 -2 if the map is full
+ * state     string key, string value; repeated for each entry
  * </pre>
  */
 final class MapTable implements StateMachine {
     private static final int NONE = -1;
     private static final int FULL = -2;
 
-    /** A command that changes a key whatever it has. */
+    /** The command that sets or removes a key unconditionally. */
     static final byte PUT = 0;
 
-    /** One that changes a key when it has what is expected. */
+    /** The command that sets or removes a key only if it has the expected value. */
     static final byte REPLACE = 1;
 
     private final ReplicatedMap.Listener listener;
@@ -69,7 +69,7 @@ final class MapTable implements StateMachine {
         target.writeBytes(bytes);
     }
 
-    /** The next text; null for none. */
+    /** Reads the next string, which may be null. */
     static @Nullable String text(ByteBuffer source) {
         int length = source.getInt();
         if (length < 0) {

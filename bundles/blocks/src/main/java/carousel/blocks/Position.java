@@ -3,11 +3,12 @@ package carousel.blocks;
 import java.util.Comparator;
 
 /**
- * How far a member's state is. Equal positions are equal states.
+ * The version of a member's state. Equal positions mean equal states, provided that all members use the same group
+ * size.
  *
- * @param epoch sequence of the last ring in which most members were there and agreed; 0 for one that knows nothing yet. Of two such rings the later has the
- *     higher number, since some member was in both
- * @param stamp of the last change
+ * @param epoch the sequence number of the last ring in which a majority agreed on the state, or 0 if the member has no
+ *     state yet. Any two majorities share a member, so the later of two such rings has the higher number
+ * @param stamp the stamp of the last change
  */
 record Position(long epoch, long stamp) implements Comparable<Position> {
     static final Position NOTHING = new Position(0, 0);
@@ -15,15 +16,18 @@ record Position(long epoch, long stamp) implements Comparable<Position> {
     private static final Comparator<Position> ORDER =
             Comparator.comparingLong(Position::epoch).thenComparing(Position::stamp);
 
-    /** Totem raises the sequence by four for each ring. */
+    /** Totem increases the ring sequence number by four for each ring. */
     private static final int RING_STEP_BITS = 2;
 
-    /** Changes within a ring, which begin at a clock's milliseconds: enough for 69 years. */
+    /**
+     * The low bits of a stamp, which count changes within a ring. The count can start at the clock's milliseconds since
+     * {@link #FIRST_MILLIS}; 41 bits last for 69 years.
+     */
     private static final int STAMP_BITS = 41;
 
-    private static final long FIRST_MILLIS = 1_735_689_600_000L; // 2025
+    private static final long FIRST_MILLIS = 1_735_689_600_000L; // 2025-01-01T00:00:00Z
 
-    /** The newest history wins. */
+    /** Orders positions by epoch and then by stamp, so the newest state is the greatest. */
     @Override
     public int compareTo(Position other) {
         return ORDER.compare(this, other);
@@ -33,12 +37,15 @@ record Position(long epoch, long stamp) implements Comparable<Position> {
         return epoch == 0;
     }
 
-    /** In this ring, most members agree: their next stamps are above all that were given before. */
+    /** Returns the position after a majority has agreed in the given ring. Later stamps exceed all earlier ones. */
     Position in(long ring) {
         return new Position(ring, Math.max(stamp, base(ring)));
     }
 
-    /** The same for those who all know nothing: members before them, in this very ring, may have given stamps, one a millisecond at the most. */
+    /**
+     * Returns the first position when no member has any state. Earlier members may have issued stamps in this same
+     * ring, so the count starts at the clock. This assumes that they issued at most one stamp per millisecond.
+     */
     static Position begin(long ring, long clockMillis) {
         return new Position(ring, base(ring) + Math.max(0, clockMillis - FIRST_MILLIS));
     }
@@ -47,7 +54,7 @@ record Position(long epoch, long stamp) implements Comparable<Position> {
         return ring >>> RING_STEP_BITS << STAMP_BITS;
     }
 
-    /** Behind a change. */
+    /** Returns the position after one more change. */
     Position next() {
         return new Position(epoch, stamp + 1);
     }

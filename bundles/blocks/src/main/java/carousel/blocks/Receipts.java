@@ -6,12 +6,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Up to where each node has received commands. What most nodes have is with somebody whatever happens to a part of the group. */
+/**
+ * Tracks the last command that each node has received. Once a majority has a command, every later majority includes a
+ * node that received it.
+ */
 final class Receipts {
     private final int needed;
     private final Map<Integer, Long> stamps = new HashMap<>();
 
-    /** @param needed how many nodes are most */
+    /** @param needed the number of nodes that form a majority */
     Receipts(int needed) {
         this.needed = needed;
     }
@@ -24,7 +27,7 @@ final class Receipts {
         stamps.merge(node, stamp, Math::max);
     }
 
-    /** What most nodes have; 0 before. */
+    /** Returns the highest stamp that a majority has received, or 0 if there is none yet. */
     long ofMost() {
         if (stamps.size() < needed) {
             return 0;

@@ -5,7 +5,13 @@ import carousel.api.cpg.GroupMember;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
-/** A number that all members of a group count with, for instance to give each order its own. {@link ReplicatedState} says when a change may be lost. */
+/**
+ * A counter shared by the members of a group, for example to generate order numbers.
+ *
+ * <p>The value is kept only in memory, so it returns to 0 when all members restart. A single restart combined with a
+ * partition can also undo changes, and values are then issued twice. See {@link ReplicatedState} for these limits and
+ * for blocking and callback threads. Thread-safe.
+ */
 public final class ReplicatedCounter implements AutoCloseable {
     private final Sum sum;
     private final ReplicatedState state;
@@ -16,30 +22,31 @@ public final class ReplicatedCounter implements AutoCloseable {
     }
 
     /**
-     * Joins the members of a counter, which begins at 0.
+     * Joins the group that shares a counter. A new counter starts at 0. Wait for {@link #ready} before using it.
      *
-     * @param name the counter's, which is its group's
-     * @param size on how many nodes there are members when all are there
+     * @param name the name of the counter and of its process group
+     * @param size the number of nodes that run a member when the group is complete; must be the same on all members
      */
     public static ReplicatedCounter join(Cpg cpg, String name, int size) {
         Sum sum = new Sum();
         return new ReplicatedCounter(sum, ReplicatedState.join(cpg, name, size, sum));
     }
 
-    /** As {@link ReplicatedState#ready}. */
+    /** Returns a future that completes when the counter accepts changes. See {@link ReplicatedState#ready}. */
     public CompletableFuture<Void> ready() {
         return state.ready();
     }
 
-    /** The number as far as this member knows. */
+    /** Returns the local value, which may be out of date. It is 0 until this member has received the state. */
     public long get() {
         return sum.value;
     }
 
     /**
-     * Adds to the number.
+     * Adds to the counter atomically.
      *
-     * @return the number behind it, which no other call gets for a positive {@code delta}. Fails as {@link ReplicatedState#submit} does
+     * @return a future with the new value. If all deltas are positive, each call gets a different value, unless state
+     *     is lost as the class comment describes. It fails as for {@link ReplicatedState#submit}
      */
     public CompletableFuture<Long> add(long delta) {
         return state.submit(ByteBuffer.allocate(Long.BYTES).putLong(delta).flip())

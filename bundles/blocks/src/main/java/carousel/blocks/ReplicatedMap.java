@@ -10,23 +10,35 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map of texts that every member of a group has in its memory. Reads are local and never wait; all members see the same changes in the same order, though not
- * at the same moment.
+ * A map from strings to strings that every member of a group keeps in memory. Reads are local and do not wait for other
+ * members. All members apply the same changes in the same order, but not at the same moment.
  *
- * <p>Without most of the members nothing can be changed, and reads show what was last known: {@link ReplicatedState} says when a change may be lost. May be used
- * from any thread.
+ * <p>Without a majority, changes fail and reads return the last known values. See {@link ReplicatedState} for the cases
+ * in which a change can be lost, and for blocking and callback threads. Thread-safe.
  */
 public final class ReplicatedMap implements AutoCloseable {
-    /** Most bytes of all keys and values together, in UTF-8. */
+    /**
+     * The maximum total size of all keys and values, in UTF-8 bytes (64 MiB). A state transfer needs several times the
+     * map's size in heap: a nearly full map does not transfer with a heap of 256 MB.
+     */
     public static final long MAX_BYTES = 64L << 20;
 
-    /** Told of changes, one call at a time, in their order, while the group waits for it: hand on what takes longer. */
+    /**
+     * Receives the changes of the map. Calls are serialized and follow the order of the changes.
+     *
+     * <p>A listener must return quickly and must not wait for a change of the map, which would deadlock. A blocked
+     * listener blocks changes on this member, and on all members after the next membership change.
+     *
+     * <p>A listener must not throw. If it throws on the member that sent the change, the future fails although the
+     * change was applied. If it throws during a state transfer, this member does not become ready.
+     */
     @FunctionalInterface
     public interface Listener {
         /**
-         * A key has another value, also because this member was away and was given the others' map.
+         * Reports that the value of a key has changed. Also called for each difference when this member loads the map
+         * from another member, after joining or after a partition.
          *
-         * @param value empty when it was removed
+         * @param value the new value, or empty if the key was removed
          */
         void changed(String key, Optional<String> value);
     }
@@ -40,56 +52,62 @@ public final class ReplicatedMap implements AutoCloseable {
     }
 
     /**
-     * Joins the members of a map.
+     * Joins the group that shares a map. Wait for {@link #ready} before using it.
      *
-     * @param name the map's, which is its group's
-     * @param size on how many nodes there are members when all are there
+     * @param name the name of the map and of its process group
+     * @param size the number of nodes that run a member when the group is complete; must be the same on all members
      */
     public static ReplicatedMap join(Cpg cpg, String name, int size) {
         return join(cpg, name, size, (key, value) -> {});
     }
 
-    /** Joins, and is told of changes from the beginning. */
+    /** Joins like {@link #join(Cpg, String, int)}, with a listener that also receives the initial entries. */
     public static ReplicatedMap join(Cpg cpg, String name, int size, Listener listener) {
         MapTable table = new MapTable(listener, MAX_BYTES);
         return new ReplicatedMap(table, ReplicatedState.join(cpg, name, size, table));
     }
 
-    /** As {@link ReplicatedState#ready}: the map is that of the others, and can be changed. */
+    /**
+     * Returns a future that completes when this member has the group's map and accepts changes. See {@link
+     * ReplicatedState#ready}.
+     */
     public CompletableFuture<Void> ready() {
         return state.ready();
     }
 
-    /** The value as far as this member knows. */
+    /**
+     * Returns the local value, which may be out of date. It is empty if the key is absent or the map is not loaded yet.
+     */
     public Optional<String> get(String key) {
         return Optional.ofNullable(table.get(key));
     }
 
-    /** All keys and values as far as this member knows, at one place in the order of changes. */
+    /** Returns a consistent copy of the whole local map, which may be out of date. */
     public SortedMap<String, String> snapshot() {
         return table.copy();
     }
 
     /**
-     * Gives a key a value.
+     * Sets the value of a key.
      *
-     * @return the value before. Fails as {@link ReplicatedState#submit} does, and with BUSY when the map is full
+     * @return a future with the previous value. It fails as for {@link ReplicatedState#submit}, and also with BUSY if
+     *     the map would exceed {@link #MAX_BYTES}
      */
     public CompletableFuture<Optional<String>> put(String key, String value) {
         return change(MapTable.PUT, key, null, value);
     }
 
-    /** Removes a key; the answer is as that of {@link #put}. */
+    /** Removes a key. Returns a future with the previous value, like {@link #put}. */
     public CompletableFuture<Optional<String>> remove(String key) {
         return change(MapTable.PUT, key, null, null);
     }
 
     /**
-     * Changes a key only when it has the value that is expected there, on all members alike.
+     * Sets or removes a key atomically if it has the expected value (compare-and-set).
      *
-     * @param expected empty for a key that is not there
-     * @param value empty to remove it
-     * @return whether it was changed. Fails as {@link #put} does
+     * @param expected the expected value, or empty if the key must be absent
+     * @param value the new value, or empty to remove the key
+     * @return a future that is true if the key had the expected value. It fails as for {@link #put}
      */
     public CompletableFuture<Boolean> replace(String key, Optional<String> expected, Optional<String> value) {
         return change(MapTable.REPLACE, key, expected.orElse(null), value.orElse(null))
@@ -108,7 +126,7 @@ public final class ReplicatedMap implements AutoCloseable {
         });
     }
 
-    /** Leaves the group. The map stays as it is with the others. */
+    /** Leaves the group. The other members keep the map. */
     @Override
     public void close() {
         state.close();

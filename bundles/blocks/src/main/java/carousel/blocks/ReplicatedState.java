@@ -25,27 +25,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member's copy of a {@link StateMachine} that a whole group keeps. Members that come are given the state; commands that are sent meanwhile wait.
+ * One member's replica of a {@link StateMachine} that is shared by a process group. A joining member receives the state
+ * from another member, and commands wait during that transfer. All members of the group must be instances of this
+ * class.
  *
- * <p><b>Parts.</b> Commands are taken while members on more than half of the nodes are together: {@code size} is on how many nodes there are members when
- * all are there. A command is applied when members on more than half of them have it; then no partition and no death of a minority undoes it. Where parts
- * meet again, the one that went on wins, and the others are given its state.
+ * <p><b>Partitions.</b> Commands are accepted while the group has members on a majority of {@code size} nodes. A
+ * command is applied once a majority has received it. While the members keep running, no partition undoes it. When a
+ * partition heals, the minority receives the majority's state.
  *
- * <p><b>Memory.</b> The state is in the members' memory. It is lost with the last of them; and a command may be, when so many members start anew at once that
- * none who knew it is among the next majority.
+ * <p><b>Restarts.</b> The state is kept only in memory and is lost when the last member stops. A restarted member is
+ * empty but counts toward the majority immediately. An applied command is therefore lost if the next majority contains
+ * no member that still has it. With three nodes, one restart combined with one partition is enough.
  *
- * <p>The group is for members of this kind alone. May be used from any thread; nothing blocks.
+ * <p><b>Group size.</b> All members must pass the same size. This is not checked, and the size cannot be changed at run
+ * time. With different sizes, both sides of a partition can accept commands and the replicas can diverge permanently.
+ *
+ * <p><b>State transfer.</b> The whole state is copied several times in memory and sent as one message. The transfer has
+ * no timeout. If saving the state fails or blocks, commands stall on all members.
+ *
+ * <p><b>Threads.</b> This class is thread-safe. Its methods do not wait for other members, but they block while a state
+ * machine callback runs on this member. Futures complete on {@link ForkJoinPool#commonPool()}, which has a single
+ * thread on a two-CPU machine, so do not block in their callbacks.
  */
 public final class ReplicatedState implements AutoCloseable {
-    /** Longest command. */
+    /** The maximum size of a command, in bytes. */
     public static final int MAX_COMMAND_BYTES = Cpg.MAX_ATOMIC_MESSAGE_BYTES - StateMessage.COMMAND_HEADER_BYTES;
 
-    /** Most commands of a member that may wait. */
+    /** The maximum number of pending commands per member. */
     public static final int MAX_WAITING = 10_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedState.class);
 
-    /** A command in the group's order, which most members may not have yet. */
+    /** A delivered command that a majority may not have received yet. */
     private record Entry(Author author, long number, ByteBuffer bytes) {}
 
     private final StateMachine machine;
@@ -63,16 +74,21 @@ public final class ReplicatedState implements AutoCloseable {
     private long ring;
     private Position position = Position.NOTHING;
 
-    /** A part of the state: the number of each author's last command. Authors stay, for one that was cut off sends its last ones again. */
+    /**
+     * The number of each author's last applied command; part of the replicated state. Entries are never removed,
+     * because an author that was partitioned resends its last commands.
+     */
     private Map<Author, Long> applied = new HashMap<>();
 
-    /** Null while all members agree. */
+    /** The current exchange, or null while all members agree on the state. */
     private @Nullable Exchange exchange = Exchange.awaited();
 
     private boolean available;
     private CompletableFuture<Void> ready = new CompletableFuture<>();
 
-    /** The last stamp of the log for which the own receipt came back: whoever was in the same ring has all up to there. */
+    /**
+     * The stamp of this member's last delivered receipt. All members of the same ring have the log up to this stamp.
+     */
     private long ownReceipt;
 
     private boolean receiptUnderWay;
@@ -80,17 +96,18 @@ public final class ReplicatedState implements AutoCloseable {
     private @Nullable CorosyncException end;
 
     /**
-     * Joins.
+     * Joins a group that replicates a state machine. Wait for {@link #ready} before submitting commands.
      *
-     * @param group of members of this kind
-     * @param size on how many nodes there are members when all are there
-     * @param machine empty; belongs to this object from now on
+     * @param group the name of the process group
+     * @param size the number of nodes that run a member when the group is complete; must be the same on all members
+     * @param machine a state machine in its initial state; from now on only this object may change it
+     * @throws CorosyncException with status INVALID_PARAM if the size is less than 1
      */
     public static ReplicatedState join(Cpg cpg, String group, int size, StateMachine machine) {
         return new ReplicatedState(cpg, group, size, machine, ForkJoinPool.commonPool(), System::currentTimeMillis);
     }
 
-    /** @param answers runs what waits for results */
+    /** @param answers the executor that completes the returned futures */
     ReplicatedState(Cpg cpg, String group, int size, StateMachine machine, Executor answers, LongSupplier clockMillis) {
         if (size < 1) {
             throw new CorosyncException(
@@ -103,18 +120,31 @@ public final class ReplicatedState implements AutoCloseable {
         needed = size / 2 + 1;
         receipts = new Receipts(needed);
         wishes = new Wishes(answers);
-        synchronized (this) { // its first call may come before the session is here
+        synchronized (this) { // The listener may be called before session is assigned.
             session = cpg.join(JoinRequest.of(group).withCurrentRing(), new Listener());
         }
     }
 
     /**
-     * Sends a command. Those of a member are applied in their order, each once.
+     * Submits a command. The commands of one member are applied in the order of submission, each at most once. There is
+     * no timeout: if this member is partitioned while a command is in flight, the future stays pending until the member
+     * is part of a majority again.
      *
-     * @param command copied
-     * @return the answer. Waits while this member is cut off with a command under way. Fails with a {@link CorosyncException}: TRY_AGAIN when most members are
-     *     missing, and it was not applied; INTERRUPT when it was applied while this member was cut off, so that it does not know the answer; BUSY when {@link
-     *     #MAX_WAITING} wait already; TOO_BIG; BAD_HANDLE when this is closed
+     * <p>The future fails with the runtime exception that {@link StateMachine#apply} threw, or with a {@link
+     * CorosyncException} that has one of these statuses:
+     *
+     * <ul>
+     * <li>TRY_AGAIN: there is no majority. The command was not applied.
+     * <li>INTERRUPT: the command was applied while this member was partitioned, so its result is unknown. A retry would
+     *     apply it twice.
+     * <li>BUSY: {@link #MAX_WAITING} commands are already pending.
+     * <li>TOO_BIG: the command exceeds {@link #MAX_COMMAND_BYTES}.
+     * <li>BAD_HANDLE: this object was closed. A command in flight may still be applied.
+     * <li>LIBRARY: the group session ended for another reason. A command in flight may still be applied.
+     * </ul>
+     *
+     * @param command the command; its remaining bytes are copied
+     * @return a future with the result of {@link StateMachine#apply}
      */
     public synchronized CompletableFuture<byte[]> submit(ByteBuffer command) {
         if (end != null) {
@@ -146,17 +176,20 @@ public final class ReplicatedState implements AutoCloseable {
                 "Members are on " + nodes() + " nodes, expected " + needed + " or more for a change.");
     }
 
-    /** Done when commands are taken: at once, or when enough members are there. Fails when this is closed before. */
+    /**
+     * Returns a future that completes when this member has the state and is part of a majority. It fails if this object
+     * is closed first. After the majority is lost, a new call returns a future that is pending again.
+     */
     public synchronized CompletableFuture<Void> ready() {
         return end == null ? ready.copy() : CompletableFuture.failedFuture(end);
     }
 
-    /** This member as the others see it. */
+    /** Returns this member's identity in the group. */
     GroupMember self() {
         return session.self();
     }
 
-    /** Leaves the group; what still waits fails with BAD_HANDLE. */
+    /** Leaves the group. Pending futures fail with BAD_HANDLE. */
     @Override
     public void close() {
         session.close();
@@ -174,7 +207,7 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     private void send(StateMessage message) {
-        // One that is interrupted, because members changed, is not missed: they begin anew.
+        // The result is ignored: if a membership change interrupts the message, a new exchange starts anyway.
         var unused = session.multicast(message.encode());
     }
 
@@ -206,7 +239,7 @@ public final class ReplicatedState implements AutoCloseable {
         }
     }
 
-    // ---- what the group says, in its order
+    // ---- Group events, in delivery order
 
     private synchronized void membershipChanged(GroupChange change) {
         members = change.members();
@@ -225,15 +258,16 @@ public final class ReplicatedState implements AutoCloseable {
         endLog();
         exchange = Exchange.awaited();
         if (!members.contains(session.self())) {
-            receiptUnderWay = false; // the node stopped; with the next one it begins again
+            receiptUnderWay = false; // The node has stopped. The member starts over when the node is running again.
         } else if (members.get(0).equals(session.self())) {
             send(new StateMessage.Begin(++lastExchange));
         }
     }
 
     /**
-     * Applies what others may have applied already, and forgets the rest, which its authors send again. Behind the own last receipt the log may have a gap:
-     * the last messages of a broken ring are told even where some between them were lost.
+     * Applies the commands that other members may have applied already, and discards the rest, which their authors
+     * resend. After this member's last receipt the log may have a gap, because the last messages of a failed ring are
+     * delivered even if some messages between them were lost.
      */
     private void endLog() {
         applyUpTo(ownReceipt);
@@ -290,7 +324,9 @@ public final class ReplicatedState implements AutoCloseable {
         position = (position.isNothing() ? Position.begin(ring, agreed.latestClockMillis()) : position.in(ring)).next();
         makeAvailable(true);
         machine.membersChanged(members, position.stamp());
-        if (ownApplied() < wishes.lastDone()) { // all who knew the last ones are gone: others would wait for those
+        // Every member that had this member's last commands is gone, and the others would wait for those numbers
+        // forever. Continue as a new author.
+        if (ownApplied() < wishes.lastDone()) {
             sinceMillis = Math.max(sinceMillis + 1, clockMillis.getAsLong());
             wishes.numberAnew();
         }
@@ -309,7 +345,7 @@ public final class ReplicatedState implements AutoCloseable {
             receiptUnderWay = false;
         }
         if (exchange != null || !available) {
-            return; // of a log that is no more
+            return; // The receipt refers to a discarded log.
         }
         if (isOwn) {
             ownReceipt = stamp;
@@ -323,7 +359,7 @@ public final class ReplicatedState implements AutoCloseable {
         sendWishes();
     }
 
-    /** One at a time, for all that has come until then. */
+    /** Acknowledges all commands delivered so far. At most one receipt is in flight. */
     private void tellReceipt() {
         if (!receiptUnderWay) {
             receiptUnderWay = true;
@@ -335,7 +371,8 @@ public final class ReplicatedState implements AutoCloseable {
         while (!log.isEmpty() && position.stamp() < stamp) {
             position = position.next();
             Entry entry = log.remove();
-            if (entry.number() == applied.getOrDefault(entry.author(), 0L) + 1) { // else it is a copy, or is sent again
+            // Skip duplicates, and commands after a gap, which their author resends.
+            if (entry.number() == applied.getOrDefault(entry.author(), 0L) + 1) {
                 applied.put(entry.author(), entry.number());
                 apply(entry);
             }
@@ -350,7 +387,7 @@ public final class ReplicatedState implements AutoCloseable {
             if (isOwn) {
                 wishes.applied(entry.number(), answer);
             }
-        } catch (RuntimeException e) { // on all members alike
+        } catch (RuntimeException e) { // The state machine is deterministic, so all members get the same exception.
             LOG.error("A command of {} is not applied", entry.author().member(), e);
             if (isOwn) {
                 wishes.failed(entry.number(), e);

@@ -6,39 +6,51 @@ import java.util.List;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * State that all members of a group have alike, because each applies the same commands in the same order. Nothing but the state itself and what is handed
- * over may count: no clock, no chance, no setting of one member. Called one call at a time; who reads the state on other threads sees to that himself.
+ * Application state that {@link ReplicatedState} replicates by applying the same commands in the same order on every
+ * member.
+ *
+ * <p>Implementations must be deterministic: use only the state and the arguments, and no clocks, random numbers or
+ * local settings. Calls are serialized. Synchronize any reads from other threads.
+ *
+ * <p>Methods must return quickly and must not wait for the result of a command. A blocked call stops this member, and
+ * stops all members after the next membership change.
  */
 @ConsumerType
 public interface StateMachine {
     /**
-     * A command.
+     * Applies a command. If this method throws a runtime exception, it must do so on all members. The sender's future
+     * then fails with that exception; changes already made are not rolled back.
      *
-     * @param sender who wants it
-     * @param stamp grows with each change of the state, also over the death of all members
-     * @param bytes the command, read-only; one that throws fails for its sender, on all members alike
-     * @return the answer for the sender
+     * @param sender the member that submitted the command
+     * @param stamp a number that increases with each change of the state. It keeps increasing after a restart of all
+     *     members, provided that the nodes keep their state directories
+     * @param bytes the command, read-only
+     * @return the result for the sender
      */
     byte[] apply(GroupMember sender, long stamp, ByteBuffer bytes);
 
     /**
-     * Who is there now. Told to all members at the same place between commands, after each change of the group or the ring, while commands are taken.
+     * Reports the current members after each change of the group or the ring, provided that they form a majority. All
+     * members get this call at the same position between commands.
      *
-     * @param members ascending
+     * @param members the members, in ascending order
      * @param stamp as for {@link #apply}
      */
     default void membersChanged(List<GroupMember> members, long stamp) {}
 
     /**
-     * Whether commands are taken, here and now. Not a part of the state: a member that is cut off hears of it alone.
+     * Reports whether this member accepts commands. This event is local, so it must not change the replicated state.
      *
-     * @param available false while most members are missing
+     * @param available false while this member is not part of a majority
      */
     default void availabilityChanged(boolean available) {}
 
-    /** All of the state, for a member that lacks it. */
+    /** Serializes the whole state for a member that lacks it. Must not throw, or commands stall on all members. */
     byte[] save();
 
-    /** Takes the place of the whole state: what this member had is not what the others went on with. */
+    /**
+     * Replaces the whole state with the result of another member's {@link #save}. Called when this member has joined or
+     * has fallen behind. Must not throw, or this member does not become ready.
+     */
     void load(byte[] saved);
 }

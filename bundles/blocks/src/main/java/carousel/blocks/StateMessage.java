@@ -7,12 +7,12 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What members of a {@link ReplicatedState} say to each other: a byte for the kind, then its fields, big endian. */
+/** A message between the members of a {@link ReplicatedState}: one byte for the kind, then the fields, big-endian. */
 sealed interface StateMessage {
-    /** Bytes before those of a command. */
+    /** The size of the header that precedes a command. */
     int COMMAND_HEADER_BYTES = 1 + 2 * Long.BYTES;
 
-    /** Who sends commands: a member, and when it began, since another one may come to its name. */
+    /** The sender of commands: a member and its start time, because a later process can have the same member id. */
     record Author(GroupMember member, long sinceMillis) {
         static final int BYTES = 2 * Integer.BYTES + Long.BYTES;
 
@@ -25,35 +25,35 @@ sealed interface StateMessage {
         }
     }
 
-    /** Who is there shall say how far he is. The sender and the number name the exchange. */
+    /** Starts an exchange by requesting every member's position. The sender and the number identify the exchange. */
     record Begin(long number) implements StateMessage {}
 
     /**
-     * How far the sender is.
+     * Reports the sender's position.
      *
-     * @param beginner who began the exchange
-     * @param clockMillis the sender's, for those who all know nothing
+     * @param beginner the member that started the exchange
+     * @param clockMillis the sender's clock, used for the first stamp if no member has any state
      */
     record Have(GroupMember beginner, long number, Position position, long clockMillis) implements StateMessage {}
 
     /**
-     * All of the newest state.
+     * Transfers the newest state.
      *
-     * @param applied the number of each author's last command
+     * @param applied the number of each author's last applied command
      */
-    @SuppressWarnings("ArrayRecordComponent") // compared by content nowhere
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     record State(GroupMember beginner, long number, Position position, Map<Author, Long> applied, byte[] bytes)
             implements StateMessage {}
 
     /**
-     * Somebody's command.
+     * A command for the state machine.
      *
-     * @param sinceMillis with the sender, its author
-     * @param number from 1, without a gap
+     * @param sinceMillis identifies the author, together with the sender
+     * @param number the author's sequence number, consecutive from 1
      */
     record Command(long sinceMillis, long number, ByteBuffer bytes) implements StateMessage {}
 
-    /** The sender has all commands up to this stamp. */
+    /** Acknowledges that the sender has received all commands up to this stamp. */
     record Received(long stamp) implements StateMessage {}
 
     private static ByteBuffer buffer(int kind, int length) {
@@ -69,7 +69,7 @@ sealed interface StateMessage {
                 .putLong(position.stamp());
     }
 
-    /** As it travels. */
+    /** Encodes the message in its wire format. */
     default ByteBuffer encode() {
         if (this instanceof Begin begin) {
             return buffer(0, Long.BYTES).putLong(begin.number()).flip();
@@ -99,7 +99,7 @@ sealed interface StateMessage {
         return buffer(4, Long.BYTES).putLong(((Received) this).stamp()).flip();
     }
 
-    /** Null for bytes that are no such message: anybody may be in the group. */
+    /** Decodes a message. Returns null if it is malformed, because any client can join the group and send to it. */
     static @Nullable StateMessage decode(ByteBuffer message) {
         ByteBuffer bytes = message.slice();
         try {

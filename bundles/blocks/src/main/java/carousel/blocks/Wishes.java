@@ -13,16 +13,16 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A member's own commands, until they are answered. Each is numbered when it is sent for the first time, and sent again until it is applied. */
+/** This member's pending commands. Each is numbered when it is first sent, and is resent until it has been applied. */
 final class Wishes {
-    /** Enough to fill the ring. */
+    /** The maximum number of commands in flight, which is enough to saturate the ring. */
     private static final int SENT_AT_ONCE = 64;
 
     private static final class Wish {
         final ByteBuffer bytes;
         final CompletableFuture<byte[]> result = new CompletableFuture<>();
 
-        /** This member's own, which holds only when the others have applied the command, too. */
+        /** The local result, which is valid only if the other members have also applied the command. */
         byte @Nullable [] answer;
 
         Wish(ByteBuffer bytes) {
@@ -36,7 +36,7 @@ final class Wishes {
     private long last;
     private long lastDone;
 
-    /** @param answers runs what waits for results */
+    /** @param answers the executor that completes the returned futures */
     Wishes(Executor answers) {
         this.answers = answers;
     }
@@ -54,9 +54,9 @@ final class Wishes {
     }
 
     /**
-     * Sends new ones, as far as there is room.
+     * Sends queued commands, up to the limit of commands in flight.
      *
-     * @param sender is given number and command
+     * @param sender receives each command and its number
      */
     void send(BiConsumer<Long, ByteBuffer> sender) {
         while (sent.size() < SENT_AT_ONCE && !waiting.isEmpty()) {
@@ -66,12 +66,12 @@ final class Wishes {
         }
     }
 
-    /** Nobody knows what became of those that were under way. Where one arrives twice, the second is passed over. */
+    /** Resends the commands in flight, whose outcome is unknown after an exchange. Receivers ignore duplicates. */
     void sendAgain(BiConsumer<Long, ByteBuffer> sender) {
         sent.forEach((number, wish) -> sender.accept(number, wish.bytes));
     }
 
-    /** This member has applied one. */
+    /** Records the result of applying a command on this member. */
     void applied(long number, byte[] answer) {
         Wish wish = sent.get(number);
         if (wish != null) {
@@ -79,7 +79,7 @@ final class Wishes {
         }
     }
 
-    /** Here as on all members. */
+    /** Fails a command for which the state machine threw an exception, as it does on all members. */
     void failed(long number, RuntimeException why) {
         Wish wish = sent.remove(number);
         if (wish != null) {
@@ -87,13 +87,13 @@ final class Wishes {
         }
     }
 
-    /** Most members have applied them, up to a number. */
+    /** Completes the commands up to the given number, which the majority has applied. */
     void done(long number) {
         lastDone = Math.max(lastDone, number);
         Map<Long, Wish> applied = sent.headMap(number, true);
         List<Wish> done = List.copyOf(applied.values());
         applied.clear();
-        sent.values().forEach(wish -> wish.answer = null); // the others have gone on without
+        sent.values().forEach(wish -> wish.answer = null); // The majority continued without these commands.
         for (Wish wish : done) {
             byte[] answer = wish.answer;
             if (answer == null) {
@@ -108,12 +108,12 @@ final class Wishes {
         }
     }
 
-    /** The last number that most members had applied. */
+    /** Returns the number of the last command that the majority applied. */
     long lastDone() {
         return lastDone;
     }
 
-    /** Numbers those under way from 1 on. */
+    /** Renumbers the commands in flight, starting at 1. */
     void numberAnew() {
         List<Wish> all = List.copyOf(sent.values());
         sent.clear();
@@ -126,13 +126,13 @@ final class Wishes {
         answers.execute(() -> wish.result.completeExceptionally(why));
     }
 
-    /** Refuses those that nobody has heard of. */
+    /** Fails the commands that have not been sent yet. */
     void refuse(CorosyncException why) {
         waiting.forEach(wish -> fail(wish, why));
         waiting.clear();
     }
 
-    /** Nobody will answer any more. */
+    /** Fails all commands, because no more results will arrive. */
     void end(CorosyncException why) {
         refuse(why);
         sent.values().forEach(wish -> fail(wish, why));

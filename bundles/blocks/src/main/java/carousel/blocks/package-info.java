@@ -1,6 +1,6 @@
 /**
- * What programs build of process groups: state that all members have alike ({@link carousel.blocks.ReplicatedState}), on it a map, a lock and a counter; and
- * questions to all members.
+ * Building blocks on top of process groups: a replicated state machine ({@link carousel.blocks.ReplicatedState}), a
+ * map, a lock and a counter based on it, and requests to all members ({@link carousel.blocks.GroupRequests}).
  */
 @Export
 @NullMarked
