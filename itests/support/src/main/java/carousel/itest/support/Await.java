@@ -2,27 +2,27 @@ package carousel.itest.support;
 
 import java.time.Duration;
 
-/** Waits for conditions, bounded. */
+/** Polls a condition until it holds or a timeout expires. */
 final class Await {
     private static final long POLL_MILLIS = 10;
 
     private Await() {}
 
-    /** Asked again until it is true. */
+    /** A condition that is polled until it is true. */
     interface Condition {
         boolean holds() throws InterruptedException;
     }
 
-    /** What is there instead, asked when the time is over; without a full stop. */
+    /** Describes the actual state after a timeout, without a final full stop. */
     interface Description {
         String text() throws InterruptedException;
     }
 
     /**
-     * Returns when the condition holds.
+     * Blocks until the condition holds.
      *
-     * @param expectation a clause, for instance {@code node 1 is quorate}
-     * @throws AssertionError when the time is over; tells what was seen instead
+     * @param expectation a clause for the failure message, for example {@code node 1 is quorate}
+     * @throws AssertionError on timeout; the message describes the actual state
      */
     static void until(String expectation, Duration patience, Condition condition, Description seen) {
         long deadlineNanos = System.nanoTime() + patience.toNanos();

@@ -12,10 +12,11 @@ import org.ops4j.pax.exam.options.UrlProvisionOption;
 import org.osgi.framework.BundleContext;
 
 /**
- * A node in pax-exam's native container, with the test; its peers are a {@link TestCluster} in the same JVM, outside of the container.
+ * Runs one node together with the test in Pax Exam's native container. Its peers are a {@link TestCluster} in the same
+ * JVM, outside the container.
  *
- * <p>The method with pax-exam's annotation {@code @Configuration} prepares the cluster and names the container's node; the test finds the cluster again by
- * {@link #cluster}, starts the peers, and closes the cluster when all is over:
+ * <p>The {@code @Configuration} method prepares the cluster and selects the container's node. The test retrieves the
+ * cluster with {@link #cluster}, starts the peers, and closes the cluster at the end:
  *
  * <pre>{@code
  * @Configuration
@@ -33,7 +34,7 @@ import org.osgi.framework.BundleContext;
  * }
  * }</pre>
  *
- * <p>The forked container is another JVM, where {@link #cluster} finds nothing.
+ * <p>The forked container is not supported: it is a separate JVM, where {@link #cluster} cannot find the cluster.
  */
 public final class CarouselOptions {
     private static final String CLUSTER = "carousel.itest.cluster";
@@ -42,12 +43,14 @@ public final class CarouselOptions {
     private CarouselOptions() {}
 
     /**
-     * The bundles of a node, packages that they share with the test's class path, and the node's configuration and state as framework properties.
+     * Returns the options that run a node in the container: its bundles, the packages that they share with the test's
+     * class path, and framework properties for its configuration and state directory.
      *
-     * <p>Without {@code carousel.native}: real time and locked memory are not for a test's JVM.
+     * <p>The bundle {@code carousel.native} is omitted, so that the node cannot apply real-time scheduling or memory
+     * locking to the test's JVM.
      *
-     * @param cluster prepared, with this node outside of it
-     * @throws IllegalArgumentException when the node is not of the cluster
+     * @param cluster a prepared cluster whose plan lists this node in {@link ClusterPlan#outside(int...)}
+     * @throws IllegalArgumentException if the cluster has no such node
      */
     public static Option node(TestCluster cluster, int nodeId) {
         TestNode node = cluster.node(nodeId);
@@ -69,10 +72,11 @@ public final class CarouselOptions {
     }
 
     /**
-     * The cluster whose node runs in this container, which is attached to it.
+     * Returns the cluster whose node runs in this container, and attaches the container to that node.
      *
-     * @param context any of the container's bundles
-     * @throws IllegalStateException when the container was not made with {@link #node}, is a JVM of its own, or the cluster is closed
+     * @param context the context of any bundle in the container
+     * @throws IllegalStateException if the container was not configured with {@link #node} or runs in a separate JVM,
+     *     or if the cluster is closed
      */
     public static TestCluster cluster(BundleContext context) {
         String key = context.getProperty(CLUSTER);

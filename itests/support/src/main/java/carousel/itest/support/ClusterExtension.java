@@ -9,8 +9,9 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * One cluster for all tests of a JUnit 5 class. It is started before the first, made whole before each ({@link TestCluster#restore}), closed
- * after the last, and given to test methods that have a parameter of type {@link TestCluster}.
+ * Shares one cluster among all tests of a JUnit 5 class. The extension starts the cluster before the first test, calls
+ * {@link TestCluster#restore} before each test, and closes the cluster after the last. Test methods receive it through
+ * a parameter of type {@link TestCluster}.
  *
  * <pre>{@code
  * @RegisterExtension
@@ -22,7 +23,7 @@ public final class ClusterExtension
     private final ClusterPlan plan;
     private @Nullable TestCluster cluster;
 
-    /** For a static field of the test class. */
+    /** Creates the extension, which must be registered in a static field of the test class. */
     public ClusterExtension(ClusterPlan plan) {
         this.plan = plan;
     }

@@ -15,15 +15,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a {@link TestCluster} is to be; made by {@link TestCluster#of}. Each method changes the plan and answers it. What is not set is made for
- * quick tests: a token time-out of 1000 ms, heartbeats each 100 ms, one link, no crypto, votequorum with a vote for each node. Not for several
- * threads.
+ * A builder for a {@link TestCluster}, created by {@link TestCluster#of}. Each setter changes this plan and returns it.
+ * Not thread-safe.
+ *
+ * <p>The defaults suit fast tests: a token timeout of 1000 ms, a heartbeat every 100 ms, one link, no encryption, and
+ * votequorum with one vote per node.
  */
 public final class ClusterPlan {
-    /** System property with the folder of the distribution that nodes are made of, when a plan names none. */
+    /** The system property that names the distribution directory, used if the plan specifies no bundles. */
     public static final String DISTRIBUTION_PROPERTY = "carousel.distribution";
 
-    /** Node id of the first satellite; the others follow. */
+    /** The node id of the first satellite. Further satellites have consecutive ids. */
     public static final int FIRST_SATELLITE = 1001;
 
     private static final int MOST_SATELLITES = 10_000;
@@ -61,7 +63,7 @@ public final class ClusterPlan {
         set("logging.to_stderr", "no");
     }
 
-    /** A copy, so that a plan may go on changing. */
+    /** Copies a plan, so that later changes to the original do not affect a cluster. */
     ClusterPlan(ClusterPlan other) {
         size = other.size;
         text = new ConfigurationText(other.text);
@@ -75,32 +77,36 @@ public final class ClusterPlan {
     }
 
     /**
-     * Sets any key of corosync.conf but those of nodes and interfaces.
+     * Sets any {@code corosync.conf} key except those of nodes and interfaces.
      *
-     * @param key section and key, for instance {@code totem.knet_compression_model}
-     * @param value as in the file
-     * @throws IllegalArgumentException when the section is none of totem, quorum, logging, system, resources, cfg, or the value is of several lines
+     * @param key the section and key, for example {@code totem.knet_compression_model}
+     * @param value the value as it would appear in the file
+     * @throws IllegalArgumentException if the section is not one of totem, quorum, logging, system, resources and cfg,
+     *     or if the value spans several lines
      */
     public ClusterPlan set(String key, String value) {
         text.set(key, value);
         return this;
     }
 
-    /** How long the token may be away before a new ring is formed ({@code totem.token}). The time in which a lost node is missed grows with it. */
+    /**
+     * Sets the token timeout ({@code totem.token}). The default is 1000 ms. A longer timeout delays the detection of a
+     * failed node.
+     */
     public ClusterPlan tokenMillis(int millis) {
         return set("totem.token", Integer.toString(millis));
     }
 
-    /** Votes that the cluster has when all nodes are there ({@code quorum.expected_votes}); without it, one for each node. */
+    /** Sets {@code quorum.expected_votes}, the votes of the complete cluster. The default is one per node. */
     public ClusterPlan expectedVotes(int votes) {
         return set("quorum.expected_votes", Integer.toString(votes));
     }
 
     /**
-     * Traffic is encrypted and signed, with a new key.
+     * Encrypts and authenticates the traffic with a new random key.
      *
-     * @param cipher {@code totem.crypto_cipher}, for instance {@code aes256}
-     * @param hash {@code totem.crypto_hash}, for instance {@code sha256}
+     * @param cipher the value of {@code totem.crypto_cipher}, for example {@code aes256}
+     * @param hash the value of {@code totem.crypto_hash}, for example {@code sha256}
      */
     public ClusterPlan crypto(String cipher, String hash) {
         byte[] key = new byte[KEY_BYTES / 2];
@@ -111,9 +117,9 @@ public final class ClusterPlan {
     }
 
     /**
-     * Each node has so many links to each other, numbered from 0.
+     * Sets the number of links between each pair of nodes. Links are numbered from 0.
      *
-     * @param count 1 to 8
+     * @param count 1 to 8; the default is 1
      */
     public ClusterPlan links(int count) {
         if (count < 1 || count > LoopbackNetwork.MAX_LINKS) {
@@ -125,10 +131,11 @@ public final class ClusterPlan {
     }
 
     /**
-     * So many satellites around the ring, all in this JVM; {@link TestCluster#satellites} has them. Nodes need the bundle {@code carousel.service.satellite}, as the
-     * distribution {@code full} has it, and the test the library {@code carousel.itest.satellites}.
+     * Adds satellites, which also run in this JVM; see {@link TestCluster#satellites}. The nodes need the bundle {@code
+     * carousel.service.satellite}, which is in the {@code full} distribution. The test needs the library {@code
+     * carousel.itest.satellites}.
      *
-     * @param count 0 to 10000
+     * @param count 0 to 10000; the default is 0
      */
     public ClusterPlan satellites(int count) {
         if (count < 0 || count > MOST_SATELLITES) {
@@ -140,9 +147,10 @@ public final class ClusterPlan {
     }
 
     /**
-     * These nodes are in the configuration, but somebody else runs them, for instance pax-exam's container.
+     * Marks nodes as external. They are in the configuration, but the cluster does not start or stop them. Use this for
+     * a node that runs in Pax Exam's container, for example.
      *
-     * @param ids 1 to the number of nodes
+     * @param ids node ids, from 1 to the number of nodes
      */
     public ClusterPlan outside(int... ids) {
         for (int id : ids) {
@@ -154,44 +162,46 @@ public final class ClusterPlan {
         return this;
     }
 
-    /** Nodes are made of the bundles of this unpacked distribution; without it, of that which {@link #DISTRIBUTION_PROPERTY} names. */
+    /** Uses the bundles of an unpacked distribution. The default is the one named by {@link #DISTRIBUTION_PROPERTY}. */
     public ClusterPlan distribution(Path folder) {
         bundles = NodeBundles.ofDistribution(folder);
         return this;
     }
 
-    /** Nodes are made of these bundles. */
+    /** Uses the given bundles instead of a distribution. */
     public ClusterPlan bundles(Collection<Path> jars) {
         bundles = NodeBundles.of(jars);
         return this;
     }
 
-    /** More bundles for every node: those under test. They start last. */
+    /** Adds bundles, usually those under test, to every node. They start last. */
     public ClusterPlan deploy(Path... jars) {
         deployed.addAll(List.of(jars));
         return this;
     }
 
     /**
-     * Packages that bundles take from the test's class path, as those of Carousel's API are, so that the test can use services of these types.
+     * Adds packages that bundles import from the test's class path, so that the test can use services of their types.
+     * Carousel's API is always shared in this way.
      *
-     * @param clauses as in {@code Export-Package}: {@code com.example.shop;version="1.2.0"}
+     * @param clauses clauses in {@code Export-Package} syntax, such as {@code com.example.shop;version="1.2.0"}
      */
     public ClusterPlan share(String... clauses) {
         shared.addAll(List.of(clauses));
         return this;
     }
 
-    /** How long each await of the cluster waits; 15 s without it. */
+    /** Sets the timeout of the cluster's await methods and of {@link TestNode#service}. The default is 15 seconds. */
     public ClusterPlan patience(Duration time) {
         patience = time;
         return this;
     }
 
     /**
-     * Starts the cluster's nodes. Returns when their frameworks are up; {@link TestCluster#awaitRing} waits for the ring.
+     * Starts the cluster and blocks until the nodes' frameworks are running. Call {@link TestCluster#awaitRing} to wait
+     * for the ring.
      *
-     * @throws IllegalStateException when a node does not start; those that did are stopped
+     * @throws IllegalStateException if a node does not start; the other nodes are then stopped
      */
     public TestCluster start() {
         TestCluster cluster = prepare();
@@ -207,7 +217,7 @@ public final class ClusterPlan {
         }
     }
 
-    /** Reserves addresses and writes the configurations, but starts nothing yet. To be closed, too. */
+    /** Reserves addresses and writes the configurations without starting any node. The caller must close the result. */
     public TestCluster prepare() {
         try {
             return new TestCluster(new ClusterPlan(this));
@@ -256,7 +266,7 @@ public final class ClusterPlan {
                 .replaceAll(",$", "");
     }
 
-    /** The text of corosync.conf; the same for all nodes, which tell themselves by their names. */
+    /** Returns the {@code corosync.conf} that all nodes share. Each node finds its entry by name. */
     String configuration(LoopbackNetwork network) {
         List<ConfigurationText.Member> members = new ArrayList<>();
         for (int node = 1; node <= size; node++) {

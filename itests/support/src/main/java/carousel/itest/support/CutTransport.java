@@ -16,8 +16,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transport through which nothing passes where the cluster is cut, neither on the way out nor on the way in. What is not cut goes
- * through the real transport as it is.
+ * Wraps a real transport and drops outgoing and incoming packets that would cross a simulated partition or cut link.
+ * Other packets pass unchanged.
  */
 final class CutTransport implements TransportProvider {
     private final TransportProvider real;
@@ -26,9 +26,9 @@ final class CutTransport implements TransportProvider {
     private final BooleanSupplier dead;
 
     /**
-     * A transport of one node.
+     * Wraps the transport of one node.
      *
-     * @param dead whether the node was killed: nothing passes any more
+     * @param dead whether the node has been killed, in which case all packets are dropped
      */
     CutTransport(TransportProvider real, LoopbackNetwork network, Cuts cuts, BooleanSupplier dead) {
         this.real = real;
@@ -56,7 +56,7 @@ final class CutTransport implements TransportProvider {
         return endpoint;
     }
 
-    /** An address outside of the cluster is reached as long as the node lives. */
+    /** Addresses outside the cluster stay reachable until the node is killed. */
     private boolean isCut(LoopbackNetwork.@Nullable Place here, LoopbackNetwork.@Nullable Place there) {
         return dead.getAsBoolean() || (here != null && there != null && cuts.isCut(here, there));
     }
@@ -129,8 +129,8 @@ final class CutTransport implements TransportProvider {
             }
         }
 
-        /** Ours for the real one. */
-        @SuppressWarnings("ReferenceEquality") // a link is itself
+        /** Returns the wrapper of a real link, or null if there is none. */
+        @SuppressWarnings("ReferenceEquality") // Links are compared by identity.
         private @Nullable Link find(TransportLink link) {
             for (Link known : links) {
                 if (known.real == link) {

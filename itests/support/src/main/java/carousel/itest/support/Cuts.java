@@ -9,22 +9,22 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** What cannot reach what in a cluster, asked for each packet. For any thread. */
+/** The simulated partitions and link failures of a cluster, checked for every packet. Thread-safe. */
 final class Cuts {
     private static final Cut NONE = new Cut(List.of(), Set.of());
 
     /**
-     * @param sides the sides of a partition; empty without one
-     * @param links cables that are pulled
+     * @param sides the sides of the partition; empty if there is none
+     * @param links the links that are cut
      */
     private record Cut(List<Set<Integer>> sides, Set<LoopbackNetwork.Place> links) {}
 
     private volatile Cut cut = NONE;
 
     /**
-     * Parts the cluster; nodes that are in none of the sides are together on one more.
+     * Partitions the cluster. Nodes that are not listed form one additional side.
      *
-     * @throws IllegalArgumentException when a node is on two sides
+     * @throws IllegalArgumentException if a node is on two sides
      */
     void part(Collection<? extends Set<Integer>> sides) {
         Set<Integer> seen = new HashSet<>();
@@ -43,26 +43,26 @@ final class Cuts {
         }
     }
 
-    /** Pulls the cable of a node's link. */
+    /** Cuts one link of a node. */
     synchronized void pull(int node, int link) {
         Set<LoopbackNetwork.Place> links = new HashSet<>(cut.links);
         links.add(new LoopbackNetwork.Place(node, link));
         cut = new Cut(cut.sides, Set.copyOf(links));
     }
 
-    /** Plugs it in again. */
+    /** Restores one link of a node. */
     synchronized void plug(int node, int link) {
         Set<LoopbackNetwork.Place> links = new HashSet<>(cut.links);
         links.remove(new LoopbackNetwork.Place(node, link));
         cut = new Cut(cut.sides, Set.copyOf(links));
     }
 
-    /** Everything reaches everything. */
+    /** Removes the partition and restores all links. */
     synchronized void heal() {
         cut = NONE;
     }
 
-    /** Whether no packet passes between two places, whichever way. */
+    /** Returns whether packets between two endpoints are dropped. The result is the same in both directions. */
     boolean isCut(LoopbackNetwork.Place one, LoopbackNetwork.Place other) {
         Cut now = cut;
         return now.links.contains(one) || now.links.contains(other) || side(now, one.node()) != side(now, other.node());
@@ -77,7 +77,7 @@ final class Cuts {
         return -1;
     }
 
-    /** For a message: what is cut now. */
+    /** Describes the current faults for a failure message. */
     @Override
     public String toString() {
         Cut now = cut;

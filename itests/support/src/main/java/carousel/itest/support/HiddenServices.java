@@ -22,8 +22,9 @@ import org.osgi.util.tracker.ServiceTracker;
 import org.osgi.util.tracker.ServiceTrackerCustomizer;
 
 /**
- * What bundles of a test's node do not see: real transports, in whose places stand others as long as the real ones are there; and
- * control of the process, because real time, locked memory and control groups are no node's to change in a test's JVM.
+ * Hides two kinds of services from the bundles of a test node. Each real transport is replaced by a wrapper for as long
+ * as it is registered. Process control is hidden so that a node cannot change the scheduling, memory locking or control
+ * group of the test's JVM.
  */
 final class HiddenServices implements FindHook, EventListenerHook {
     private static final Set<String> HIDDEN = Set.of(TransportProvider.class.getName(), ProcessControl.class.getName());
@@ -36,9 +37,9 @@ final class HiddenServices implements FindHook, EventListenerHook {
     }
 
     /**
-     * Before any bundle has started.
+     * Installs the service hooks. Must be called before any bundle starts.
      *
-     * @param replacement what stands in a real transport's place
+     * @param replacement creates the wrapper for a real transport
      */
     static void hide(BundleContext system, UnaryOperator<TransportProvider> replacement) {
         HiddenServices hidden = new HiddenServices(system);
@@ -92,7 +93,7 @@ final class HiddenServices implements FindHook, EventListenerHook {
         @Override
         public @Nullable TransportProvider addingService(ServiceReference<TransportProvider> reference) {
             if (!isHidden(reference)) {
-                return null; // a replacement
+                return null; // This is one of the wrappers.
             }
             TransportProvider real = system.getService(reference);
             if (real != null) {
@@ -110,7 +111,7 @@ final class HiddenServices implements FindHook, EventListenerHook {
 
         @Override
         public void modifiedService(ServiceReference<TransportProvider> reference, TransportProvider real) {
-            // its name stays
+            // A transport's name does not change.
         }
 
         @Override
@@ -120,7 +121,7 @@ final class HiddenServices implements FindHook, EventListenerHook {
                 try {
                     place.unregister();
                 } catch (IllegalStateException e) {
-                    return; // the framework has stopped, and all services with it
+                    return; // The framework has stopped and has already unregistered all services.
                 }
                 system.ungetService(reference);
             }

@@ -21,11 +21,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bundles that a node of a test is made of: those of a distribution, without the ones that belong to a process of its own.
+ * The bundles of a test node: those of a distribution, except the ones that need a process of their own.
  *
- * <p>Left out are {@code carousel.api}, which the test and all nodes share; hot deployment, which would watch a folder that all nodes
- * share; and what several nodes of one process or one machine cannot have at once: log targets (lines go to the test's SLF4J
- * instead), the sockets of Corosync's client programs, the shell's, the console's and the metrics' ports.
+ * <p>{@code carousel.api} is omitted because the test and all nodes share one copy. Hot deployment is omitted because
+ * all nodes would watch the same directory. Also omitted are the resources that several nodes in one process or on one
+ * machine cannot share: log targets (nodes log to the test's SLF4J provider instead), the sockets for Corosync clients,
+ * and the endpoints of the shell, the console and the metrics.
  */
 final class NodeBundles {
     private static final Set<String> LEFT_OUT = Set.of(
@@ -43,10 +44,10 @@ final class NodeBundles {
     private static final String DEFAULT_START_LEVEL = "20";
 
     /**
-     * A bundle's file.
+     * A bundle jar.
      *
-     * @param startLevel when it starts, 1 or more
-     * @param fragment whether it is a fragment, which cannot be started
+     * @param startLevel the OSGi start level, 1 or higher
+     * @param fragment whether the bundle is a fragment, which cannot be started
      */
     record NodeBundle(Path file, String symbolicName, int startLevel, boolean fragment) {}
 
@@ -57,9 +58,9 @@ final class NodeBundles {
     }
 
     /**
-     * Bundles of an unpacked distribution.
+     * Returns the bundles of an unpacked distribution.
      *
-     * @throws IllegalArgumentException when the folder is not one
+     * @throws IllegalArgumentException if the directory is not a distribution
      */
     static NodeBundles ofDistribution(Path folder) {
         Path jars = folder.resolve("bundles");
@@ -79,7 +80,7 @@ final class NodeBundles {
                 }
             }
         }
-        Path list = jars.resolve("LIST"); // an update may have left others there
+        Path list = jars.resolve("LIST"); // An upgrade may have left unlisted jars in the directory.
         try (Stream<Path> files = Files.list(jars)) {
             List<String> listed = Files.exists(list) ? Files.readAllLines(list) : null;
             return of(
@@ -94,12 +95,12 @@ final class NodeBundles {
         }
     }
 
-    /** These bundles, in any order. */
+    /** Returns the given bundles, which may be in any order. */
     static NodeBundles of(Collection<Path> files) {
         return of(files, startLevels());
     }
 
-    /** What {@code etc/start-levels.properties} says where there is none. */
+    /** Returns the start levels that apply without a {@code start-levels.properties} file. */
     private static Properties startLevels() {
         Properties levels = new Properties();
         levels.setProperty("org.apache.felix.scr", "3");
@@ -118,16 +119,16 @@ final class NodeBundles {
         return new NodeBundles(List.copyOf(bundles));
     }
 
-    /** These and more; those start last. */
+    /** Returns a copy with additional bundles, which start last. */
     NodeBundles with(Collection<Path> files) {
         List<NodeBundle> all = new ArrayList<>(bundles);
         Properties levels = new Properties();
-        levels.setProperty("default", "26"); // behind the engine
+        levels.setProperty("default", "26"); // After the engine.
         files.forEach(file -> all.add(read(file, levels)));
         return new NodeBundles(List.copyOf(all));
     }
 
-    /** Without some. */
+    /** Returns a copy without the named bundle. */
     NodeBundles without(String symbolicName) {
         return new NodeBundles(bundles.stream()
                 .filter(bundle -> !bundle.symbolicName().equals(symbolicName))
@@ -138,7 +139,7 @@ final class NodeBundles {
         return bundles;
     }
 
-    /** As a framework installs them: by reference, it reads each jar where it is. */
+    /** Returns the bundles for installation by reference, so that the framework reads each jar in place. */
     List<NodeFramework.Part> parts() {
         return bundles.stream()
                 .map(bundle -> new NodeFramework.Part(
@@ -165,12 +166,15 @@ final class NodeBundles {
         }
     }
 
-    /** What each framework takes from the test's class path: Carousel's API, so that the test can call services, and SLF4J. */
+    /**
+     * Returns the packages that each framework imports from the test's class path: SLF4J, and Carousel's API so that
+     * the test can call services.
+     */
     static String sharedPackages() {
         return apiPackages() + "," + NodeFramework.PACKAGES;
     }
 
-    /** The header of the API's bundle, wherever the class path has it. */
+    /** Returns the {@code Export-Package} header of the API bundle on the class path. */
     private static String apiPackages() {
         URL place =
                 TransportProvider.class.getProtectionDomain().getCodeSource().getLocation();

@@ -7,18 +7,18 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** Writes down what the endpoint of a transport tells its owner. */
+/** Records the callbacks of a transport endpoint. Its queues can be read from any thread. */
 public final class PacketRecorder implements TransportListener {
-    /** A packet's bytes, and where it came from. */
+    /** A received packet and its source address. */
     public record Packet(ByteBuffer bytes, InetSocketAddress source) {}
 
-    /** All that came, in their order. */
+    /** The received packets, in order of arrival. */
     public final BlockingQueue<Packet> packets = new LinkedBlockingQueue<>();
 
-    /** Sentences: what, and why. */
+    /** The link problems that were reported, each in the form {@code event: detail}. */
     public final BlockingQueue<String> news = new LinkedBlockingQueue<>();
 
-    /** Whether the next packet makes it throw, once it is written down. */
+    /** If set, the listener throws after recording the next packet and clears the flag. Not synchronized. */
     public boolean throwsNext;
 
     @Override

@@ -3,27 +3,30 @@ package carousel.itest.support;
 import java.net.InetSocketAddress;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Runs the satellites of a {@link TestCluster} in this JVM. Found by {@link java.util.ServiceLoader}; the library {@code carousel.itest.satellites} has one. */
+/**
+ * Runs the satellites of a {@link TestCluster} in this JVM. The implementation is found with {@link
+ * java.util.ServiceLoader}; the library {@code carousel.itest.satellites} provides one.
+ */
 @ConsumerType
 public interface SatelliteHost {
     /**
-     * One of many.
+     * The identity and address of a satellite.
      *
-     * @param cluster the cluster's name
-     * @param address where it listens
+     * @param cluster the cluster name
+     * @param address the address on which the satellite listens
      */
     record Place(String cluster, int nodeId, InetSocketAddress address) {}
 
     /**
-     * Gets ready.
+     * Prepares the host. Called once, before {@link #add}.
      *
-     * @param key the cluster's, which all satellites have
+     * @param key the cluster key, which all satellites share
      */
     void open(byte[] key);
 
-    /** A satellite that does not run yet. */
+    /** Creates a satellite without starting it. */
     TestSatellite add(Place place);
 
-    /** Ends all of them. */
+    /** Stops all satellites. */
     void close();
 }

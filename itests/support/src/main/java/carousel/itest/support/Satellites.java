@@ -12,7 +12,7 @@ import java.util.ServiceLoader;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The satellites of one cluster, and the key by which parents know them. */
+/** The satellites of one cluster, and the key that they share with their parents. */
 final class Satellites {
     private static final int KEY_BYTES = 256;
 
@@ -20,9 +20,9 @@ final class Satellites {
     private final @Nullable SatelliteHost host;
 
     /**
-     * As many as the plan says, which is told of the key's file.
+     * Creates the plan's satellites and sets the key file in the plan.
      *
-     * @param host of {@link #host}
+     * @param host the result of {@link #host}
      */
     Satellites(@Nullable SatelliteHost host, ClusterPlan plan, LoopbackNetwork network, Path folder)
             throws IOException {
@@ -45,9 +45,9 @@ final class Satellites {
     }
 
     /**
-     * What runs a plan's satellites, null when it has none.
+     * Returns the host for the plan's satellites, or null if the plan has none.
      *
-     * @throws IllegalStateException when nothing on the class path does
+     * @throws IllegalStateException if the class path has no implementation
      */
     static @Nullable SatelliteHost host(ClusterPlan plan) {
         return plan.satellites() == 0
@@ -70,12 +70,12 @@ final class Satellites {
         }
     }
 
-    /** Whether all that run have a parent. */
+    /** Returns whether every running satellite has a parent. */
     boolean areHeld() {
         return all.stream().allMatch(satellite -> !satellite.isRunning() || satellite.parent() != 0);
     }
 
-    /** How many each parent has, 0 for none. */
+    /** Describes the number of satellites per parent. Parent 0 counts the satellites that have none. */
     String describe() {
         TreeMap<Integer, Integer> counts = new TreeMap<>();
         all.stream()

@@ -34,8 +34,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carousel nodes in this JVM: each in an OSGi framework of its own, on addresses of the loopback interface that nobody else uses, with a
- * configuration and a state folder of its own under a temporary folder. No root, no network namespaces.
+ * A cluster of real Carousel nodes in this JVM, for tests. Each node has its own OSGi framework, reserved loopback
+ * addresses, and a configuration and state directory under a temporary directory. Neither root nor network namespaces
+ * are needed.
  *
  * <pre>{@code
  * try (TestCluster cluster = TestCluster.of(3).start()) {
@@ -48,11 +49,14 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>The awaits ask again until what they wait for is so, and fail with an {@link AssertionError} that tells what was seen instead when the
- * plan's patience is over. Methods that start, stop and close are not for several threads at once.
+ * <p>The await methods poll until their condition holds. After the plan's timeout (15 seconds by default), they throw
+ * an {@link AssertionError} that describes the actual state. The methods that start, stop and close nodes are not
+ * thread-safe.
  */
 public final class TestCluster implements AutoCloseable {
-    /** By folder: how code in pax-exam's container finds what was prepared outside of it. */
+    /**
+     * The open clusters by directory. Code in Pax Exam's container uses this to find the cluster prepared outside it.
+     */
     private static final Map<String, TestCluster> OPEN = new ConcurrentHashMap<>();
 
     private static final long RELOAD_SECONDS = 10;
@@ -67,9 +71,9 @@ public final class TestCluster implements AutoCloseable {
     private boolean closed;
 
     /**
-     * A plan for a cluster of nodes 1 to {@code size}.
+     * Returns a plan for a cluster with node ids 1 to {@code size}.
      *
-     * @throws IllegalArgumentException unless there is 1 node, or up to 250
+     * @throws IllegalArgumentException if the size is not between 1 and 250
      */
     public static ClusterPlan of(int size) {
         return new ClusterPlan(size);
@@ -104,7 +108,7 @@ public final class TestCluster implements AutoCloseable {
         return "node" + node;
     }
 
-    /** What {@link #key} named; null when it is closed. */
+    /** Returns the cluster with the given {@link #key}, or null if it is closed. */
     static @Nullable TestCluster byKey(String key) {
         return OPEN.get(key);
     }
@@ -128,18 +132,18 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    // ---- nodes
+    // ---- Nodes
 
-    /** All nodes, those outside too, in the order of their ids. */
+    /** Returns all nodes, including external ones, ordered by id. */
     public List<TestNode> nodes() {
         return List.copyOf(nodes);
     }
 
     /**
-     * A node.
+     * Returns the node with the given id.
      *
-     * @param id from 1
-     * @throws IllegalArgumentException when there is none with this id
+     * @param id the node id, starting at 1
+     * @throws IllegalArgumentException if there is no such node
      */
     public TestNode node(int id) {
         if (id < 1 || id > nodes.size()) {
@@ -148,15 +152,16 @@ public final class TestCluster implements AutoCloseable {
         return nodes.get(id - 1);
     }
 
-    /** All satellites in the order of their ids; none unless the plan has some. */
+    /** Returns all satellites, ordered by id. The list is empty unless the plan has satellites. */
     public List<TestSatellite> satellites() {
         return satellites.all();
     }
 
     /**
-     * Starts every node that does not run and is not outside, and every satellite, all at once.
+     * Starts all stopped nodes concurrently, except external ones, and then all stopped satellites. Blocks until the
+     * nodes' frameworks are running.
      *
-     * @throws IllegalStateException when one does not start; the others run then
+     * @throws IllegalStateException if a node does not start; the other nodes keep running
      */
     public TestCluster start() {
         ExecutorService starters = Executors.newCachedThreadPool();
@@ -190,9 +195,10 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Starts a node, for the first time or again, with the state that it left. Returns when its framework is up.
+     * Starts or restarts a node with its existing state directory. Blocks until its framework is running.
      *
-     * @throws IllegalStateException when it runs, is outside, or does not start
+     * @throws IllegalStateException if the node is already running, is external or does not start, or if the cluster is
+     *     closed
      */
     public void start(int id) {
         TestNode node = node(id);
@@ -201,7 +207,7 @@ public final class TestCluster implements AutoCloseable {
             throw new IllegalStateException(
                     closed ? "The cluster is closed." : "Node " + id + " runs, expected one that was stopped.");
         }
-        end(node); // one that ended by itself may still be on its way
+        end(node); // A node that exited by itself may still be stopping.
         try {
             AtomicBoolean dead = new AtomicBoolean();
             NodeFramework started = NodeFramework.start(
@@ -217,9 +223,10 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Stops a node in order: it leaves the ring first. One that does not run stays so.
+     * Stops a node cleanly, so that it leaves the ring first, and blocks until it has stopped. Does nothing if the node
+     * is not running.
      *
-     * @throws IllegalStateException when it is outside or does not stop
+     * @throws IllegalStateException if the node is external or does not stop
      */
     public void stop(int id) {
         TestNode node = node(id);
@@ -228,10 +235,10 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Stops a node so that the others see what they see when a process is killed: from one moment on nothing comes from it, no word of
-     * leaving either, and a little later its addresses are free. One that does not run stays so.
+     * Simulates a killed process. The node's packets stop immediately, without a leave message, and its addresses are
+     * released shortly afterwards. Does nothing if the node is not running.
      *
-     * @throws IllegalStateException when it is outside or does not stop
+     * @throws IllegalStateException if the node is external or does not stop
      */
     public void kill(int id) {
         TestNode node = node(id);
@@ -261,11 +268,12 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Changes the configuration and has every node follow it, as {@code corosync-cfgtool -R} on one node of each ring would. Returns when these
-     * nodes have; the others do it at the same place in the order of messages.
+     * Changes the configuration and reloads it, like running {@code corosync-cfgtool -R} on one node of each ring.
+     * Blocks until those nodes have reloaded, for up to 10 seconds each. The other nodes reload at the same position in
+     * the message order.
      *
-     * @param change is given a copy of the plan, of which links and keys matter
-     * @throws IllegalStateException when a node that was asked did not take it; the message says why
+     * @param change modifies a copy of the plan; use it to change links and configuration keys
+     * @throws IllegalStateException if a node rejects the configuration or times out; the message gives the reason
      */
     public void reconfigure(Consumer<ClusterPlan> change) {
         ClusterPlan next = new ClusterPlan(plan);
@@ -298,18 +306,18 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    // ---- the network
+    // ---- Network faults
 
     /**
-     * Parts the cluster: from now on no packet passes between sides, on any link, also on links that are added later. Takes the place of an
-     * earlier partition; cut links stay cut.
+     * Partitions the cluster. Packets between different sides are dropped on all links, including links added later.
+     * This replaces any earlier partition; cut links stay cut. Packets between two external nodes are not affected.
      *
-     * @param sides node ids; all nodes that are in none are together on one more side, so that {@code partition(Set.of(3))} parts node 3 from the
-     *     rest. Between two nodes outside packets still pass
-     * @throws IllegalArgumentException when a node is on two sides, or is not of this cluster
+     * @param sides sets of node ids. Nodes that are not listed form one additional side, so {@code
+     *     partition(Set.of(3))} separates node 3 from the rest
+     * @throws IllegalArgumentException if a node is on two sides or is not in this cluster
      */
     @SafeVarargs
-    @SuppressWarnings("varargs") // the sides are only read
+    @SuppressWarnings("varargs") // The array is only read.
     public final void partition(Set<Integer>... sides) {
         for (Set<Integer> side : sides) {
             side.forEach(this::node);
@@ -317,21 +325,21 @@ public final class TestCluster implements AutoCloseable {
         cuts.part(List.of(sides));
     }
 
-    /** No partition and no cut link any more. Stopped nodes stay stopped. */
+    /** Removes the partition and restores all cut links. Stopped nodes stay stopped. */
     public void heal() {
         cuts.heal();
     }
 
     /**
-     * Pulls the cable of a node's link: no packet passes between it and any other node on this link.
+     * Cuts one link of a node: all packets to and from the node on that link are dropped.
      *
-     * @param link 0 to 7; need not be there yet
+     * @param link the link number, 0 to 7; the link need not be configured yet
      */
     public void cutLink(int id, int link) {
         cuts.pull(node(id).id(), checkLink(link));
     }
 
-    /** Plugs the cable of a node's link in again. */
+    /** Restores a link that {@link #cutLink} has cut. */
     public void mendLink(int id, int link) {
         cuts.plug(node(id).id(), checkLink(link));
     }
@@ -344,16 +352,16 @@ public final class TestCluster implements AutoCloseable {
         return link;
     }
 
-    /** Between two tests: heals the network, starts nodes that do not run, and waits for the ring of all. */
+    /** Resets the cluster between tests: heals the network, starts stopped nodes and waits for a ring of all nodes. */
     public void restore() {
         heal();
         start();
         awaitRing();
     }
 
-    // ---- awaits
+    // ---- Waiting for conditions
 
-    /** Waits until all nodes that run, and those outside, are in one ring. */
+    /** Waits until all running nodes and all external nodes are in one ring. */
     public void awaitRing() {
         awaitMembership(nodes.stream()
                 .filter(node -> node.isRunning() || plan.outside().contains(node.id()))
@@ -362,10 +370,10 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until each of these nodes is in one ring whose members are exactly these, with its services synchronised. Nodes outside
-     * that were not attached are not asked.
+     * Waits until exactly these nodes form one ring and their services have synchronised. External nodes are queried
+     * only if they have been attached.
      *
-     * @param members node ids in any order
+     * @param members node ids, in any order
      */
     public void awaitMembership(int... members) {
         List<Integer> expected = Arrays.stream(members).sorted().boxed().toList();
@@ -396,9 +404,9 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until a node may go on, or may not.
+     * Waits until a node is quorate, or until it is not.
      *
-     * @param quorate what is waited for; without a provider of quorum each node that has a ring is quorate
+     * @param quorate the expected state. Without a quorum provider, every node that is in a ring is quorate
      */
     public void awaitQuorum(int id, boolean quorate) {
         TestNode node = node(id);
@@ -415,9 +423,9 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until a node's link to a peer is up, or down, by its heartbeat.
+     * Waits until the heartbeat reports a node's link to a peer as up, or as down.
      *
-     * @param peer the other node's id
+     * @param peer the id of the other node
      */
     public void awaitLink(int id, int peer, int link, boolean connected) {
         TestNode node = node(id);
@@ -449,7 +457,7 @@ public final class TestCluster implements AutoCloseable {
         return asked.stream().map(TestNode::describe).collect(Collectors.joining("; ")) + "; " + cuts;
     }
 
-    /** Waits until each satellite that runs has a parent. */
+    /** Waits until every running satellite has a parent. */
     public void awaitSatellites() {
         Await.until(
                 "each satellite has a parent",
@@ -458,12 +466,14 @@ public final class TestCluster implements AutoCloseable {
                 () -> satellites.describe() + "; " + describe(nodes));
     }
 
-    // ---- the end
+    // ---- Cleanup
 
     /**
-     * Stops every node and removes the temporary folder; the second call does nothing. Folders of nodes outside go when the JVM does.
+     * Stops all nodes and deletes the temporary directory. The directories of external nodes are deleted when the JVM
+     * exits. Further calls do nothing.
      *
-     * @throws IllegalStateException when a node does not stop or the folder cannot be removed; all that can be ended is
+     * @throws IllegalStateException if a node does not stop or the directory cannot be deleted; the rest of the cleanup
+     *     is still done
      */
     @Override
     public void close() {
@@ -494,7 +504,7 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** A node outside may still run, and write: its folder goes when the JVM does. */
+    /** An external node may still be running and writing, so its directory is deleted when the JVM exits. */
     private void removeFolders() throws IOException {
         for (TestNode node : nodes) {
             if (!plan.outside().contains(node.id())) {
@@ -522,7 +532,7 @@ public final class TestCluster implements AutoCloseable {
                 Files.deleteIfExists(file);
             }
         } catch (UncheckedIOException e) {
-            throw e.getCause(); // the folder changed on the way
+            throw e.getCause(); // The directory changed during the walk.
         }
     }
 }

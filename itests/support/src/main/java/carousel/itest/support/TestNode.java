@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 
-/** A node of a {@link TestCluster}. The object stays the same over stops and starts. May be used from any thread. */
+/** A node of a {@link TestCluster}. The same object represents the node across restarts. Thread-safe. */
 public final class TestNode {
     private final int id;
     private final Path folder;
@@ -22,7 +22,7 @@ public final class TestNode {
     private volatile @Nullable NodeFramework framework;
     private volatile @Nullable BundleContext attached;
 
-    /** Set when no packet leaves the running node or reaches it any more. */
+    /** Set to drop all packets to and from the running node. */
     private AtomicBoolean dead = new AtomicBoolean();
 
     TestNode(int id, Path folder, LoopbackNetwork network, Duration patience) {
@@ -32,45 +32,45 @@ public final class TestNode {
         this.patience = patience;
     }
 
-    /** Its node id, from 1. */
+    /** Returns the node id, starting at 1. */
     public int id() {
         return id;
     }
 
-    /** Its name in the configuration: {@code node1} and so on. */
+    /** Returns the node's name in the configuration, such as {@code node1}. */
     public String name() {
         return TestCluster.name(id);
     }
 
-    /** Its corosync.conf. */
+    /** Returns the path of the node's {@code corosync.conf}. */
     public Path configuration() {
         return folder.resolve("corosync.conf");
     }
 
-    /** Its state folder, which outlives stops and starts, but not the cluster. */
+    /** Returns the node's state directory, which survives restarts and is deleted with the cluster. */
     public Path state() {
         return folder.resolve("state");
     }
 
     /**
-     * Its address on a link.
+     * Returns the node's address on a link.
      *
-     * @param link 0 to 7; the link need not be there yet
+     * @param link the link number, 0 to 7; the link need not be configured yet
      */
     public InetAddress address(int link) {
         return network.address(id, link);
     }
 
-    /** Whether its framework runs; for a node outside, whether it was attached. */
+    /** Returns whether the node's framework is running or, for an external node, whether it has been attached. */
     public boolean isRunning() {
         return findContext() != null;
     }
 
     /**
-     * A service of the node's framework, waited for. Do not keep it over a stop of the node.
+     * Waits for a service of the node and returns it. The service is invalid after the node has stopped.
      *
-     * @param type a type of Carousel's API, or of a package that the plan shares
-     * @throws AssertionError when none comes in time
+     * @param type a type from Carousel's API or from a package that the plan shares
+     * @throws AssertionError if the service does not appear within the plan's timeout
      */
     public <T> T service(Class<T> type) {
         Await.until(
@@ -85,7 +85,7 @@ public final class TestNode {
         return found;
     }
 
-    /** How it stands; null while no node runs. */
+    /** Returns the node's current state, or null if the node is not running or this thread is interrupted. */
     public @Nullable NodeStatus status() {
         try {
             return services.status();
@@ -95,15 +95,15 @@ public final class TestNode {
         }
     }
 
-    /** What it knows of quorum; {@link QuorumState#UNDECIDED} while it does not run. */
+    /** Returns the node's quorum state, or {@link QuorumState#UNDECIDED} if the node is not running. */
     public QuorumState quorum() {
         return services.quorum();
     }
 
     /**
-     * The system bundle's context of its framework, to install bundles and find services.
+     * Returns the context of the node's system bundle, which can install bundles and find services.
      *
-     * @throws IllegalStateException when it does not run
+     * @throws IllegalStateException if the node is not running
      */
     public BundleContext context() {
         BundleContext found = findContext();
@@ -118,7 +118,7 @@ public final class TestNode {
         return running == null ? attached : running.context();
     }
 
-    /** For a message. */
+    /** Describes the node's state for a failure message. */
     String describe() {
         NodeFramework running = framework;
         if (running != null && running.exitStatus().isPresent()) {
@@ -136,7 +136,7 @@ public final class TestNode {
         }
     }
 
-    /** A node that somebody else runs is asked by this context from now on. */
+    /** Attaches an external node, which is queried through this context from now on. */
     void attach(BundleContext context) {
         attached = context;
     }
@@ -147,16 +147,16 @@ public final class TestNode {
     }
 
     /**
-     * It runs.
+     * Records that the node has started.
      *
-     * @param cutOff takes it off the network when it is set
+     * @param cutOff the flag that disconnects the node from the network when set
      */
     void framework(NodeFramework running, AtomicBoolean cutOff) {
         dead = cutOff;
         framework = running;
     }
 
-    /** From now on no packet leaves the node or reaches it. */
+    /** Drops all further packets to and from the node. */
     void die() {
         dead.set(true);
     }

@@ -4,33 +4,33 @@ import carousel.api.cpg.Cpg;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A satellite of a {@link TestCluster}: a node outside of the ring, which takes part through a parent. It has groups and nothing else. The object stays the same over
- * stops and starts. May be used from any thread.
+ * A satellite of a {@link TestCluster}: a node outside the ring that takes part through a parent. It offers only
+ * process groups. The same object represents the satellite across restarts. Thread-safe.
  */
 @ProviderType
 public interface TestSatellite {
-    /** Its node id, from {@link ClusterPlan#FIRST_SATELLITE}. */
+    /** Returns the node id, starting at {@link ClusterPlan#FIRST_SATELLITE}. */
     int id();
 
-    /** The node id of its parent, 0 without one. */
+    /** Returns the node id of the parent, or 0 if there is none. */
     int parent();
 
-    /** Whether it was started and not stopped. */
+    /** Returns whether the satellite has been started and not stopped since. */
     boolean isRunning();
 
     /**
-     * Groups as its programs have them. Sessions end with the satellite.
+     * Returns the satellite's process group service. Its sessions end when the satellite stops.
      *
-     * @throws IllegalStateException when it does not run
+     * @throws IllegalStateException if the satellite is not running
      */
     Cpg cpg();
 
-    /** Starts it, for the first time or again; it has a parent a moment later. */
+    /** Starts or restarts the satellite. Use {@link TestCluster#awaitSatellites} to wait for a parent. */
     void start();
 
-    /** Stops it in order: its processes leave their groups first. */
+    /** Stops the satellite cleanly, so that its clients leave their groups first. */
     void stop();
 
-    /** Ends it without a word, as SIGKILL does. */
+    /** Stops the satellite without notifying its parent, like SIGKILL. */
     void kill();
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A loop with a thread of its own and the machine's time, for what has sockets. */
+/** An event loop with its own thread and the real clock, for code that uses real sockets. */
 final class ThreadLoop implements EventLoop, AutoCloseable {
     private volatile @Nullable Thread thread;
     private final ScheduledExecutorService executor = new ScheduledThreadPoolExecutor(1, task -> {

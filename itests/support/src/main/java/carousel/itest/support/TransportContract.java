@@ -25,7 +25,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What every transport has to do, over loopback: extend it, and say which one it is.
+ * JUnit 5 tests that every transport must pass, run over loopback. Extend this class and pass the provider to the
+ * constructor. The helper methods that wait time out after 30 seconds.
  *
  * <pre>{@code
  * class QuickTransportTest extends TransportContract {
@@ -38,28 +39,31 @@ import org.junit.jupiter.api.Test;
 public abstract class TransportContract {
     private static final long PATIENCE_SECONDS = 30;
 
-    /** What the end that is sent from is told. */
+    /** The listener of the sending endpoint. */
     protected final PacketRecorder here = new PacketRecorder();
 
-    /** What the end that is sent to is told. */
+    /** The listener of the receiving endpoint. */
     protected final PacketRecorder there = new PacketRecorder();
 
     private final List<TransportEndpoint> opened = new ArrayList<>();
     private final TransportProvider provider;
     private final EventLoop loop;
 
-    /** @param provider has opened nothing yet; it is given a loop that serves no sockets of others */
+    /**
+     * Tests a transport on a plain event loop, which runs tasks and timers but serves no sockets.
+     *
+     * @param provider a provider that has not opened any endpoint yet
+     */
     protected TransportContract(TransportProvider provider) {
         this(provider, new ThreadLoop());
     }
 
-    /** For transports that need a loop of a kind; one that is {@link AutoCloseable} is closed at the end. */
+    /** Tests a transport that needs a particular event loop. An {@link AutoCloseable} loop is closed after the test. */
     protected TransportContract(TransportProvider provider, EventLoop loop) {
         this.provider = provider;
         this.loop = loop;
     }
 
-    /** Called by JUnit. */
     @AfterEach
     void close() throws Exception {
         run(() -> {
@@ -71,7 +75,7 @@ public abstract class TransportContract {
         }
     }
 
-    /** Runs a task on the loop, and waits for what it gives. */
+    /** Runs a task on the event loop, waits for it and returns its result. */
     protected final <T> T run(Callable<T> task) throws Exception {
         CompletableFuture<T> result = new CompletableFuture<>();
         loop.execute(() -> {
@@ -88,7 +92,7 @@ public abstract class TransportContract {
         }
     }
 
-    /** Asks on the loop until it is so. */
+    /** Polls a condition on the event loop until it is true, and fails the test on timeout. */
     protected final void await(String what, Callable<Boolean> condition) throws Exception {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         while (!run(condition)) {
@@ -97,7 +101,7 @@ public abstract class TransportContract {
         }
     }
 
-    /** Opens an address, until the test ends. */
+    /** Opens an endpoint, which is closed after the test. */
     protected final TransportEndpoint open(InetSocketAddress local, PacketRecorder listener) throws Exception {
         TransportEndpoint endpoint = run(() -> provider.open(loop, local, TransportSettings.DEFAULT, listener));
         opened.add(endpoint);
@@ -112,7 +116,7 @@ public abstract class TransportContract {
         return InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) lastByte});
     }
 
-    /** A link that is up from one end to the other, which has one back. */
+    /** Connects two endpoints in both directions. Returns the link from the first to the second once it is up. */
     protected final TransportLink connect(TransportEndpoint from, TransportEndpoint to) throws Exception {
         run(() -> to.connect(from.localAddress()));
         TransportLink link = run(() -> from.connect(to.localAddress()));
@@ -120,7 +124,7 @@ public abstract class TransportContract {
         return link;
     }
 
-    /** Sends packets that stand back to back. */
+    /** Sends packets that are stored consecutively in one array. */
     protected final void send(TransportLink link, byte[] packets, int packetSizeBytes) throws Exception {
         run(() -> {
             link.send(ByteBuffer.allocateDirect(packets.length).put(packets).flip(), packetSizeBytes);
@@ -128,21 +132,21 @@ public abstract class TransportContract {
         });
     }
 
-    /** The next packet, which has to come. */
+    /** Waits for the next packet, and fails the test on timeout. */
     protected static PacketRecorder.Packet take(PacketRecorder listener) throws InterruptedException {
         PacketRecorder.Packet packet = listener.packets.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
         assertNotNull(packet, "no packet within " + PATIENCE_SECONDS + " s");
         return packet;
     }
 
-    /** Bytes by chance. */
+    /** Returns pseudorandom bytes, which are the same for the same seed. */
     protected static byte[] bytes(int length, long seed) {
         byte[] bytes = new byte[length];
         new Random(seed).nextBytes(bytes);
         return bytes;
     }
 
-    /** By its source's address a packet finds its link. */
+    /** The node uses the source address to find the link that a packet belongs to. */
     @Test
     void aPacketArrivesFromTheAddressOfItsSender() throws Exception {
         TransportEndpoint one = open(1, here);
@@ -152,7 +156,7 @@ public abstract class TransportContract {
         assertEquals(one.localAddress().getAddress(), packet.source().getAddress());
     }
 
-    /** A frame is cut into equal pieces, the last of which may be shorter. */
+    /** A frame is split into packets of equal size, except that the last may be shorter. */
     @Test
     void packetsThatAreSentAtOnceStayApart() throws Exception {
         TransportLink link = connect(open(1, here), open(2, there));
@@ -193,7 +197,7 @@ public abstract class TransportContract {
         }
     }
 
-    /** A bundle is replaced while the node runs: the same address is opened anew. */
+    /** The same address is reopened when a bundle is replaced at run time. */
     @Test
     void anAddressThatWasClosedCanBeOpenedAgain() throws Exception {
         TransportEndpoint one = open(1, here);
@@ -210,7 +214,7 @@ public abstract class TransportContract {
                 again[0] = provider.open(loop, address, TransportSettings.DEFAULT, there);
                 return true;
             } catch (IOException e) {
-                return false; // the owner tries again each second
+                return false; // The node also retries, once per second.
             }
         });
         opened.add(again[0]);
@@ -237,7 +241,10 @@ public abstract class TransportContract {
         assertEquals(2, take(there).bytes().get(0));
     }
 
-    /** An address may be yet to come. Who cannot wait for it says which one it is, in one line, and is asked again. */
+    /**
+     * The local address may not be assigned yet. A transport that cannot wait for it must name the address in a
+     * one-line error, and the node retries.
+     */
     @Test
     void anAddressThatIsNotThereIsAwaitedOrNamed() throws Exception {
         byte[] nobodys = {(byte) 203, 0, 113, 7};

@@ -1,6 +1,7 @@
 /**
- * For tests of programs that use Carousel: a {@link carousel.itest.support.TestCluster} of real nodes in the test's own JVM, which can be
- * parted, healed, killed and asked; options that put a node into pax-exam's container.
+ * Test support for applications that use Carousel. {@link carousel.itest.support.TestCluster} runs real nodes in the
+ * test's JVM and can partition, heal, kill and query them. {@link carousel.itest.support.CarouselOptions} runs a node
+ * in Pax Exam's container.
  */
 @Export
 @NullMarked
