@@ -7,34 +7,39 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.SocketProtocolFamily;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The node's loop when it runs on Netty: transports register their channels on it. */
+/**
+ * The node's event loop as implemented on Netty, on which transports register their channels. The methods declared here
+ * can be called from any thread and do not block.
+ */
 @ProviderType
 public interface NettyEventLoop extends EventLoop {
-    /** Netty's side of this loop, to register channels on; its thread is this loop's thread. */
+    /** Returns the underlying Netty loop, for registering channels. It runs on the same thread as this loop. */
     io.netty.channel.EventLoop netty();
 
     /**
-     * A datagram channel of the kind this loop serves (epoll or NIO), neither registered nor bound, with
-     * an allocator of the loop's own.
+     * Creates a datagram channel that matches this loop (epoll or NIO) and uses the loop's allocator. The channel is
+     * neither registered nor bound.
      *
-     * @param family the addresses the channel is for; an IPv6 channel need not take IPv4
-     * @throws io.netty.channel.ChannelException when the system has no socket to give
+     * @param family the address family; an IPv6 channel is not guaranteed to accept IPv4
+     * @throws io.netty.channel.ChannelException if the socket cannot be created
      */
     DatagramChannel newDatagramChannel(SocketProtocolFamily family);
 
     /**
-     * A TCP channel of the same kind, neither registered nor connected.
+     * Creates a TCP channel that matches this loop and uses its allocator. The channel is neither registered nor
+     * connected.
      *
-     * @param family the addresses the channel is for
-     * @throws io.netty.channel.ChannelException when the system has no socket to give
+     * @param family the address family
+     * @throws io.netty.channel.ChannelException if the socket cannot be created
      */
     SocketChannel newSocketChannel(SocketProtocolFamily family);
 
     /**
-     * A TCP channel to listen with, neither registered nor bound. What it accepts comes with Netty's own allocator, and may be given this one's.
+     * Creates a TCP server channel that matches this loop. The channel is neither registered nor bound. Accepted
+     * channels use Netty's default allocator unless the caller gives them the server channel's.
      *
-     * @param family the addresses the channel is for
-     * @throws io.netty.channel.ChannelException when the system has no socket to give
+     * @param family the address family
+     * @throws io.netty.channel.ChannelException if the socket cannot be created
      */
     ServerSocketChannel newServerSocketChannel(SocketProtocolFamily family);
 }

@@ -8,20 +8,23 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packets on their way to the node's loop, from a thread that waits for sockets which the loop cannot serve. The thread fills a batch, the loop
- * empties it, and gives it back: while the loop has them all, the thread waits, and whoever sends has to wait or to lose something.
+ * Passes packets in batches from a reader thread to the node's event loop, for sockets that the loop cannot serve
+ * itself. The reader fills a batch, and the loop processes and returns it. While the loop holds all batches, the reader
+ * blocks, so senders either wait or lose packets.
  *
- * @param <S> where a packet came from
+ * <p>Only one reader thread may call {@link #room}, {@link #add} and {@link #handOver}.
+ *
+ * @param <S> the type that identifies the source of a packet
  */
 public final class PacketBatches<S> {
     private static final int BATCHES = 4;
     private static final int BATCH_BYTES = 1 << 18;
     private static final int BATCH_PACKETS = 1024;
 
-    /** Gets the packets, on the loop. */
+    /** Receives the packets on the event loop. */
     @FunctionalInterface
     public interface Receiver<S> {
-        /** A packet came; its bytes are the receiver's during the call. */
+        /** Handles a packet. The buffer is valid only during the call. */
         void received(S source, ByteBuffer packet);
     }
 
@@ -31,10 +34,14 @@ public final class PacketBatches<S> {
     private final BlockingQueue<Batch> spare = new LinkedBlockingQueue<>();
     private volatile boolean isClosed;
 
-    /** The thread's. */
+    /** The batch being filled. Used only by the reader thread. */
     private @Nullable Batch current;
 
-    /** @param longestBytes of a packet, at most 128 KiB */
+    /**
+     * Allocates four direct buffers of 256 KiB each.
+     *
+     * @param longestBytes the maximum packet size, at most 128 KiB
+     */
     public PacketBatches(EventLoop loop, int longestBytes, Receiver<S> receiver) {
         this.loop = loop;
         this.longestBytes = longestBytes;
@@ -45,9 +52,10 @@ public final class PacketBatches<S> {
     }
 
     /**
-     * Where the next packet is to be put, from the position on: there is room for the longest. Waits while the loop has all batches.
+     * Returns the buffer for the next packet. Write the packet at the buffer's position; there is space for a packet of
+     * the maximum size. Blocks while the loop holds all batches.
      *
-     * @return null when there will be no more room, because of {@link #close} or the loop's end
+     * @return the buffer, or null if a new batch is needed after {@link #close} was called or the loop has stopped
      */
     public @Nullable ByteBuffer room() throws InterruptedException {
         Batch batch = current;
@@ -62,7 +70,7 @@ public final class PacketBatches<S> {
         return batch == null ? null : batch.bytes;
     }
 
-    /** What was put into the room since the last call is a packet. */
+    /** Records the bytes written to the buffer since the previous call as one packet. */
     public void add(S source) {
         Batch batch = current;
         if (batch != null) {
@@ -70,7 +78,7 @@ public final class PacketBatches<S> {
         }
     }
 
-    /** Has the loop receive what is there. */
+    /** Submits the current batch to the loop without blocking. The packets are dropped if the loop has stopped. */
     public void handOver() {
         Batch batch = current;
         current = null;
@@ -79,7 +87,7 @@ public final class PacketBatches<S> {
         }
     }
 
-    /** Ends the wait for room. From any thread. */
+    /** Makes a blocked {@link #room} return within about a second. Can be called from any thread. */
     public void close() {
         isClosed = true;
     }
@@ -106,13 +114,13 @@ public final class PacketBatches<S> {
             try {
                 while (next < count) {
                     int start = next == 0 ? 0 : ends[next - 1];
-                    @SuppressWarnings("unchecked") // as it was put in
+                    @SuppressWarnings("unchecked") // add() stores only values of type S.
                     S source = (S) sources[next];
                     int end = ends[next++];
                     receiver.received(source, packet.clear().limit(end).position(start));
                 }
             } finally {
-                // the receiver threw, which the loop logs; the other packets are not to suffer
+                // If the receiver threw, the loop logs the exception. Reschedule to deliver the other packets.
                 if (next == count || !loop.tryExecute(this)) {
                     giveBack();
                 }

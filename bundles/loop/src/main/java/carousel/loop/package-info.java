@@ -1,4 +1,4 @@
-/** The node's event loop as transports on Netty see it, so that a packet crosses no thread. */
+/** Gives Netty-based transports access to the node's event loop, so that packets need no handoff between threads. */
 @Export
 @NullMarked
 @Version("1.1.0")

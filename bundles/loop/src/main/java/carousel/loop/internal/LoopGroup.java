@@ -10,8 +10,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * One thread of Netty, whose tasks wait in a queue without locks. In Netty's own the reader spins while a writer is between taking a place and
- * filling it. A loop in real time that has taken the processor from that writer would spin until the kernel steps in, for most of a second.
+ * A single Netty thread whose task queue never makes the consumer wait for a producer. In Netty's default queue, the
+ * consumer spins while a producer has claimed a slot but not yet filled it. A real-time loop that preempts that
+ * producer would spin for most of a second, until the kernel throttles it.
  */
 final class LoopGroup extends MultiThreadIoEventLoopGroup {
     LoopGroup(ThreadFactory threads, IoHandlerFactory handlers) {

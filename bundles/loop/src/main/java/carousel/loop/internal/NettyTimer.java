@@ -6,12 +6,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A timer that stays in Netty's queue while it is restarted. A token timer is restarted at each hop of the token, thousands
- * of times per second, and nearly never fires: so moving its deadline later only stores a number, and cancelling it only
- * clears a flag. What is queued runs at the old time, sees that the deadline moved, and queues itself again.
+ * A timer that is cheap to restart. The token timer is restarted at every hop of the token, thousands of times per
+ * second, and almost never fires. Postponing the deadline therefore only stores a number, and cancelling only clears a
+ * flag. The task stays in Netty's queue, runs at the old time, and reschedules itself if the deadline has moved.
  */
 final class NettyTimer implements LoopTimer, Runnable {
-    /** Far enough for any timer, and safe from overflow when added to the clock. */
+    /** Long enough for any timer, and small enough not to overflow when added to the clock. */
     private static final long MAX_DELAY_NANOS = Long.MAX_VALUE / 4;
 
     private final NodeEventLoop loop;
@@ -56,7 +56,7 @@ final class NettyTimer implements LoopTimer, Runnable {
         return running;
     }
 
-    /** The queued task's time has come. */
+    /** Runs when the scheduled task is due, which may be before the current deadline. */
     @Override
     public void run() {
         queued = null;

@@ -38,8 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node's loop on one Netty thread, with epoll where the system has it. Works without OSGi too: make one, use it, close
- * it.
+ * The node's event loop on one Netty thread, using epoll where available. It also works without OSGi: construct it, use
+ * it and close it.
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
@@ -48,20 +48,20 @@ import org.slf4j.LoggerFactory;
 public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
     private static final String THREAD_NAME = "carousel-loop";
-    /** The end waits no longer for a task that hangs; by the process's own time. */
+    /** How long {@link #close} waits for a stuck task, not counting time in which the process waits for a CPU. */
     private static final long END_SECONDS = 3;
 
-    /** Corosync's status for what no configuration explains (config reference 3). */
+    /** Corosync's exit status for a fatal error that is not caused by the configuration (config reference 3). */
     private static final int FATAL_STATUS = 15;
 
     private static final int PAGE_BYTES = 8192;
-    /** Chunks of 1 MiB: room for receive buffers and the packets of a turn, and little to keep for an idle node. */
+    /** Gives chunks of 1 MiB: enough for the receive buffers and one loop iteration's packets, yet small when idle. */
     private static final int CHUNK_ORDER = 7;
 
     private static final int SMALL_CACHE_ENTRIES = 64;
     private static final int NORMAL_CACHE_ENTRIES = 32;
 
-    /** One arena is enough for one thread. It lives with the loop, so that a replaced transport leaves nothing behind. */
+    /** One arena is enough for one thread. The loop owns the allocator, so a replaced transport leaks no pool. */
     private final ByteBufAllocator allocator = new PooledByteBufAllocator(
             true, 0, 1, PAGE_BYTES, CHUNK_ORDER, SMALL_CACHE_ENTRIES, NORMAL_CACHE_ENTRIES, false);
 
@@ -72,16 +72,16 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
     private final Pulse pulse;
     private volatile boolean closing;
 
-    /** A loop on epoll, or on NIO when epoll cannot be had; whoever made it hears nothing when it dies. */
+    /** Creates a loop on epoll, or on NIO if epoll is unavailable. If the loop dies, this is only logged. */
     public NodeEventLoop() {
         this(null, null);
     }
 
     /**
-     * A loop on epoll, or on NIO when epoll cannot be had.
+     * Creates a loop on epoll, or on NIO if epoll is unavailable.
      *
-     * @param exit ends the process: without its loop a node would stay in the process table and out of every ring
-     * @param ownNanos time that stands still while the process waits for a processor; without it, the time on the wall
+     * @param exit terminates the process if the loop dies; otherwise the process would keep running outside any ring
+     * @param ownNanos a clock that pauses while the process waits for a CPU; the default is {@link System#nanoTime}
      */
     @Activate
     public NodeEventLoop(
@@ -116,7 +116,7 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
         });
     }
 
-    /** A loop on NIO, whatever else the system has. */
+    /** Creates a loop on NIO, even if epoll is available. */
     public static NodeEventLoop onNio() {
         return onNio(null, System::nanoTime);
     }
@@ -125,7 +125,10 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
         return new NodeEventLoop(false, exit, ownNanos);
     }
 
-    /** Ends the thread and closes every channel that is left; waits for it unless called on the loop or a task hangs. */
+    /**
+     * Stops the thread and closes all remaining channels. Waits for the thread, unless called on the loop itself. Gives
+     * up after 3 seconds if a task is stuck.
+     */
     @Override
     @Deactivate
     public void close() {
@@ -195,8 +198,8 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
         return channel;
     }
 
-    /** Runs a task so that nothing it throws reaches the loop. */
-    @SuppressWarnings("CatchingUnchecked") // whatever a task throws, the loop goes on
+    /** Runs a task and logs its failure instead of passing it to the loop. */
+    @SuppressWarnings("CatchingUnchecked") // The loop must survive a failing task.
     static void runLogged(Runnable task) {
         try {
             task.run();
@@ -211,7 +214,7 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
         return thread;
     }
 
-    /** The innermost cause: netty wraps the interesting one several times. */
+    /** Describes the root cause, which Netty wraps several times. */
     private static String reason(Throwable cause) {
         Throwable innermost = cause;
         while (innermost.getCause() != null) {

@@ -5,9 +5,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Finds out whether the loop still runs tasks, by handing it one: for those who wait for it. */
+/** Checks whether the loop still runs tasks by submitting a probe task. Used by threads that wait for the loop. */
 final class Pulse {
-    /** Far more than the longest turn of a loop that is well. */
+    /** Much longer than any iteration of a healthy loop. */
     static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     private final Executor loop;
@@ -17,15 +17,16 @@ final class Pulse {
     private volatile boolean answered;
 
     /**
-     * @param loop runs tasks, or throws {@link RejectedExecutionException} when it has ended
-     * @param ownNanos time that stands still while the process waits for a processor: the answer may then be late
+     * @param loop runs tasks, or throws {@link RejectedExecutionException} once it has stopped
+     * @param ownNanos a clock that pauses while the process waits for a CPU, so that CPU starvation is not taken for a
+     *     stuck loop
      */
     Pulse(Executor loop, LongSupplier ownNanos) {
         this.loop = loop;
         this.ownNanos = ownNanos;
     }
 
-    /** Whether the last task was run, or may still be. To be asked about once a second. */
+    /** Returns whether the last probe has run or is still within its timeout. Call this about once per second. */
     synchronized boolean isThere() {
         if (asked && !answered) {
             return ownNanos.getAsLong() - askedNanos < PATIENCE_NANOS;

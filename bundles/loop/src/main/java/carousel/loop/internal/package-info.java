@@ -1,4 +1,4 @@
-/** The loop itself: one Netty thread, and timers that are cheap to restart. */
+/** The event loop implementation: one Netty thread, and timers that are cheap to restart. */
 @NullMarked
 package carousel.loop.internal;
 
