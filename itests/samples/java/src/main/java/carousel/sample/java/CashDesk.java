@@ -5,7 +5,7 @@ import carousel.api.quorum.QuorumTrack;
 import carousel.embedded.Carousel;
 import carousel.embedded.ClusterNode;
 
-/** Stops where the cluster breaks apart, on the side that has no quorum, and goes on when the parts have met again. */
+/** Shows how to track quorum: the desk closes while its node is not quorate and reopens when quorum returns. */
 public final class CashDesk implements AutoCloseable {
     private final QuorumTrack track;
     private volatile boolean open;
@@ -31,7 +31,7 @@ public final class CashDesk implements AutoCloseable {
     public static void main(String[] addresses) throws InterruptedException {
         try (ClusterNode node = Carousel.join("shop", addresses);
                 CashDesk desk = new CashDesk(node)) {
-            Thread.currentThread().join(); // until the program is ended, which closes the node
+            Thread.currentThread().join(); // Run until the JVM exits, which closes the node.
         }
     }
 }

@@ -11,7 +11,10 @@ import carousel.embedded.ClusterNode;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CountDownLatch;
 
-/** Programs greet each other, and all print the same greetings in the same order. Each is started with the addresses of all. */
+/**
+ * Shows ordered messaging: each process sends a greeting, and all print the greetings in the same order. Pass the
+ * addresses of all members as arguments.
+ */
 public final class FirstMessage {
     private FirstMessage() {}
 

@@ -9,7 +9,7 @@ import carousel.embedded.Carousel;
 import carousel.embedded.ClusterNode;
 import java.nio.ByteBuffer;
 
-/** State of your own: a guest book. Who comes late is given what was written before, and reads on with the others. */
+/** Shows a custom replicated state machine: a guest book. A member that joins late receives the earlier entries. */
 public final class GuestBook implements StateMachine {
     private volatile String lines = "";
 

@@ -6,11 +6,14 @@ import carousel.embedded.ClusterNode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One program at a time writes invoices. The archive refuses one that has lost the lock and does not know it yet. */
+/**
+ * Shows a lock with a fencing token: one process at a time writes invoices. The archive rejects a former holder once it
+ * has seen a newer token.
+ */
 public final class Invoices {
     private Invoices() {}
 
-    /** What the lock protects; a database would keep the highest token in a row of its own. */
+    /** The protected resource. A real database would store the highest token in a row of its own. */
     public static final class Archive {
         private final List<String> invoices = new ArrayList<>();
         private long highestToken;

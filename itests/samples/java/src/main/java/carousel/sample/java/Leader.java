@@ -9,8 +9,10 @@ import carousel.embedded.ClusterNode;
 import java.nio.ByteBuffer;
 
 /**
- * The lowest member leads, as long as its part of the cluster is quorate. All members of a part agree on it without a message. For work that must never be done
- * by two, take a lock with its token instead: who is cut off hears of it late.
+ * Shows leader election without messages: the lowest member of a group leads while its node is quorate.
+ *
+ * <p>A partitioned leader learns of the partition late, so two members can lead at the same time. For work that must
+ * not run twice, use a lock and its fencing token instead.
  */
 public final class Leader implements GroupListener, AutoCloseable {
     private final ClusterNode node;
@@ -33,7 +35,7 @@ public final class Leader implements GroupListener, AutoCloseable {
 
     @Override
     public void delivered(GroupMember sender, ByteBuffer message) {
-        // the members are all that matters
+        // Only the membership matters here.
     }
 
     @Override

@@ -5,11 +5,11 @@ import carousel.embedded.Carousel;
 import carousel.embedded.ClusterNode;
 import java.util.Optional;
 
-/** A map that all programs have. Each makes bread a cent dearer, and none overwrites what another has just done. */
+/** Shows a replicated map with compare-and-set: each process raises a price without overwriting concurrent changes. */
 public final class Prices {
     private Prices() {}
 
-    /** Adds to a price; answers the new one. */
+    /** Raises a price, retrying if it was changed concurrently, and returns the new price. */
     public static long raise(ReplicatedMap prices, String article, long cents) {
         while (true) {
             Optional<String> before = prices.get(article);

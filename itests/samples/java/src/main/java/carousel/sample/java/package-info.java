@@ -1,2 +1,2 @@
-/** What docs/java.md shows: programs with a node of their own. */
+/** The example applications of docs/java.md. Each runs its own embedded node. */
 package carousel.sample.java;

@@ -6,48 +6,50 @@ import java.util.concurrent.CompletableFuture;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A small map that is the same on all nodes of a ring which have this service. A node that comes gets what the others have.
+ * A small map that is replicated to all nodes of a ring that run this service. A joining node receives the current
+ * entries.
  *
- * <p>All nodes make all changes in one order. When parts of a ring that was cut come together again, the newest change of each key
- * wins: that of the part which had made more changes by then (a part counts on from what it had before the cut), and between equals that
- * of the node with the higher id. A removal is a change like any other. So no key is lost on which only one part worked.
+ * <p>All nodes apply changes in the same order. Both sides of a partition accept changes. When they merge, the change
+ * with the higher number wins for each key; each side continues the numbering from before the partition. If the numbers
+ * are equal, the change from the node with the higher id wins. A removal counts as a change. A key that only one side
+ * changed therefore keeps that change.
  *
- * <p>May be used from any thread.
+ * <p>Thread-safe. No method waits for other nodes.
  */
 @ProviderType
 public interface ReplicatedMap {
-    /** Longest key, in bytes of UTF-8. */
+    /** The maximum size of a key, in UTF-8 bytes. */
     int MAX_KEY_BYTES = 255;
 
-    /** Longest value, in bytes of UTF-8. */
+    /** The maximum size of a value, in UTF-8 bytes. */
     int MAX_VALUE_BYTES = 8192;
 
-    /** Most keys. Changes that would make more are made nowhere. */
+    /** The maximum number of keys. All nodes reject a change that would exceed it. */
     int MAX_KEYS = 1000;
 
-    /** Most changes of this node that wait for the ring. */
+    /** The maximum number of pending changes per node. */
     int MAX_WAITING = 1000;
 
     /**
      * Sets a key on all nodes.
      *
-     * @return done when this node has made the change, in its place in the order. With an {@link IllegalStateException} when the map is full, too many
-     *     changes wait, or the node stops
-     * @throws IllegalArgumentException when key or value is too long, or the key is empty
+     * @return a future that completes when this node has applied the change. It fails with an {@link
+     *     IllegalStateException} if the map is full, too many changes are pending, or the node stops
+     * @throws IllegalArgumentException if the key is empty, or the key or the value is too long
      */
     CompletableFuture<Void> put(String key, String value);
 
     /**
-     * Removes a key on all nodes; one that is not there may come to be removed, too.
+     * Removes a key on all nodes. The key need not exist.
      *
-     * @return as that of {@link #put}
-     * @throws IllegalArgumentException when the key is too long or empty
+     * @return a future as for {@link #put}
+     * @throws IllegalArgumentException if the key is empty or too long
      */
     CompletableFuture<Void> remove(String key);
 
-    /** What this node has for the key. */
+    /** Returns the local value of a key. */
     Optional<String> get(String key);
 
-    /** What this node has, at one moment; a copy. */
+    /** Returns a consistent copy of the local map. */
     SortedMap<String, String> snapshot();
 }

@@ -1,4 +1,4 @@
-/** A small map that is the same on all nodes of a ring. */
+/** The API of the sample service: a small map that is replicated to all nodes of a ring. */
 @Export
 @Version("1.0.0")
 package carousel.sample.map;

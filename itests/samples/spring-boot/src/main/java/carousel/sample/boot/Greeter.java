@@ -19,7 +19,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 
-/** Greets the group when all members are there, logs what it hears, and says goodbye when it is stopped. */
+/** Greets the group once all members have joined, logs the messages it receives, and sends a goodbye on shutdown. */
 @SpringBootApplication
 public class Greeter {
     private static final Logger LOG = LoggerFactory.getLogger(Greeter.class);
@@ -34,7 +34,7 @@ public class Greeter {
         SpringApplication.run(Greeter.class, arguments);
     }
 
-    /** Spring closes it, after the beans that use it. */
+    /** Starts the node without a shutdown hook, because Spring closes it after the beans that depend on it. */
     @Bean
     ClusterNode node() {
         return Carousel.cluster("greetings").members(members).closeAtExit(false).join();

@@ -10,7 +10,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
-/** The shell's command {@code carousel:map}. */
+/** The shell command {@code carousel:map}. */
 @Component(
         service = MapCommand.class,
         property = {"osgi.command.scope=carousel", "osgi.command.function=map"})
@@ -25,13 +25,12 @@ public final class MapCommand {
 
     private final ReplicatedMap map;
 
-    /** Called by DS. */
     @Activate
     public MapCommand(@Reference ReplicatedMap map) {
         this.map = map;
     }
 
-    /** The command; see its usage. */
+    /** Runs the command and returns its output. */
     public String map(String[] arguments) throws InterruptedException {
         String what = arguments.length == 0 ? "list" : arguments[0];
         return switch (what + " " + arguments.length) {

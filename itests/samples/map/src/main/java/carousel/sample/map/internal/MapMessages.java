@@ -15,27 +15,28 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The messages of the service, little endian. Each begins with the header that all services' messages have (totem-wire 12).
+ * Encodes and decodes the service's messages, which are little-endian. Each starts with the header common to all
+ * services (totem-wire 12).
  *
  * <pre>
- * header   0 i32 id = service id &lt;&lt; 16 | function   4 padding   8 i32 bytes of the whole message   12 padding
+ * header   0 i32 id = service id &lt;&lt; 16 | function   4 padding   8 i32 message size in bytes   12 padding
  *
  * change, function 0
- *         16 i64 request, a number of the sender's own
- *         24 text key, text value
+ *         16 i64 request number, chosen by the sender
+ *         24 string key, string value
  *
- * state, function 1: a part of what the sender had when the ring changed
- *         16 i64 sequence of the ring   24 i32 its representative
- *         28 i32 number of the part     32 i32 parts in all
- *         36 i32 keys in this part      40 i64 changes ever made
+ * state, function 1: one part of the sender's state at the time of the ring change
+ *         16 i64 ring sequence          24 i32 ring representative
+ *         28 i32 index of this part     32 i32 number of parts
+ *         36 i32 keys in this part      40 i64 total number of changes
  *         48 u8[16] digest of the whole state
- *         64 for each key: i64 number of the change, i32 writer, text key, text value
+ *         64 for each key: i64 change number, i32 writer, string key, string value
  *
- * text     i32 length, -1 for the value of a removed key; so many bytes of UTF-8
+ * string   i32 length, or -1 for the value of a removed key; then that many bytes of UTF-8
  * </pre>
  */
 final class MapMessages {
-    /** Not one of Corosync's, which are below 8, and below 64, which its daemons pass over. */
+    /** Corosync's own service ids are below 8. Its daemons ignore unknown ids below 64. */
     static final int SERVICE_ID = 32;
 
     static final int CHANGE = 0;
@@ -45,17 +46,17 @@ final class MapMessages {
     private static final int STATE_HEADER_BYTES = 64;
     private static final int REMOVED = -1;
 
-    /** Parts are about so long: a few packets of a ring on Ethernet. */
+    /** The approximate size of a part: a few packets on Ethernet. */
     private static final int PART_BYTES = 16_384;
 
     private static final int MAX_PARTS = 4096;
 
     private MapMessages() {}
 
-    /** Somebody's wish. */
+    /** A request to set or remove a key. */
     record Wish(long request, String key, Optional<String> value) {}
 
-    /** A part of somebody's state. */
+    /** One part of a node's state. */
     record StatePart(RingId ring, int part, int parts, long count, byte[] digest, SortedMap<String, Change> changes) {}
 
     static ByteBuffer encode(Wish wish) {
@@ -67,7 +68,7 @@ final class MapMessages {
         return message.flip();
     }
 
-    /** The parts of a state; at least one. */
+    /** Encodes a state as one or more messages. */
     static List<ByteBuffer> encode(MapState state, RingId ring) {
         List<SortedMap<String, Change>> parts = new ArrayList<>();
         SortedMap<String, Change> part = new TreeMap<>();
@@ -134,7 +135,7 @@ final class MapMessages {
         }
     }
 
-    /** Empty for bytes that are no such message: whoever is in the ring may send anything. */
+    /** Decodes a change request. Returns empty if it is malformed, because any node in the ring can send anything. */
     static Optional<Wish> decodeWish(ByteBuffer message) {
         try {
             ByteBuffer bytes = body(message);
@@ -145,7 +146,7 @@ final class MapMessages {
         }
     }
 
-    /** As {@link #decodeWish}. */
+    /** Decodes a part of a state. Returns empty if it is malformed. */
     static Optional<StatePart> decodeState(ByteBuffer message) {
         try {
             ByteBuffer bytes = body(message);

@@ -22,8 +22,8 @@ import org.osgi.annotation.bundle.Capability;
 import org.osgi.service.component.annotations.Component;
 
 /**
- * Service 32: carries changes of the map through the ring. A wish goes out as a message, and becomes a change where the message comes back in
- * the order; so every member makes the same changes, and whoever wished is told what became of it.
+ * A sample cluster service (id 32) that replicates the map. A node multicasts each change request and applies it only
+ * on delivery. All members therefore apply the same changes in the same order, and the requester learns the result.
  */
 @Component(
         service = {ClusterService.class, ReplicatedMap.class},
@@ -33,27 +33,27 @@ public final class MapService implements ClusterService, ReplicatedMap {
     private static final int FUNCTIONS = 2;
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-    /** Somebody's wish that came while the members were exchanging what they have: it is granted behind that. */
+    /** A request that was delivered during the state exchange and is applied after it. */
     private record Held(int senderNodeId, Wish wish) {}
 
-    /** Changed on the loop, read by anybody; guarded by this. */
+    /** Changed on the event loop and read from any thread. Guarded by this. */
     private MapState state = new MapState();
 
-    /** Null while there is no node. */
+    /** Null while the service is not attached to a node. */
     private volatile ServiceContext context;
 
-    // From here on on the loop only.
+    // The remaining fields are used only on the event loop.
 
-    /** Own wishes that have not become changes, by request. */
+    /** This node's pending requests, by request number. */
     private final Map<Long, CompletableFuture<Void>> waiting = new HashMap<>();
 
     private final Deque<Wish> unsent = new ArrayDeque<>();
     private final List<Held> held = new ArrayList<>();
 
-    /** Null while no synchronisation runs. */
+    /** Null unless a synchronisation is in progress. */
     private StateExchange exchange;
 
-    /** Begins by chance: what an earlier life of this node sent may still come. */
+    /** Starts at a random value, because requests sent before a restart may still be delivered. */
     private long lastRequest = ThreadLocalRandom.current().nextLong();
 
     @Override
@@ -81,7 +81,7 @@ public final class MapService implements ClusterService, ReplicatedMap {
         context = node;
     }
 
-    /** The map itself stays, for the node that may come next. */
+    /** Fails the pending requests. The map is kept in case the service is attached again. */
     @Override
     public void detach() {
         context = null;
@@ -163,7 +163,7 @@ public final class MapService implements ClusterService, ReplicatedMap {
         }
     }
 
-    /** Not on the loop: what follows a future there would hold up the node. */
+    /** Fails a request asynchronously, because the future's callbacks could block the event loop. */
     private static void fail(CompletableFuture<Void> wish, String why) {
         wish.completeAsync(() -> {
             throw new IllegalStateException(why);
@@ -222,7 +222,10 @@ public final class MapService implements ClusterService, ReplicatedMap {
         }
     }
 
-    /** What was held comes into effect, here as on all that came from the ring before: it is their state in the next exchange. */
+    /**
+     * Applies the deferred requests, as do all nodes that came from the same ring. The result is their state in the
+     * next exchange.
+     */
     @Override
     public void syncAbort() {
         exchange = null;

@@ -12,11 +12,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The last change of each key, and how many there were. What becomes of it is decided by the changes alone, so that nodes which
- * make the same ones in the same order have the same.
+ * The latest change of each key and the total number of changes. The state depends only on the changes, so nodes that
+ * apply the same changes in the same order have equal states.
  *
- * <p>Removed keys are remembered, for a part of the ring that has not heard of the removal would bring them back; but only as many as
- * there may be keys, the latest.
+ * <p>Removed keys are kept as tombstones; otherwise a partition that missed the removal would restore them. Only the
+ * latest {@link ReplicatedMap#MAX_KEYS} tombstones are kept.
  */
 final class MapState {
     private final TreeMap<String, Change> changes;
@@ -35,7 +35,7 @@ final class MapState {
                 .count();
     }
 
-    /** Makes a change; false when the map is full. */
+    /** Applies a change. Returns false if the map is full. */
     boolean change(String key, Optional<String> value, int writer) {
         boolean isNew = get(key).isEmpty() && value.isPresent();
         if (isNew && keys >= ReplicatedMap.MAX_KEYS) {
@@ -62,8 +62,8 @@ final class MapState {
     }
 
     /**
-     * Takes over what is newer in another part's state. In whatever order states are merged, the result is the same; it may have
-     * more keys than a node could put in.
+     * Adopts the newer changes of another partition's state. The result does not depend on the order of the merges. It
+     * may exceed the limit on the number of keys.
      */
     void merge(MapState other) {
         other.changes.forEach((key, theirs) -> {
@@ -75,7 +75,9 @@ final class MapState {
         count = Math.max(count, other.count);
     }
 
-    /** Behind the last of several merges: in between it would matter in which order they came. */
+    /**
+     * Discards old tombstones after the last merge. Doing so earlier would make the result depend on the merge order.
+     */
     void merged() {
         forgetOldRemovals();
     }
@@ -91,12 +93,12 @@ final class MapState {
         return values;
     }
 
-    /** By key, live. */
+    /** Returns the latest change of each key, without copying. */
     SortedMap<String, Change> changes() {
         return changes;
     }
 
-    /** Changes that were ever made. */
+    /** Returns the total number of changes applied so far. */
     long count() {
         return count;
     }
@@ -105,7 +107,7 @@ final class MapState {
         return new MapState(changes, count);
     }
 
-    /** Equal for equal states, and for no others: 16 bytes. */
+    /** Returns a 16-byte hash that identifies this state. */
     byte[] digest() {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");

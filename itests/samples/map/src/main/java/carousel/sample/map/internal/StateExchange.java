@@ -12,15 +12,15 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * One synchronisation: every state that is in the new ring is sent once. Members that have the same, and most do, leave it to the one among them
- * whose turn comes first.
+ * One synchronisation round, in which each distinct state in the new ring is sent once. Usually most members have the
+ * same state; only the first of them to get its turn sends it.
  */
 final class StateExchange {
     private final RingId ring;
     private final MapState own;
     private final ByteBuffer ownDigest;
 
-    /** What has come of a state that is not whole. */
+    /** The parts received so far of an incomplete state. */
     private static final class Arrival {
         final TreeMap<String, Change> changes = new TreeMap<>();
         int parts;
@@ -28,10 +28,10 @@ final class StateExchange {
 
     private final Map<Integer, Arrival> arriving = new HashMap<>();
 
-    /** Whole states by their digests. */
+    /** The complete states, by digest. */
     private final Map<ByteBuffer, MapState> arrived = new HashMap<>();
 
-    /** Null before the first turn. */
+    /** Null until this member's first turn. */
     private Deque<ByteBuffer> unsent;
 
     StateExchange(RingId ring, MapState own) {
@@ -41,10 +41,10 @@ final class StateExchange {
     }
 
     /**
-     * This member's turn.
+     * Sends this member's state, unless an equal state has already arrived.
      *
-     * @param sender answers whether the ring took a message
-     * @return whether there is nothing more to send
+     * @param sender sends a message and returns whether the ring accepted it
+     * @return true if nothing is left to send
      */
     boolean send(Predicate<ByteBuffer> sender) {
         if (unsent == null) {
@@ -59,7 +59,7 @@ final class StateExchange {
         return unsent.isEmpty();
     }
 
-    /** A part of a state; one that is not of this round, or does not follow what came before, is passed over. */
+    /** Adds a part of a state. Ignores parts that belong to another ring or are out of sequence. */
     void received(int senderNodeId, StatePart part) {
         if (!part.ring().equals(ring)) {
             return;
@@ -78,7 +78,7 @@ final class StateExchange {
         }
     }
 
-    /** What all have from now on. */
+    /** Returns the merged state, which is the same on all members. */
     MapState merged() {
         MapState merged = own.copy();
         arrived.values().forEach(merged::merge);

@@ -9,12 +9,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The account's state on one node. The same operations in the same order give the same ledger everywhere.
+ * The state of the account on one node. The same operations in the same order produce the same ledger on every node.
  *
- * <p>It keeps a share for each origin. An origin is in one part of a partitioned ring at a time, and its operations are applied
- * there without a gap; so of two shares of one origin the later holds all of the other, and ledgers are merged by taking the later
- * one: every deposit, and every withdrawal that was paid out, counts exactly once. Two parts may both have paid out from the
- * same pennies; then the merged balance is below zero, as a bank would have it.
+ * <p>The ledger keeps one share per origin. An origin is in only one partition at a time, and its operations are
+ * applied there without gaps. The later of two shares of an origin therefore includes the earlier one, and a merge
+ * keeps the later share. Every deposit and every accepted withdrawal counts exactly once. If two partitions have both
+ * paid out the same money, the merged balance can be negative, like an overdraft.
  */
 final class Ledger {
     private static final int CHECKPOINT_EVERY = 10;
@@ -22,16 +22,16 @@ final class Ledger {
     private static final long DIGEST_START = 0xcbf29ce484222325L;
     private static final long DIGEST_PRIME = 0x100000001b3L;
 
-    /** What became of an operation. */
+    /** The result of applying an operation. */
     enum Outcome {
         APPLIED,
-        /** A withdrawal of more than there is; it changes nothing but counts as done. */
+        /** The withdrawal exceeds the balance. It leaves the balance unchanged but counts as processed. */
         REFUSED,
-        /** Not the origin's next operation: it was done before, or one before it is still to come. */
+        /** The operation is not the origin's next one: it is a duplicate, or an earlier one is missing. */
         OUT_OF_TURN
     }
 
-    /** The ledger as members tell it to each other. */
+    /** The ledger in the form that members exchange. */
     record Snapshot(long digest, SortedMap<Long, Share> shares) {}
 
     private record Checkpoint(long operations, long balance, long digest) {}
@@ -66,7 +66,7 @@ final class Ledger {
         return refused ? Outcome.REFUSED : Outcome.APPLIED;
     }
 
-    /** Takes the state of all members together, its own among them; the same for every member and every order. */
+    /** Replaces this ledger with the merge of all members' snapshots, including its own. The order does not matter. */
     void merge(Collection<Snapshot> snapshots) {
         shares.clear();
         snapshots.forEach(snapshot -> snapshot.shares()
@@ -79,7 +79,7 @@ final class Ledger {
             mix(origin);
             mix(share.sequence());
         });
-        checkpoints.clear(); // what was before may differ between the parts
+        checkpoints.clear(); // Earlier checkpoints may differ between the partitions.
         checkpoint();
     }
 
@@ -87,29 +87,29 @@ final class Ledger {
         return new Snapshot(digest, new TreeMap<>(shares));
     }
 
-    /** Operations done, refused ones too. */
+    /** Returns the number of processed operations, including rejected withdrawals. */
     long operations() {
         return operations;
     }
 
-    /** Pennies on the account. */
+    /** Returns the balance in pennies. */
     long balance() {
         return balance;
     }
 
-    /** The last operation of an origin. */
+    /** Returns the sequence number of an origin's last operation. */
     long sequenceOf(long origin) {
         return shares.getOrDefault(origin, Share.NONE).sequence();
     }
 
-    /** The latest moments at which ledgers can be compared: {@code operations:balance:digest}, separated by commas. */
+    /** Returns the latest checkpoints for comparing ledgers, as comma-separated {@code operations:balance:digest}. */
     String checkpoints() {
         return checkpoints.stream()
                 .map(point -> point.operations + ":" + point.balance + ":" + Long.toHexString(point.digest))
                 .collect(Collectors.joining(","));
     }
 
-    /** The shares by origin, for tests and the curious. */
+    /** Returns a copy of the shares by origin, for tests and diagnostics. */
     Map<Long, Share> shares() {
         return Map.copyOf(shares);
     }
@@ -121,7 +121,7 @@ final class Ledger {
         }
     }
 
-    /** The digest depends on the order of what goes in. */
+    /** Adds a value to the digest, which depends on the order of its inputs. */
     private void mix(long value) {
         for (int shift = 0; shift < Long.SIZE; shift += Byte.SIZE) {
             digest = (digest ^ ((value >>> shift) & 0xff)) * DIGEST_PRIME;

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = SavingsCommands.class,
-        immediate = true, // a member from the start, not from the first command on
+        immediate = true, // Join the group at startup rather than at the first command.
         property = {
             "osgi.command.scope=savings",
             "osgi.command.function=deposit",
@@ -46,7 +46,7 @@ public final class SavingsCommands {
     private static final int MOST_PENNIES = 100;
     private static final int MOST_PER_SECOND = 1_000;
 
-    /** Given again all at once after a merge, they fit into what a session lets wait. */
+    /** The limit on pending operations. All are resent after a merge, so they must fit into the session's queue. */
     private static final int MOST_OPEN = 200;
 
     private static final Logger LOGGER = LoggerFactory.getLogger(SavingsCommands.class);
@@ -67,7 +67,6 @@ public final class SavingsCommands {
     private final AtomicLong refused = new AtomicLong();
     private final AtomicLong open = new AtomicLong();
 
-    /** Called by DS. */
     @Activate
     public SavingsCommands(@Reference Cpg cpg) {
         CountDownLatch joined = new CountDownLatch(1);
@@ -87,7 +86,7 @@ public final class SavingsCommands {
         assert sent != null;
     }
 
-    /** The listener may be called before the constructor knows its session; it waits for that moment. */
+    /** Delays the first membership change, which can arrive before the constructor has stored the session. */
     private record Opened(SavingsMember member, CountDownLatch joined) implements GroupListener {
         @Override
         public void delivered(GroupMember sender, ByteBuffer message) {
@@ -110,19 +109,18 @@ public final class SavingsCommands {
         }
     }
 
-    /** Called by DS. */
     @Deactivate
     void deactivate() {
         customers.shutdownNow();
         session.close();
     }
 
-    /** Adds pennies to the account. */
+    /** Deposits an amount and waits for the result, for up to 30 seconds. */
     public String deposit(long pennies) throws ExecutionException, InterruptedException, TimeoutException {
         return told(member.deposit(positive(pennies)));
     }
 
-    /** Takes pennies from the account. */
+    /** Withdraws an amount and waits for the result, for up to 30 seconds. */
     public String withdraw(long pennies) throws ExecutionException, InterruptedException, TimeoutException {
         return told(member.withdraw(positive(pennies)));
     }
@@ -143,12 +141,12 @@ public final class SavingsCommands {
         return pennies;
     }
 
-    /** The balance in pennies. */
+    /** Returns the balance in pennies. */
     public long balance() {
         return member.balance();
     }
 
-    /** Lets customers deposit and withdraw by chance, so many times a second, until the node stops; 0: nobody comes any more. */
+    /** Simulates customers that make random deposits and withdrawals at the given rate. A rate of 0 stops them. */
     public synchronized void customers(int perSecond) {
         if (perSecond < 0 || perSecond > MOST_PER_SECOND) {
             throw new IllegalArgumentException(perSecond + " a second, expected 0 to " + MOST_PER_SECOND);
@@ -164,7 +162,7 @@ public final class SavingsCommands {
 
     private void serve() {
         if (open.get() >= MOST_OPEN) {
-            return; // customers queue at the door, not in memory
+            return; // Skip this customer to bound memory use.
         }
         open.incrementAndGet();
         int pennies = ThreadLocalRandom.current().nextInt(1, MOST_PENNIES);
@@ -179,7 +177,7 @@ public final class SavingsCommands {
         assert counted != null;
     }
 
-    /** One line of {@code name=value}. */
+    /** Returns the status as one line of {@code name=value} pairs. */
     public synchronized String status() {
         return "customers=" + customersPerSecond + " refused=" + refused.get() + " " + member.status();
     }

@@ -18,12 +18,14 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A member of the group: orders go out, and what comes back in the agreed order is done.
+ * A member of the savings group. It multicasts operations and applies them in the order of delivery.
  *
- * <p>When somebody joins, be it a fresh member or the other part of a ring that was cut, every member sends its ledger, and all
- * merge what all sent. A ledger names the view for which it was sent, that is ring and members: one that comes late, behind a
- * further change, is of no use any more. Until the last has come no order is carried out: each member skips the same ones, because all hear joins,
- * ledgers and orders in one order. Whoever gave a skipped order gives it again; its number keeps it from being done twice.
+ * <p>When a member joins or partitions merge, every member sends its ledger and merges all the ledgers it receives.
+ * Each ledger names the view (ring and members) for which it was sent, and is ignored if the view has changed since.
+ *
+ * <p>Operations are skipped until the last ledger has arrived. All members skip the same operations, because they see
+ * joins, ledgers and operations in the same order. The sender resends a skipped operation, and its sequence number
+ * prevents it from being applied twice.
  */
 final class SavingsMember implements GroupListener {
     private static final long VIEW_FACTOR = 0x9E3779B97F4A7C15L;
@@ -39,28 +41,28 @@ final class SavingsMember implements GroupListener {
     private long sequence;
     private long merges;
 
-    /** An order of this member that has not come back. */
+    /** An operation of this member that has not been applied yet. */
     private record Pending(Operation operation, CompletableFuture<Boolean> done) {}
 
     private record Answer(CompletableFuture<Boolean> done, boolean applied) {}
 
     /**
-     * A member that waits for its join.
+     * Creates a member that becomes active when its join is delivered.
      *
-     * @param origin a number that no other member and no earlier life of this one has
-     * @param group sends bytes to the group, this member too, in the order of the calls
+     * @param origin a number that no other member and no earlier run of this member uses
+     * @param group multicasts a message to the group, including this member, in the order of the calls
      */
     SavingsMember(long origin, Consumer<ByteBuffer> group) {
         this.origin = origin;
         this.group = group;
     }
 
-    /** Adds to the account. True when it is done. */
+    /** Deposits an amount. The future completes with true when the deposit has been applied. */
     CompletableFuture<Boolean> deposit(long pennies) {
         return order(pennies);
     }
 
-    /** Takes from the account. False when there is not enough; only the member that asked is told. */
+    /** Withdraws an amount. The future completes with false if the balance is too low. */
     CompletableFuture<Boolean> withdraw(long pennies) {
         return order(-pennies);
     }
@@ -68,7 +70,7 @@ final class SavingsMember implements GroupListener {
     private synchronized CompletableFuture<Boolean> order(long pennies) {
         Pending order = new Pending(new Operation(origin, ++sequence, pennies), new CompletableFuture<>());
         pending.addLast(order);
-        if (synchronised) { // else it goes out when all have merged
+        if (synchronised) { // Otherwise it is sent after the merge.
             send(order);
         }
         return order.done();
@@ -109,13 +111,13 @@ final class SavingsMember implements GroupListener {
     public synchronized void membershipChanged(GroupChange change) {
         members = new TreeSet<>(change.members());
         if (change.joined().isEmpty() && synchronised) {
-            return; // who is left has the same ledger
+            return; // The remaining members already have the same ledger.
         }
         synchronised = false;
         states.clear();
         if (!isOfTheRing(change)) {
             tell();
-        } // else the new ring is told next
+        } // Otherwise ringChanged follows and sends the ledger.
     }
 
     private static boolean isOfTheRing(GroupChange change) {
@@ -133,7 +135,7 @@ final class SavingsMember implements GroupListener {
         }
     }
 
-    /** A member that just joined knows its ring a moment later. */
+    /** Sends the ledger if the ring is known. A member learns its ring shortly after it has joined. */
     private void tell() {
         if (!ring.equals(RingId.NONE)) {
             group.accept(new SavingsMessage.State(view(), ledger.snapshot()).encode());
@@ -159,19 +161,19 @@ final class SavingsMember implements GroupListener {
         pending.forEach(this::send);
     }
 
-    /** The balance in pennies. */
+    /** Returns the balance in pennies. */
     synchronized long balance() {
         return ledger.balance();
     }
 
-    /** One line of {@code name=value}, for programs and people. */
+    /** Returns the status as one line of {@code name=value} pairs. */
     synchronized String status() {
         return "synchronised=" + synchronised + " members=" + members.size() + " operations=" + ledger.operations()
                 + " balance=" + ledger.balance() + " pending=" + pending.size() + " merges=" + merges + " own="
                 + ledger.sequenceOf(origin) + " checkpoints=" + ledger.checkpoints();
     }
 
-    /** The ledger, for tests. */
+    /** Returns a snapshot of the ledger, for tests. */
     synchronized Ledger.Snapshot snapshot() {
         return ledger.snapshot();
     }

@@ -5,7 +5,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What members send each other, and its form: a kind, then numbers in network order. */
+/** A message between members. It is encoded as its kind followed by its fields, in network byte order. */
 sealed interface SavingsMessage {
     int OPERATION = 1;
     int STATE = 2;
@@ -17,11 +17,11 @@ sealed interface SavingsMessage {
     /**
      * The sender's ledger.
      *
-     * @param view the ring and the members for which it was sent, as one number
+     * @param view a hash of the ring and the members for which the ledger was sent
      */
     record State(long view, Ledger.Snapshot snapshot) implements SavingsMessage {}
 
-    /** Its bytes. */
+    /** Encodes the message. */
     default ByteBuffer encode() {
         if (this instanceof Order order) {
             Operation operation = order.operation();
@@ -48,7 +48,7 @@ sealed interface SavingsMessage {
         return buffer.flip();
     }
 
-    /** Null for bytes that are none of these: anybody may join a group. */
+    /** Decodes a message. Returns null if it is malformed, because any client can join the group and send to it. */
     static @Nullable SavingsMessage decode(ByteBuffer bytes) {
         if (bytes.remaining() < Integer.BYTES) {
             return null;

@@ -1,16 +1,16 @@
 package carousel.sample.savings.internal;
 
 /**
- * What one origin has done to the account so far.
+ * The totals of one origin's operations.
  *
- * @param sequence its last operation
- * @param deposited pennies
- * @param withdrawn pennies, without those that were refused
+ * @param sequence the number of its last operation
+ * @param deposited the sum of its deposits, in pennies
+ * @param withdrawn the sum of its accepted withdrawals, in pennies
  */
 record Share(long sequence, long deposited, long withdrawn) implements Comparable<Share> {
     static final Share NONE = new Share(0, 0, 0);
 
-    /** The later one is greater; the rest only makes the order total. */
+    /** Orders shares by sequence number. The amounts are compared only to make the order total. */
     @Override
     public int compareTo(Share other) {
         int bySequence = Long.compare(sequence, other.sequence);

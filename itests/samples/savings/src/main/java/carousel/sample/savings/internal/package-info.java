@@ -1,4 +1,4 @@
-/** Savings accounts that every node of a ring keeps in memory: a sample of what an application does with groups. */
+/** A sample application of process groups: a savings account that every node of a ring keeps in memory. */
 @NullMarked
 package carousel.sample.savings.internal;
 

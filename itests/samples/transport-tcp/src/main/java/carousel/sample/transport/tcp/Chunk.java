@@ -6,11 +6,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Received bytes on their way to the node's loop. The endpoint's thread fills it, the loop takes the packets out; one hands it to the other, so that
- * it is never used by both.
+ * A buffer of received bytes for the node's event loop. The network thread fills it and then hands it to the loop,
+ * which delivers its packets. The two threads never use it at the same time.
  */
 final class Chunk implements Runnable {
-    /** Twice the longest packet with its length, so that there is room for a whole one whatever was left of the one before. */
+    /** About twice the largest packet, so that there is space to complete a partial packet from the previous chunk. */
     static final int BYTES = 1 << 17;
 
     private final TcpEndpoint endpoint;
@@ -18,7 +18,7 @@ final class Chunk implements Runnable {
     private final ByteBuffer bytes = ByteBuffer.allocateDirect(BYTES);
     private final ByteBuffer packet = bytes.duplicate();
 
-    /** Up to here there are whole packets and probes. */
+    /** The offset at which the complete packets and probes end. */
     private int wholeBytes;
 
     private boolean packets;
@@ -30,16 +30,16 @@ final class Chunk implements Runnable {
         this.pool = pool;
     }
 
-    /** To be filled from its position on. */
+    /** Returns the buffer, to be filled from its current position. */
     ByteBuffer bytes() {
         return bytes;
     }
 
     /**
-     * Looks at what has come.
+     * Scans the newly received bytes for complete packets and probes.
      *
-     * @return how many probes are among it
-     * @throws IOException when it is not of this transport
+     * @return the number of probes found
+     * @throws IOException if a length field is invalid
      */
     int findPackets() throws IOException {
         int probes = 0;
@@ -70,13 +70,13 @@ final class Chunk implements Runnable {
         wholeBytes = 0;
     }
 
-    /** Copies what is left of a packet that has not come as a whole. */
+    /** Copies the incomplete packet at the end of this chunk. */
     void copyRestTo(ByteBuffer target) {
         target.put(bytes.limit(bytes.position()).position(wholeBytes));
         bytes.limit(BYTES);
     }
 
-    /** Gives the packets to the listener, on the loop, and itself back to the pool. */
+    /** Delivers the packets to the listener on the event loop, and then returns this chunk to the pool. */
     void deliver(InetSocketAddress from) {
         source = from;
         next = 0;
@@ -97,7 +97,8 @@ final class Chunk implements Runnable {
             }
         } finally {
             if (next < wholeBytes && !endpoint.isClosed()) {
-                endpoint.onLoop(this); // the listener threw, which the loop logs; the other packets are not to suffer
+                // The listener threw, which the loop logs. Reschedule to deliver the other packets.
+                endpoint.onLoop(this);
             } else {
                 pool.giveBack(this);
             }

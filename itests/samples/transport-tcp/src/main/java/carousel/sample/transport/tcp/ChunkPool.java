@@ -4,26 +4,28 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
-/** The chunks of one connection: so much the loop may be behind, before the peer has to wait. */
+/**
+ * The chunks of one connection. Their number limits how far the event loop can fall behind before the peer must wait.
+ */
 final class ChunkPool {
     private static final int MAX_CHUNKS = 8;
 
     private final TcpEndpoint endpoint;
     private final BlockingQueue<Chunk> free = new ArrayBlockingQueue<>(MAX_CHUNKS);
 
-    /** What was left over when there was no chunk for it. */
+    /** Holds an incomplete packet while no chunk is free. */
     private final ByteBuffer rest = ByteBuffer.allocate(Chunk.BYTES).limit(0);
 
     private int made;
 
-    /** Whether the connection waits for one. */
+    /** Whether the connection is waiting for a free chunk. */
     private volatile boolean waiting;
 
     ChunkPool(TcpEndpoint endpoint) {
         this.endpoint = endpoint;
     }
 
-    /** An empty one, null when the loop has all of them. */
+    /** Returns an empty chunk, or null if the event loop holds all of them. */
     Chunk take() {
         Chunk chunk = free.poll();
         if (chunk == null && made < MAX_CHUNKS) {
@@ -40,7 +42,7 @@ final class ChunkPool {
         waiting = true;
     }
 
-    /** As {@link #take}, with what {@link #keepRest} kept. */
+    /** Returns a chunk like {@link #take}, prefilled with the bytes that {@link #keepRest} saved. */
     Chunk takeWithRest() {
         Chunk chunk = take();
         if (chunk != null) {
@@ -50,7 +52,7 @@ final class ChunkPool {
         return chunk;
     }
 
-    /** On the loop. */
+    /** Returns a chunk to the pool. Called on the event loop. */
     void giveBack(Chunk chunk) {
         chunk.reset();
         free.add(chunk);

@@ -8,9 +8,9 @@ import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A connection that a peer made: packets come on it, and probes, which are answered. */
+/** A connection accepted from a peer. It receives packets and responds to probes. */
 final class IncomingConnection implements NetworkThread.Connection {
-    /** A peer lets hear of itself several times a second. */
+    /** The idle timeout. A live peer sends a probe several times per second. */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final TcpEndpoint endpoint;
@@ -19,10 +19,10 @@ final class IncomingConnection implements NetworkThread.Connection {
     private final ByteBuffer answers = ByteBuffer.allocate(16);
     private SelectionKey key;
 
-    /** Null while the loop has all of them. */
+    /** Null while the event loop holds all chunks. */
     private Chunk chunk;
 
-    /** Null before the greeting. */
+    /** Null until the greeting has arrived. */
     private InetSocketAddress source;
 
     private long heardNanos = System.nanoTime();
@@ -76,18 +76,18 @@ final class IncomingConnection implements NetworkThread.Connection {
         source = new InetSocketAddress(((InetSocketAddress) channel.getRemoteAddress()).getAddress(), port);
         for (NetworkThread.Connection other : List.copyOf(endpoint.network().connections())) {
             if (other != this && other instanceof IncomingConnection older && source.equals(older.source)) {
-                older.end(); // the peer has given it up, or will not miss it
+                older.end(); // The new connection replaces the peer's earlier one.
             }
         }
         return true;
     }
 
-    /** The loop gets the whole packets; what is left of the next one begins the next chunk. */
+    /** Hands the complete packets to the event loop. An incomplete packet moves to the start of the next chunk. */
     private void handOver() {
         Chunk full = chunk;
         Chunk next = chunks.take();
         if (next == null) {
-            // TCP tells the peer to wait; when the loop gives one back, flush() goes on
+            // Stop reading, so that TCP flow control slows the peer. flush() resumes when a chunk is free.
             chunk = null;
             key.interestOps(0);
             chunks.keepRest(full);
@@ -108,7 +108,7 @@ final class IncomingConnection implements NetworkThread.Connection {
         }
     }
 
-    /** A peer that does not read its answers is none; nobody waits for it. */
+    /** Responds to probes. Responses that do not fit into the socket are dropped, because a real peer reads them. */
     private void answer(int probes) throws IOException {
         if (probes > 0) {
             channel.write(answers.clear().limit(Math.min(probes, answers.capacity())));

@@ -15,27 +15,27 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The thread that serves the sockets of one endpoint. Everything of connections happens on it, so they need no lock. */
+/** The thread that serves the sockets of one endpoint. All connection code runs on it and therefore needs no locks. */
 final class NetworkThread {
-    /** How often connections look at the clock. */
+    /** The interval at which connections check their timeouts. */
     static final long TICK_MILLIS = 50;
 
-    /** More peers than a ring has. Others than peers may connect, too; they are soon found silent. */
+    /** More than a ring has peers. Other clients can connect too, but are closed when they stay idle. */
     private static final int MAX_CONNECTIONS = 512;
 
-    /** Something to do when a socket is ready, or time has passed. */
+    /** Handles the socket events and timer ticks of one connection. */
     interface Connection {
         void ready(SelectionKey key) throws IOException;
 
-        /** It cannot go on; others are not disturbed. */
+        /** Handles a failure of this connection. Other connections are not affected. */
         void failed(IOException reason);
 
-        /** Something may have been put into a queue. */
+        /** Continues any work that a queue or buffer may now allow. */
         void flush() throws IOException;
 
         void tick(long nowNanos) throws IOException;
 
-        /** Writes what the socket takes at once, and closes it. */
+        /** Writes what the socket accepts without blocking, and closes it. */
         void end();
     }
 
@@ -72,20 +72,20 @@ final class NetworkThread {
         thread.start();
     }
 
-    /** Runs a task on the thread. From any thread. */
+    /** Runs a task on the network thread. Can be called from any thread. */
     void execute(Runnable task) {
         tasks.add(task);
         wakeUp();
     }
 
-    /** Lets the thread look at tasks and queues soon; a system call only when it may be asleep. */
+    /** Makes the thread check its tasks and queues soon. Makes a system call only if the thread may be sleeping. */
     void wakeUp() {
         if (!awake.getAndSet(true)) {
             selector.wakeup();
         }
     }
 
-    /** The thread does what was asked for before, and ends. */
+    /** Stops the thread after the tasks that were submitted earlier. */
     void end() {
         execute(() -> ended = true);
     }
@@ -95,7 +95,7 @@ final class NetworkThread {
             long nextTick = System.nanoTime();
             while (!ended) {
                 selector.select(this::ready, TICK_MILLIS);
-                awake.set(false); // before looking: what comes from now on wakes it again
+                awake.set(false); // Reset before checking, so that later work wakes the thread again.
                 runTasks();
                 each(Connection::flush);
                 long now = System.nanoTime();
@@ -107,7 +107,7 @@ final class NetworkThread {
         } catch (IOException e) {
             throw new IllegalStateException("The selector of transport tcp failed.", e);
         } finally {
-            end(server); // before connections, so that peers which make them again at once are refused
+            end(server); // Close the server first, so that peers that reconnect immediately are refused.
             List.copyOf(connections).forEach(Connection::end);
             close();
         }
@@ -124,7 +124,7 @@ final class NetworkThread {
     }
 
     private void each(Step step) {
-        for (int i = connections.size() - 1; i >= 0; i--) { // one may take itself out
+        for (int i = connections.size() - 1; i >= 0; i--) { // Backwards, because a connection may remove itself.
             attempt(connections.get(i), step);
         }
     }
@@ -135,7 +135,7 @@ final class NetworkThread {
         } catch (IOException e) {
             connection.failed(e);
         } catch (CancelledKeyException e) {
-            // it was ended a moment ago
+            // The connection has just been closed.
         }
     }
 
@@ -154,7 +154,7 @@ final class NetworkThread {
                 take(accepted);
             }
         } catch (IOException e) {
-            // it is gone already, or there are no more descriptors: the peer tries again
+            // The peer has disconnected, or there are no free file descriptors. The peer retries.
         }
     }
 
@@ -188,7 +188,7 @@ final class NetworkThread {
         return connections;
     }
 
-    /** A channel that a selector knows is closed when it next selects. */
+    /** Closes the server socket now. A registered channel is only really closed by the next select. */
     private void end(ServerSocketChannel channel) {
         try {
             channel.close();

@@ -8,10 +8,10 @@ import java.nio.channels.SocketChannel;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The connection to a peer, on which this end only sends. It is made again and again for as long as the link is there.
+ * The connection on which this endpoint sends to a peer. It reconnects for as long as the link exists.
  *
- * <p>TCP itself notices minutes late that a peer has fallen silent, and tries more and more seldom: so the peer is asked for a sign of life,
- * and without one there is a new connection.
+ * <p>TCP takes minutes to detect a silent peer and retransmits at growing intervals. This class therefore sends probes
+ * and reconnects if the peer does not respond.
  */
 final class OutgoingConnection implements NetworkThread.Connection {
     private static final long CONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(2000);
@@ -19,7 +19,7 @@ final class OutgoingConnection implements NetworkThread.Connection {
     private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
     private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
 
-    /** One that held for so long is made again without a pause when it breaks. */
+    /** A connection that lasted this long is reopened without delay when it breaks. */
     private static final long PROVEN_NANOS = TimeUnit.MILLISECONDS.toNanos(1000);
 
     private enum State {
@@ -33,7 +33,7 @@ final class OutgoingConnection implements NetworkThread.Connection {
     private final TcpLink link;
     private final PacketQueue queue;
 
-    /** Greeting or probe; goes out before the queue, and is filled only where no packet is half sent. */
+    /** The greeting or a probe. It is sent before the queue, and is filled only between packets. */
     private final ByteBuffer control = ByteBuffer.allocate(Wire.GREETING_BYTES).limit(0);
 
     private final ByteBuffer answers = ByteBuffer.allocate(64);
@@ -42,19 +42,19 @@ final class OutgoingConnection implements NetworkThread.Connection {
     private SocketChannel channel;
     private SelectionKey key;
 
-    /** When the state began, or for {@link State#PAUSE}, when it ends. */
+    /** The time at which the current state began or, for {@link State#PAUSE}, at which it ends. */
     private long stateNanos;
 
     private boolean probing;
     private long probeNanos;
 
-    /** The socket takes no more at the moment; a packet may be half sent. */
+    /** Whether the socket's send buffer is full. A packet may be partly sent. */
     private boolean blocked;
 
-    /** The peer's last sign of life, or when none was due. */
+    /** The last time at which the peer made progress or no response was outstanding. */
     private long aliveNanos;
 
-    /** Read by the loop. Stays while a connection that broke is made again at once. */
+    /** Read by the event loop. Stays true while a broken connection is reopened. */
     private volatile boolean up;
 
     OutgoingConnection(TcpEndpoint endpoint, TcpLink link, PacketQueue queue) {
@@ -104,7 +104,7 @@ final class OutgoingConnection implements NetworkThread.Connection {
     @Override
     public void ready(SelectionKey ready) throws IOException {
         if (ready != key) {
-            return; // of a connection before
+            return; // The event belongs to an earlier connection.
         }
         if (ready.isConnectable() && channel.finishConnect()) {
             connected();
@@ -186,7 +186,7 @@ final class OutgoingConnection implements NetworkThread.Connection {
             return;
         }
         long now = System.nanoTime();
-        // why a connection was closed is known by the next one: the peer may have gone, or only its end of this one
+        // If an established connection breaks, only the next attempt shows whether the peer itself is gone.
         boolean isToldByTheNext = state == State.CONNECTED && !isSilent(now);
         boolean isProven = now - stateNanos > PROVEN_NANOS;
         close();
@@ -210,7 +210,7 @@ final class OutgoingConnection implements NetworkThread.Connection {
         return nowNanos - aliveNanos > SILENCE_NANOS;
     }
 
-    /** What is in the queue is lost with the connection. */
+    /** Closes the socket and discards the queued packets. */
     private void close() {
         queue.clear();
         control.limit(0);
@@ -229,10 +229,10 @@ final class OutgoingConnection implements NetworkThread.Connection {
     public void end() {
         if (state == State.CONNECTED) {
             try {
-                readAnswers(); // a socket that is closed with something to read throws away what it was to send
+                readAnswers(); // Closing a socket with unread input would discard its unsent output.
                 flush();
             } catch (IOException e) {
-                // it is gone already
+                // The connection is already broken.
             }
         }
         state = State.ENDED;

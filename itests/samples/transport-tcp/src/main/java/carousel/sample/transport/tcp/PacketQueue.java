@@ -5,11 +5,11 @@ import java.nio.ByteBuffer;
 import java.nio.channels.GatheringByteChannel;
 
 /**
- * Packets with their lengths, in a ring of bytes: the node's loop puts in, the endpoint's thread takes out, neither waits. Packets that
- * find no room are refused: what totem sends again is better than what comes late.
+ * A ring buffer of length-prefixed packets. The event loop writes and the network thread reads; neither blocks. A
+ * packet that does not fit is dropped, because a retransmission by Totem is better than a late packet.
  */
 final class PacketQueue {
-    /** Some windows of the ring's messages; a power of two. */
+    /** Enough for several of Totem's send windows. Must be a power of two. */
     static final int CAPACITY_BYTES = 1 << 21;
 
     private final ByteBuffer toFill;
@@ -17,18 +17,18 @@ final class PacketQueue {
     private final ByteBuffer[] parts;
     private final int mask;
 
-    /** Bytes that were ever put in; written by the loop. */
+    /** The total number of bytes added. Written by the event loop. */
     private volatile long filled;
 
-    /** Bytes that were ever taken out; written by the endpoint's thread. */
+    /** The total number of bytes removed. Written by the network thread. */
     private volatile long emptied;
 
     private long emptiedBefore;
 
     /**
-     * An empty queue.
+     * Creates an empty queue.
      *
-     * @param capacityBytes a power of two
+     * @param capacityBytes the capacity, a power of two
      */
     PacketQueue(int capacityBytes) {
         toFill = ByteBuffer.allocateDirect(capacityBytes);
@@ -37,7 +37,7 @@ final class PacketQueue {
         mask = capacityBytes - 1;
     }
 
-    /** Puts a packet in, a copy; false when there is no room. */
+    /** Copies a packet into the queue. Returns false if it does not fit. */
     boolean offer(ByteBuffer packets, int start, int lengthBytes) {
         long at = filled;
         if (at + Wire.LENGTH_BYTES + lengthBytes - emptied > toFill.capacity()) {
@@ -54,7 +54,7 @@ final class PacketQueue {
         return true;
     }
 
-    /** Whether anything was taken out since the last time this was asked. */
+    /** Returns whether any bytes were removed since the previous call. */
     boolean hasMoved() {
         long now = emptied;
         boolean moved = now != emptiedBefore;
@@ -62,7 +62,7 @@ final class PacketQueue {
         return moved;
     }
 
-    /** Writes what the channel takes, in one call; true when nothing is left. */
+    /** Writes as much as the channel accepts in one call. Returns true if everything was written. */
     boolean writeTo(GatheringByteChannel channel) throws IOException {
         long from = emptied;
         int bytes = (int) (filled - from);
@@ -78,7 +78,7 @@ final class PacketQueue {
         return written == bytes;
     }
 
-    /** Forgets all that is in it. Only at the end of a connection: its last packet may be half sent. */
+    /** Discards all queued bytes. Call this only when the connection closes, because a packet may be partly sent. */
     void clear() {
         emptied = filled;
     }

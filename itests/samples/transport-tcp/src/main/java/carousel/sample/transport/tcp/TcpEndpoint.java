@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
-/** An address that is listened at, as the node's loop sees it. */
+/** A listening address. This is the side of the transport that the node's event loop uses. */
 final class TcpEndpoint implements TransportEndpoint {
-    /** libknet's choice when nothing is configured: low delay. */
+    /** The type of service that libknet uses by default: low delay. */
     private static final int LOW_DELAY = 0x10;
 
     private final EventLoop loop;
@@ -30,7 +30,7 @@ final class TcpEndpoint implements TransportEndpoint {
     private final NetworkThread network;
     private final List<TcpLink> links = new ArrayList<>();
 
-    /** Set before anybody else sees it. */
+    /** Set before the endpoint is visible to other threads. */
     private InetSocketAddress localAddress;
 
     private boolean closed;
@@ -46,9 +46,9 @@ final class TcpEndpoint implements TransportEndpoint {
     }
 
     /**
-     * Listens.
+     * Binds the address and starts the network thread.
      *
-     * @throws IOException when the address cannot be had; nothing stays open
+     * @throws IOException if the address cannot be bound; nothing is left open
      */
     void bind(InetSocketAddress local) throws IOException {
         localAddress = network.listen(local);
@@ -71,7 +71,9 @@ final class TcpEndpoint implements TransportEndpoint {
         return link;
     }
 
-    /** What was sent before, for instance the node's goodbye, still goes out, as far as the connection takes it. */
+    /**
+     * Closes the endpoint. Queued packets, such as the node's leave message, are still sent if the socket accepts them.
+     */
     @Override
     public void close() {
         if (!closed) {
@@ -91,17 +93,17 @@ final class TcpEndpoint implements TransportEndpoint {
         network.wakeUp();
     }
 
-    /** The owner knows after the send that failed, never within it. */
+    /** Reports an oversized packet. The listener is called after the failed send has returned, never during it. */
     void tooLong(TcpLink link, int packetSizeBytes) {
         tell(link, () -> listener.packetTooLong(link, packetSizeBytes, 0));
     }
 
-    /** From the network's thread. */
+    /** Reports an unreachable peer. Called on the network thread. */
     void unreachable(TcpLink link, String reason) {
         tell(link, () -> listener.unreachable(link, reason));
     }
 
-    /** From the network's thread: the peer's host said that nobody listens there. */
+    /** Reports that the peer's host refused the connection. Called on the network thread. */
     void refused(TcpLink link, String reason) {
         tell(link, () -> listener.refused(link, reason));
     }
@@ -114,7 +116,7 @@ final class TcpEndpoint implements TransportEndpoint {
         });
     }
 
-    /** On the loop: whether packets may still be handed to the listener. */
+    /** Returns whether the endpoint is closed and must deliver no more packets. Called on the event loop. */
     boolean isClosed() {
         return closed;
     }
@@ -127,7 +129,7 @@ final class TcpEndpoint implements TransportEndpoint {
         return network;
     }
 
-    /** Returns false when the loop has ended, and the node with it. */
+    /** Runs a task on the event loop. If the loop has stopped, stops the network thread and returns false. */
     boolean onLoop(Runnable task) {
         try {
             loop.execute(task);
@@ -138,14 +140,14 @@ final class TcpEndpoint implements TransportEndpoint {
         }
     }
 
-    /** A socket of this endpoint that does not block. */
+    /** Opens a non-blocking socket for an outgoing connection. */
     SocketChannel newChannel() throws IOException {
         InetAddress own = localAddress.getAddress();
         SocketChannel channel = SocketChannel.open(
                 own instanceof Inet6Address ? StandardProtocolFamily.INET6 : StandardProtocolFamily.INET);
         try {
             apply(channel);
-            // from the link's address, for the peer knows it by that
+            // Bind to the link's address, by which the peer identifies this node.
             return channel.bind(new InetSocketAddress(own, 0));
         } catch (IOException | RuntimeException e) {
             channel.close();

@@ -4,7 +4,7 @@ import carousel.api.transport.TransportLink;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
-/** The way to one peer, as the node's loop sees it: a queue that the endpoint's thread empties into the connection. */
+/** The link to one peer, as used by the event loop: a queue that the network thread drains into the connection. */
 final class TcpLink implements TransportLink {
     private final TcpEndpoint endpoint;
     private final InetSocketAddress remoteAddress;
@@ -36,7 +36,7 @@ final class TcpLink implements TransportLink {
             throw new IllegalArgumentException("The packet size is " + packetSizeBytes + ", expected 1 or more.");
         }
         if (!isConnected()) {
-            return; // the owner asks isConnected(), and what is late is of no use to it
+            return; // Drop the packets: the node checks isConnected() and has no use for late delivery.
         }
         int end = packets.limit();
         for (int start = packets.position(); start < end; start += packetSizeBytes) {

@@ -14,16 +14,18 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 
 /**
- * The transport {@code tcp} ({@code knet_transport: tcp}). Each link has a connection of its own to the peer, on which it only sends; what
- * it receives comes on the peer's. So nobody has to agree on which of two connections is the right one.
+ * The sample transport {@code tcp} ({@code knet_transport: tcp}). Each link sends on its own connection and receives on
+ * the connection that the peer opened. The two nodes therefore need not agree on which connection to keep.
  *
- * <p>Built against {@code carousel.api} alone: sockets are served by a thread of each endpoint, because the node's loop takes tasks but
- * no sockets of others.
+ * <p>It depends only on {@code carousel.api}. That API's event loop runs tasks but does not serve sockets, so each
+ * endpoint has its own network thread.
  */
 @Component(immediate = true)
 @Capability(namespace = TransportProvider.NAMESPACE, attribute = "name=tcp")
 public final class TcpTransport implements TransportProvider {
-    /** TCP header and length of the packet. Packets share segments, so this is what a lonely one costs. */
+    /**
+     * The TCP header plus the length prefix. Packets can share a segment, so this is the cost of a packet sent alone.
+     */
     private static final int OVERHEAD_BYTES = 20 + Wire.LENGTH_BYTES;
 
     private final Set<TcpEndpoint> endpoints = ConcurrentHashMap.newKeySet();
@@ -38,7 +40,10 @@ public final class TcpTransport implements TransportProvider {
         return OVERHEAD_BYTES;
     }
 
-    /** The address has to be this machine's already: Java cannot bind one that is yet to come. The owner tries again. */
+    /**
+     * Opens an endpoint. Java cannot bind an address that this machine does not have yet; the node retries in that
+     * case.
+     */
     @Override
     public TransportEndpoint open(
             EventLoop loop, InetSocketAddress local, TransportSettings settings, TransportListener listener)
@@ -56,7 +61,7 @@ public final class TcpTransport implements TransportProvider {
         return endpoint;
     }
 
-    /** Called by DS: closes what is still open, each on its own loop. */
+    /** Closes the remaining endpoints, each on its own event loop. */
     @Deactivate
     void deactivate() {
         for (TcpEndpoint endpoint : endpoints) {

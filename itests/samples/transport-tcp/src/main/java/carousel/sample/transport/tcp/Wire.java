@@ -3,12 +3,12 @@ package carousel.sample.transport.tcp;
 import java.nio.ByteBuffer;
 
 /**
- * What is on a connection, in network order.
+ * The wire format of a connection, in network byte order.
  *
  * <pre>
- * sender to receiver   greeting: u32 0x43545031 ("CTP1"), u16 port that the sender listens at, u16 0
- *                      then frames: u32 length (1 to 65 535) and so many bytes: a packet
- *                                   u32 0: a probe
+ * sender to receiver   greeting: u32 0x43545031 ("CTP1"), u16 the sender's listening port, u16 0
+ *                      then frames: a packet is u32 length (1 to 65535) and that many bytes
+ *                                   a probe is u32 0
  * receiver to sender   u8 0 for each probe
  * </pre>
  */
@@ -30,7 +30,7 @@ final class Wire {
                 .flip();
     }
 
-    /** Takes a greeting out of the buffer; 0 when it is none. */
+    /** Reads a greeting from the buffer. Returns its port, or 0 if the greeting is invalid. */
     static int portOfGreeting(ByteBuffer buffer) {
         int magic = buffer.getInt();
         int port = buffer.getShort() & PORT_MASK;
