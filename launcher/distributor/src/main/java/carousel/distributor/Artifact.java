@@ -4,15 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Where a jar comes from, in Maven's words.
+ * The Maven coordinates of a jar.
  *
- * @param classifier empty for the main artifact
+ * @param classifier the classifier, or empty for the main artifact
  */
 record Artifact(String group, String name, String version, String classifier) {
-    /** Group, name, type, version, scope. */
+    /** The number of fields without a classifier: group, name, type, version and scope. */
     private static final int WORDS = 5;
 
-    /** Reads what {@code dependency:list} writes: lines of {@code group:name:type[:classifier]:version:scope}. */
+    /** Parses the output of {@code dependency:list}: lines of {@code group:name:type[:classifier]:version:scope}. */
     static List<Artifact> parseList(List<String> lines) {
         List<Artifact> artifacts = new ArrayList<>();
         for (String line : lines) {
@@ -27,12 +27,12 @@ record Artifact(String group, String name, String version, String classifier) {
         return artifacts;
     }
 
-    /** The name of its file in a distribution. */
+    /** Returns the jar's file name in a distribution. */
     String fileName() {
         return name + "-" + version + (classifier.isEmpty() ? "" : "-" + classifier) + ".jar";
     }
 
-    /** See the purl specification, type maven. */
+    /** Returns the package URL, as defined for type maven by the purl specification. */
     String packageUrl() {
         return "pkg:maven/" + group + "/" + name + "@" + version
                 + (classifier.isEmpty() ? "?type=jar" : "?classifier=" + classifier + "&type=jar");

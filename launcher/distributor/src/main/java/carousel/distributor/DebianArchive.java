@@ -22,8 +22,8 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 
 /**
- * A Debian package in the making (deb(5)). Everything belongs to root, files beneath {@code etc} are the administrator's (conffiles), and the same
- * content gives the same bytes.
+ * Builds a Debian package (deb(5)). All files belong to root, and files under {@code etc} are conffiles. The output is
+ * reproducible.
  */
 final class DebianArchive {
     static final int PLAIN = 0644;
@@ -34,12 +34,12 @@ final class DebianArchive {
     private static final int FILE_TYPE = 0100000;
     private static final int KIBIBYTE = 1024;
 
-    /** By path without a slash before it; folders are made as needed. */
+    /** The entries by relative path. Parent directories are added automatically. */
     private final Map<String, Item> data = new TreeMap<>();
 
     private final Map<String, Item> control = new TreeMap<>();
 
-    /** What stands at a path. */
+    /** A file, symbolic link or directory. */
     private sealed interface Item {}
 
     private static final class File implements Item {
@@ -75,12 +75,12 @@ final class DebianArchive {
         }
     }
 
-    /** A file that dpkg reads or runs: {@code control}, {@code postinst} and the like. */
+    /** Adds a file that dpkg reads or runs, such as {@code control} or {@code postinst}. */
     void control(String name, String text, int mode) {
         control.put(name, new File(text.getBytes(StandardCharsets.UTF_8), mode));
     }
 
-    /** How much room it takes, in KiB as dpkg counts it. */
+    /** Returns the installed size in KiB, as dpkg counts it. */
     long installedKibibytes() {
         return data.values().stream()
                 .mapToLong(item -> item instanceof File file ? (file.content.length + KIBIBYTE - 1) / KIBIBYTE : 1)
@@ -90,7 +90,7 @@ final class DebianArchive {
     /**
      * Writes the package.
      *
-     * @param time what all files in it are dated
+     * @param time the modification time of all entries
      */
     void write(Path target, Instant time) throws IOException {
         control("md5sums", sums(), PLAIN);
@@ -114,7 +114,7 @@ final class DebianArchive {
         ByteArrayOutputStream result = new ByteArrayOutputStream();
         try (TarArchiveOutputStream tar =
                 new TarArchiveOutputStream(new GZIPOutputStream(result), StandardCharsets.UTF_8.name())) {
-            tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_GNU); // the one that dpkg reads
+            tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_GNU); // dpkg supports GNU long names.
             put(tar, new TarArchiveEntry("./"), FOLDER, new byte[0], time);
             for (Map.Entry<String, Item> item : items.entrySet()) {
                 String name = "./" + item.getKey();
@@ -165,7 +165,7 @@ final class DebianArchive {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("MD5").digest(content));
         } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError(e); // every Java has it
+            throw new AssertionError(e); // Every JDK provides MD5.
         }
     }
 }

@@ -16,9 +16,9 @@ import org.apache.commons.compress.compressors.gzip.GzipCompressorOutputStream;
 import org.apache.commons.compress.compressors.gzip.GzipParameters;
 
 /**
- * A distribution as a Debian package, which stands beside Debian's own package {@code corosync}: its configuration, tools and pages are used as they are,
- * and a drop-in of its unit makes the service a Carousel node. What belongs to the administrator, settings, deployed bundles and state, is in places of its
- * own.
+ * Packages a distribution for Debian. The package is installed alongside Debian's {@code corosync} package and uses its
+ * configuration, tools and man pages unchanged. A systemd drop-in makes the corosync service run a Carousel node.
+ * Settings, deployed bundles and state are kept in separate directories.
  */
 final class DebianPackage {
     private static final String HOME = "usr/share/carousel";
@@ -29,7 +29,9 @@ final class DebianPackage {
     private static final String DEPLOYED = "/var/lib/carousel/deploy";
     private static final String STATE = "/var/lib/corosync";
 
-    /** Without them Pacemaker and Corosync's tools find no node, and systemd is not told when it is ready. */
+    /**
+     * Without these bundles, Pacemaker and Corosync's tools cannot connect, and systemd gets no readiness notification.
+     */
     private static final List<String> NEEDED = List.of("carousel.ipc", "carousel.native");
 
     private static final DateTimeFormatter CHANGELOG_DATE =
@@ -40,8 +42,8 @@ final class DebianPackage {
     private final DebianArchive archive = new DebianArchive();
 
     /**
-     * @param distribution the distribution's folder
-     * @param packaging the folder with the scripts that dpkg runs, and what else only a package has
+     * @param distribution the directory of the distribution
+     * @param packaging the directory with the maintainer scripts and other files specific to the package
      */
     DebianPackage(Path distribution, Path packaging) {
         this.distribution = distribution;
@@ -51,10 +53,11 @@ final class DebianPackage {
     /**
      * Writes the package.
      *
-     * @param name the distribution's, which becomes a part of the version: one package takes the place of the other
-     * @param version the distribution's
-     * @param time what all files in it are dated
-     * @throws IllegalArgumentException when the distribution is no use in the daemon's place
+     * @param name the distribution's name. It becomes part of the version, so that packages of different distributions
+     *     replace each other
+     * @param version the distribution's version
+     * @param time the modification time of all files
+     * @throws IllegalArgumentException if the distribution lacks a bundle that is needed to replace the daemon
      */
     void write(String name, String version, Instant time, Path target) throws IOException {
         List<Path> bundles = list(distribution.resolve("bundles"));
@@ -83,7 +86,7 @@ final class DebianPackage {
         archive.write(target, time);
     }
 
-    /** A snapshot comes before its release. */
+    /** Returns the Debian version, in which a snapshot sorts before its release. */
     static String debianVersion(String name, String version) {
         return version.replace('-', '~') + (name.equals("standard") ? "" : "+" + name.replace('-', '.'));
     }
@@ -91,7 +94,7 @@ final class DebianPackage {
     private void addPrograms() throws IOException {
         for (Path program : list(distribution.resolve("bin"))) {
             String file = fileName(program);
-            boolean isPart = file.endsWith(".sh"); // of the others
+            boolean isPart = file.endsWith(".sh"); // Sourced by the other scripts.
             archive.file(
                     HOME + "/bin/" + file,
                     Files.readAllBytes(program),
@@ -115,13 +118,15 @@ final class DebianPackage {
                 SETTINGS.substring(1) + "/jvm.options", Files.readString(distribution.resolve("defaults/jvm.options")));
         archive.file(DEPLOYED.substring(1) + "/README", Files.readString(distribution.resolve("deploy/README")));
         archive.file("etc/logrotate.d/carousel", Files.readString(packaging.resolve("logrotate")));
-        // for who runs a node by hand
+        // These links provide the default directories for a node that is started manually.
         archive.link(HOME + "/etc", SETTINGS);
         archive.link(HOME + "/deploy", DEPLOYED);
         archive.link(HOME + "/state", STATE);
     }
 
-    /** The unit of the distribution becomes a drop-in: how it is installed, and that it can be, is the daemon's unit's matter. */
+    /**
+     * Converts the distribution's unit to a drop-in. The [Install] section is omitted, because Corosync's unit has it.
+     */
     private void addService() throws IOException {
         String unit = Files.readString(distribution.resolve("systemd/corosync.service"));
         String dropIn = "# The service corosync is a Carousel node while the package carousel is installed.\n"
@@ -141,7 +146,7 @@ final class DebianPackage {
         copy(distribution.resolve("doc"), DOCUMENTS);
     }
 
-    /** Debian's tools read the version's history in a form of their own; this one names the project's. */
+    /** Adds the changelog in Debian's required format. It only refers to the project's own changelog. */
     private void addChangelog(String version, Instant time) throws IOException {
         String text = Files.readString(packaging.resolve("changelog"))
                 .replace("@VERSION@", version)

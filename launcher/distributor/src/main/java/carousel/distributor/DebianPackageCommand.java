@@ -4,13 +4,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 
-/** Makes a Debian package of a distribution, without any of Debian's tools. */
+/** Builds a Debian package from a distribution, without needing Debian's tools. */
 public final class DebianPackageCommand {
     private static final int ARGUMENTS = 6;
 
     private DebianPackageCommand() {}
 
-    /** Arguments: the distribution's folder, the folder with the package's own files, name, version, the time that files are dated, the file to be written. */
+    /**
+     * Builds the package. The arguments are the distribution directory, the packaging directory, the name, the version,
+     * the timestamp for all files, and the output file.
+     */
     public static void main(String[] words) {
         if (words.length != ARGUMENTS) {
             System.err.println("Debian package: FOLDER PACKAGING NAME VERSION TIME FILE");

@@ -12,11 +12,14 @@ import java.util.Map;
 import org.osgi.resource.Capability;
 import org.osgi.resource.Requirement;
 
-/** Says why the bundles of a distribution cannot be chosen. */
+/** Explains why the bundles of a distribution cannot be resolved. */
 public final class ExplainCommand {
     private ExplainCommand() {}
 
-    /** Arguments: the file {@code node.bndrun}, the index of the repository. Ends with 1 when something is missing. */
+    /**
+     * Prints the unsatisfied requirements and exits with status 1 if there are any. The arguments are the {@code
+     * node.bndrun} file and the repository index.
+     */
     public static void main(String[] words) {
         if (words.length != 2) {
             System.err.println("explain: BNDRUN INDEX");
@@ -34,7 +37,7 @@ public final class ExplainCommand {
         }
     }
 
-    /** A sentence for each requirement that cannot be met. */
+    /** Returns an error message for each unsatisfied requirement. */
     static List<String> explain(Path run, Path index) throws IOException {
         try (Processor processor = new Processor()) {
             processor.setProperties(run.toFile());
@@ -58,7 +61,7 @@ public final class ExplainCommand {
             return sentences;
         } catch (IOException e) {
             throw e;
-        } catch (Exception e) { // what bndlib declares
+        } catch (Exception e) { // bndlib declares Exception.
             throw new IOException(run + " cannot be looked at: " + e.getMessage(), e);
         }
     }

@@ -7,9 +7,9 @@ import org.cyclonedx.model.LicenseChoice;
 import org.cyclonedx.model.license.Expression;
 import org.jspecify.annotations.Nullable;
 
-/** SPDX names for what the headers of bundles say. */
+/** Maps the licence headers of bundles to SPDX identifiers. */
 final class Licences {
-    /** Parts of the header Bundle-License, which may be a name, an SPDX name or an address. */
+    /** Substrings of the Bundle-License header, which can be a name, an SPDX identifier or a URL. */
     private static final Map<String, String> HEADERS = Map.of(
             "apache.org/licenses/license-2.0", "Apache-2.0",
             "apache license, version 2.0", "Apache-2.0",
@@ -19,7 +19,7 @@ final class Licences {
             "0bsd", "0BSD",
             "license/mit", "MIT");
 
-    /** Jars that do not say it themselves, from their POMs. */
+    /** The licences of jars without a usable header, taken from their POMs. */
     private static final Map<String, String> ARTIFACTS = Map.of(
             "net.java.dev.jna:jna", "LGPL-2.1-or-later OR Apache-2.0",
             "info.picocli:picocli", "Apache-2.0",
@@ -29,10 +29,10 @@ final class Licences {
     private Licences() {}
 
     /**
-     * The licence of a jar.
+     * Returns the licence of a jar.
      *
-     * @param header its Bundle-License
-     * @throws IllegalArgumentException when it is not known
+     * @param header the jar's Bundle-License header, or null
+     * @throws IllegalArgumentException if the licence is unknown
      */
     static LicenseChoice of(Artifact artifact, @Nullable String header) {
         LicenseChoice choice = new LicenseChoice();

@@ -15,14 +15,14 @@ import org.osgi.resource.Requirement;
 import org.osgi.resource.Resource;
 
 /**
- * What bundles of the repository offer, and in plain words what none of them does. It does not resolve: it looks for requirements that nobody
- * can meet, down to the bundles behind the bundles, which is what a failed resolution nearly always is.
+ * Explains which requirements the repository's bundles cannot satisfy. This is not a full resolver. It searches the
+ * transitive dependencies for a requirement without any provider, which is the cause of almost every failed resolution.
  */
 final class Offers {
     private static final String IDENTITY = "osgi.identity";
     private static final String PACKAGE = "osgi.wiring.package";
 
-    /** Namespaces that the framework and the Java below it answer for. */
+    /** The namespaces that the framework and the JVM provide. */
     private static final Set<String> OF_THE_FRAMEWORK = Set.of("osgi.ee", "osgi.native");
 
     private final List<Resource> bundles;
@@ -30,7 +30,7 @@ final class Offers {
     private final Set<String> packagesOfJava = new HashSet<>();
     private final Map<Resource, String> lacks = new HashMap<>();
 
-    /** The bundles, and the capabilities that are there without any. */
+    /** Takes the repository's bundles and the capabilities that are available without any bundle. */
     Offers(List<Resource> bundles, List<Capability> given) {
         this.bundles = bundles;
         this.given = given;
@@ -39,7 +39,7 @@ final class Offers {
         }
     }
 
-    /** Why a requirement cannot be met, as a sentence; null when a bundle meets it. */
+    /** Returns a message that explains why a requirement cannot be satisfied, or null if it can. */
     @Nullable
     String missing(Requirement requirement) {
         return missing(requirement, new HashSet<>());
@@ -65,7 +65,7 @@ final class Offers {
         return reason == null ? null : describe(requirement) + " is offered by " + names(providers) + ", but " + reason;
     }
 
-    /** What a bundle itself lacks; bundles that need one another in a circle lack nothing by that. */
+    /** Returns why a bundle cannot be used, or null if it can. A dependency cycle is not an error. */
     private @Nullable String lack(Resource bundle, Set<Resource> asked) {
         String known = lacks.get(bundle);
         if (known != null) {
@@ -130,7 +130,7 @@ final class Offers {
         return like.isEmpty() ? "" : "; similar are: " + String.join(", ", like);
     }
 
-    /** The namespaces that a distribution is made of. */
+    /** Returns the {@code carousel.*} namespaces, from which a distribution selects its features. */
     Set<String> namespaces() {
         Set<String> namespaces = new TreeSet<>();
         for (Resource bundle : bundles) {
@@ -149,7 +149,10 @@ final class Offers {
                 resources.stream().map(ResourceUtils::getIdentity).sorted().toList());
     }
 
-    /** The attribute that tells capabilities of a namespace apart: {@code name} or {@code model}, else all. */
+    /**
+     * Returns the attribute that identifies a capability, such as {@code name} or {@code model}, or else all
+     * attributes.
+     */
     private static String valueOf(Capability capability) {
         for (String key : List.of("name", "model", capability.getNamespace())) {
             Object value = capability.getAttributes().get(key);
@@ -160,7 +163,7 @@ final class Offers {
         return new TreeMap<>(capability.getAttributes()).toString();
     }
 
-    /** A requirement as one would say it: {@code carousel.transport;name=quic}. */
+    /** Formats a requirement for a message, for example {@code carousel.transport;name=quic}. */
     static String describe(Requirement requirement) {
         Map<String, String> values = values(requirement);
         String name = values.get(requirement.getNamespace());
@@ -175,7 +178,7 @@ final class Offers {
         return text.toString();
     }
 
-    /** The comparisons for equality in a requirement's filter. */
+    /** Returns the equality comparisons in a requirement's filter. */
     private static Map<String, String> values(Requirement requirement) {
         Map<String, String> values = new TreeMap<>();
         String filter = requirement.getDirectives().getOrDefault("filter", "");

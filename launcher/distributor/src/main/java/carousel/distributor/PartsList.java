@@ -28,9 +28,9 @@ import org.cyclonedx.model.Metadata;
 import org.cyclonedx.model.Property;
 
 /**
- * The software bill of materials of a distribution, in CycloneDX's JSON: exactly the jars in its folders {@code bundles} and
- * {@code lib}. The same folder gives the same bytes: there is no time in it but the one that is given, and its serial number comes from what
- * it lists.
+ * The software bill of materials (SBOM) of a distribution, in CycloneDX JSON. It lists exactly the jars in {@code
+ * bundles} and {@code lib}. The output is reproducible: the caller supplies the timestamp, and the serial number is
+ * derived from the contents.
  */
 final class PartsList {
     private static final List<String> FOLDERS = List.of("bundles", "lib");
@@ -38,7 +38,7 @@ final class PartsList {
     private final Path distribution;
     private final Map<String, Artifact> artifacts = new TreeMap<>();
 
-    /** Of what Maven knows, only what is in the folder is listed. */
+    /** Takes the known Maven artifacts. Only those present in the distribution are listed. */
     PartsList(Path distribution, List<Artifact> artifacts) {
         this.distribution = distribution;
         for (Artifact artifact : artifacts) {
@@ -47,9 +47,9 @@ final class PartsList {
     }
 
     /**
-     * The list as JSON.
+     * Returns the SBOM as JSON.
      *
-     * @throws IllegalArgumentException when the origin or the licence of a jar is not known
+     * @throws IllegalArgumentException if the origin or the licence of a jar is unknown
      */
     String json(String name, String version, Instant time) throws IOException {
         Bom bom = new Bom();
@@ -138,7 +138,7 @@ final class PartsList {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance(algorithm).digest(bytes));
         } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError(e); // every Java has them
+            throw new AssertionError(e); // Every JDK provides these algorithms.
         }
     }
 }

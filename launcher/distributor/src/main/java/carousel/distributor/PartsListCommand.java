@@ -5,13 +5,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 
-/** Writes the list of parts of a distribution. */
+/** Writes the software bill of materials (SBOM) of a distribution. */
 public final class PartsListCommand {
     private static final int ARGUMENTS = 6;
 
     private PartsListCommand() {}
 
-    /** Arguments: the distribution's folder, Maven's list of dependencies, name, version, the time to be named, the file to be written. */
+    /**
+     * Writes the SBOM. The arguments are the distribution directory, Maven's dependency list, the name, the version,
+     * the timestamp and the output file.
+     */
     public static void main(String[] words) {
         if (words.length != ARGUMENTS) {
             System.err.println("parts list: FOLDER DEPENDENCIES NAME VERSION TIME FILE");

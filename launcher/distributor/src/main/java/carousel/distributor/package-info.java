@@ -1,4 +1,7 @@
-/** What a distribution consists of, and why one cannot be put together: the programs behind {@code ./carousel dist}. */
+/**
+ * The build tools of {@code ./carousel dist}: they write the SBOM and the Debian package, and explain resolution
+ * failures.
+ */
 @NullMarked
 package carousel.distributor;
 

@@ -21,21 +21,24 @@ import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 
 /**
- * What the bundles of a class path say of themselves. It is written when Carousel is built, because a jar that was merged of many has one manifest
- * left. Its form is that of a manifest, with a section for each bundle.
+ * An index of the manifest headers of the bundles on a class path. The build generates it, because a merged jar keeps
+ * only one manifest. The index has the format of a manifest, with one section per bundle.
  */
 public final class BundleIndex {
-    /** Where the class path has it. */
+    /** The name of the index on the class path. */
     public static final String RESOURCE = "META-INF/carousel-bundles.MF";
 
     private static final String START_LEVEL = "Carousel-Start-Level";
     private static final String SIGN = "Carousel-Sign";
     private static final String SERVICE_COMPONENT = "Service-Component";
 
-    /** Most of a header's text; it constrains imports, which are left out. */
+    /** Matches {@code uses} directives. They make up most of a header and only constrain imports, which are omitted. */
     private static final String USES = ";uses:=\"[^\"]*\"";
 
-    /** What a bundle offers. What it needs, native code too, it finds on the class path: to resolve that would only delay the start. */
+    /**
+     * The headers that describe what a bundle provides. Requirements, including native code, are omitted: the class
+     * path satisfies them, and resolving them would only slow the start.
+     */
     private static final List<String> HEADERS = List.of(
             "Bundle-ManifestVersion",
             "Bundle-SymbolicName",
@@ -46,19 +49,19 @@ public final class BundleIndex {
             "Provide-Capability",
             SERVICE_COMPONENT);
 
-    /** The framework itself, and what it hands on from the class path. */
+    /** The framework itself, and the jars that are used directly from the class path. */
     private static final Set<String> LEFT_OUT =
             Set.of("org.apache.felix.framework", "slf4j.api", "carousel.framework", "carousel.logging");
 
     /**
-     * A bundle.
+     * One bundle in the index.
      *
-     * @param startLevel when it starts, 1 or more
-     * @param sign a resource that is there when the bundle's classes are
-     * @param headers of its manifest
+     * @param startLevel the OSGi start level, 1 or higher
+     * @param sign a resource whose presence shows that the bundle's classes are on the class path
+     * @param headers the bundle's manifest headers
      */
     public record Entry(String symbolicName, int startLevel, String sign, Map<String, String> headers) {
-        /** Names of the files that describe its components. */
+        /** Returns the paths of the bundle's component descriptors. */
         public List<String> components() {
             String names = headers.getOrDefault(SERVICE_COMPONENT, "");
             return Arrays.stream(names.split(",", -1))
@@ -71,9 +74,9 @@ public final class BundleIndex {
     private BundleIndex() {}
 
     /**
-     * The bundles that a class path has.
+     * Returns the indexed bundles that are present on a class path.
      *
-     * @throws IOException when it has no index
+     * @throws IOException if the class path has no index
      */
     public static List<Entry> read(ClassLoader classPath) throws IOException {
         Manifest manifest;
@@ -101,9 +104,9 @@ public final class BundleIndex {
     }
 
     /**
-     * Writes an index; called by the build.
+     * Writes an index. Called by the build.
      *
-     * @param words the file to write, a file of start levels by symbolic name, a class path
+     * @param words the output file, a properties file with start levels by symbolic name, and a class path
      */
     public static void main(String[] words) throws IOException {
         Properties levels = new Properties();
@@ -149,7 +152,10 @@ public final class BundleIndex {
         index.getEntries().put(symbolicName, kept);
     }
 
-    /** The first class: one that others have, too, would tell of them. */
+    /**
+     * Returns the bundle's first class as its marker. Skips descriptors such as module-info, which other jars also
+     * have.
+     */
     private static String sign(JarFile jar) throws IOException {
         return jar.stream()
                 .map(JarEntry::getName)

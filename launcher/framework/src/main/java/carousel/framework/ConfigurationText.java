@@ -6,33 +6,34 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The text of a corosync.conf, put together key by key. Not for several threads. */
+/** Builds the text of a {@code corosync.conf} key by key. Not thread-safe. */
 public final class ConfigurationText {
     private static final Set<String> SECTIONS = Set.of("totem", "quorum", "logging", "system", "resources", "cfg");
 
     private final Map<String, Map<String, String>> sections = new LinkedHashMap<>();
 
     /**
-     * An entry of the nodelist.
+     * An entry of the node list.
      *
-     * @param addresses one for each link, from link 0 on
+     * @param addresses one address per link, starting with link 0
      */
     public record Member(int id, String name, List<String> addresses) {}
 
-    /** Without a key. */
+    /** Creates an empty configuration. */
     public ConfigurationText() {}
 
-    /** A copy, so that the other one may go on changing. */
+    /** Creates an independent copy. */
     public ConfigurationText(ConfigurationText other) {
         other.sections.forEach((name, keys) -> sections.put(name, new LinkedHashMap<>(keys)));
     }
 
     /**
-     * Sets any key but those of nodes and interfaces.
+     * Sets any key except those of nodes and interfaces.
      *
-     * @param key section and key, for instance {@code totem.knet_compression_model}
-     * @param value as in the file
-     * @throws IllegalArgumentException when the section is none of totem, quorum, logging, system, resources, cfg, or the value is of several lines
+     * @param key the section and key, for example {@code totem.knet_compression_model}
+     * @param value the value as it would appear in the file
+     * @throws IllegalArgumentException if the section is not one of totem, quorum, logging, system, resources and cfg,
+     *     or if the value spans several lines
      */
     public void set(String key, String value) {
         int dot = key.lastIndexOf('.');
@@ -48,15 +49,15 @@ public final class ConfigurationText {
         sections.computeIfAbsent(section, name -> new LinkedHashMap<>()).put(key.substring(dot + 1), value);
     }
 
-    /** What a key of a section is set to, empty when it is not. */
+    /** Returns the value of a key, or an empty string if it is not set. */
     public String value(String section, String key) {
         return sections.getOrDefault(section, Map.of()).getOrDefault(key, "");
     }
 
     /**
-     * The file as a whole; the same for all nodes, which tell themselves by their names or addresses.
+     * Returns the whole file. It is the same for all nodes; each node finds its entry by name or address.
      *
-     * @param links keys of each link, for instance {@code mcastport}
+     * @param links the keys for every interface section, for example {@code mcastport}
      */
     public String text(List<Member> members, Map<String, String> links) {
         StringBuilder text = new StringBuilder();

@@ -11,34 +11,34 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Addresses of one cluster on the loopback interface: {@code 127.BLOCK.LINK.NODE}, all with one port. A block belongs to one cluster at a
- * time, also among the processes of this machine: a socket at an address that no node has is held as long as the cluster lives.
+ * The loopback addresses of one cluster: {@code 127.BLOCK.LINK.NODE}, all with the same port. To keep other clusters
+ * and processes out of its block, a cluster holds a socket on an address of the block that no node uses.
  */
 public final class LoopbackNetwork implements AutoCloseable {
-    /** UDP port of all links. */
+    /** The UDP port of all links. */
     public static final int PORT = 5405;
 
-    /** Most links of a node. */
+    /** The maximum number of links per node. */
     public static final int MAX_LINKS = 8;
 
-    /** Highest node id. */
+    /** The highest node id. */
     public static final int MAX_NODE_ID = 250;
 
-    /** Of an interface in corosync.conf: on loopback nothing is slow, and tests wait for what is noticed. */
+    /** The keys of each interface section. Heartbeats are fast, so that tests detect link failures quickly. */
     public static final Map<String, String> LINK_KEYS =
             Map.of("mcastport", Integer.toString(PORT), "knet_ping_interval", "100", "knet_ping_timeout", "400");
 
-    /** Below are addresses that programs and people choose by hand. */
+    /** Lower blocks are left free for manually chosen addresses. */
     private static final int FIRST_BLOCK = 64;
 
     private static final int BLOCKS = 190;
-    /** Where the addresses of satellites begin, behind those of links. */
+    /** The offset of the first satellite address in a block, after the addresses of links. */
     private static final int FIRST_SATELLITE = 16 * 256 + 1;
 
     private static final int LOOPBACK = 127;
     private static final int RESERVATION = 255;
 
-    /** A node's link. */
+    /** One link of one node. */
     public record Place(int node, int link) {}
 
     private final int block;
@@ -50,10 +50,10 @@ public final class LoopbackNetwork implements AutoCloseable {
     }
 
     /**
-     * Takes a block whose addresses nobody uses.
+     * Reserves a block whose addresses are all free.
      *
      * @param nodes the highest node id
-     * @throws IOException when there is none
+     * @throws IOException if no block is free
      */
     public static LoopbackNetwork reserve(int nodes, int links) throws IOException {
         int first = ThreadLocalRandom.current().nextInt(BLOCKS);
@@ -88,16 +88,16 @@ public final class LoopbackNetwork implements AutoCloseable {
         try {
             return new DatagramSocket(new InetSocketAddress(address, PORT));
         } catch (SocketException e) {
-            return null; // in use
+            return null; // The address is in use.
         }
     }
 
-    /** The address of a node's link. */
+    /** Returns the address of a node on a link. */
     public InetAddress address(int node, int link) {
         return address(block, link, node);
     }
 
-    /** The address of a satellite; they are consecutive from 0 on. */
+    /** Returns the address of a satellite. Indexes start at 0 and map to consecutive addresses. */
     public InetAddress satellite(int index) {
         int place = FIRST_SATELLITE + index;
         return address(block, place >> 8, place & 0xFF);
@@ -111,7 +111,7 @@ public final class LoopbackNetwork implements AutoCloseable {
         }
     }
 
-    /** Whose address it is; null for one outside of this cluster. */
+    /** Returns the node and link that an address belongs to, or null if it is not a node address of this cluster. */
     public @Nullable Place place(InetAddress address) {
         byte[] bytes = address.getAddress();
         if (bytes.length != 4 || bytes[0] != LOOPBACK || (bytes[1] & 0xFF) != block) {
@@ -122,7 +122,7 @@ public final class LoopbackNetwork implements AutoCloseable {
         return link < MAX_LINKS && node >= 1 && node <= MAX_NODE_ID ? new Place(node, link) : null;
     }
 
-    /** Others may have the block. */
+    /** Releases the block. */
     @Override
     public void close() {
         reservation.close();

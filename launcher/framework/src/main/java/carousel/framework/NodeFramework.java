@@ -29,9 +29,12 @@ import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
 import org.osgi.framework.wiring.FrameworkWiring;
 
-/** One life of a node: an OSGi framework of its own in this JVM, from its start to its end. */
+/** The OSGi framework of one node in this JVM. Each start of a node creates a new instance. */
 public final class NodeFramework {
-    /** What bundles take from the class path in any case, for {@link Identity#shared}: SLF4J, of which old ones import version 1.7. */
+    /**
+     * The packages that bundles always import from the class path, for {@link Identity#shared}. SLF4J is also exported
+     * as version 1.7, which older bundles import.
+     */
     public static final String PACKAGES = "sun.misc,org.slf4j;version=\"1.7.36\",org.slf4j;version=\"2.0.20\","
             + "org.slf4j.event;version=\"2.0.20\",org.slf4j.helpers;version=\"1.7.36\",org.slf4j.helpers;version=\"2.0.20\","
             + "org.slf4j.spi;version=\"1.7.36\",org.slf4j.spi;version=\"2.0.20\"";
@@ -42,12 +45,12 @@ public final class NodeFramework {
     private static final int NO_STATUS = -1;
 
     /**
-     * Which node it is.
+     * Identifies the node to run.
      *
-     * @param name the node's, in its configuration; null when it is found as Corosync finds it, by host name or address
-     * @param configuration its corosync.conf
-     * @param state the node's folder, which outlives the framework
-     * @param shared packages that bundles take from the class path, as in {@code Export-Package}
+     * @param name the node's name in its configuration, or null to find it by host name or address, as Corosync does
+     * @param configuration the path of its {@code corosync.conf}
+     * @param state the node's state directory, which outlives the framework
+     * @param shared the packages that bundles import from the class path, in {@code Export-Package} syntax
      */
     public record Identity(@Nullable String name, Path configuration, Path state, String shared) {
         @Override
@@ -57,11 +60,11 @@ public final class NodeFramework {
     }
 
     /**
-     * A bundle.
+     * A bundle to install.
      *
-     * @param location where the framework finds it
-     * @param startLevel when it starts, 1 or more
-     * @param fragment whether it is a fragment, which cannot be started
+     * @param location the bundle's OSGi location
+     * @param startLevel the OSGi start level, 1 or higher
+     * @param fragment whether the bundle is a fragment, which cannot be started
      */
     public record Part(String location, int startLevel, boolean fragment) {}
 
@@ -77,11 +80,11 @@ public final class NodeFramework {
     }
 
     /**
-     * Starts every bundle.
+     * Starts the framework and blocks until all bundles have started, for up to 30 seconds.
      *
-     * @param connector finds bundles whose locations are none of files; null when there are none
-     * @param preparation is given the system bundle's context before any bundle is there
-     * @throws IllegalStateException when the framework or a bundle does not start; the message says why
+     * @param connector provides the bundles that are not files, or null if there are none
+     * @param preparation called with the system bundle's context before any bundle is installed
+     * @throws IllegalStateException if the framework or a bundle does not start; the message gives the reason
      */
     public static NodeFramework start(
             Identity identity,
@@ -102,13 +105,12 @@ public final class NodeFramework {
         properties.put(Constants.FRAMEWORK_SYSTEMPACKAGES_EXTRA, identity.shared());
         properties.put(Constants.FRAMEWORK_BEGINNING_STARTLEVEL, "1");
         properties.put("felix.log.level", "0");
-        // several frameworks in a JVM that is not theirs: nothing of the JVM's is changed, no class comes from its
-        // class path by chance
+        // The JVM belongs to the application and may host several frameworks. Do not change its global state, and do
+        // not load classes from its class path implicitly.
         properties.put("felix.service.urlhandlers", "false");
-        properties.put(
-                "felix.resolver.parallelism", "1"); // threads of a resolver would outlive the framework by a minute
+        properties.put("felix.resolver.parallelism", "1"); // Resolver threads would outlive the framework by a minute.
         properties.put("felix.bootdelegation.implicit", "false");
-        properties.put(Constants.FRAMEWORK_BOOTDELEGATION, "jdk.*"); // Netty's events for the flight recorder
+        properties.put(Constants.FRAMEWORK_BOOTDELEGATION, "jdk.*"); // For Netty's Java Flight Recorder events.
         NodeFramework node = new NodeFramework(identity, factory().newFramework(properties, connector));
         boolean started = false;
         try {
@@ -124,7 +126,7 @@ public final class NodeFramework {
         return node;
     }
 
-    /** The framework of the class path. */
+    /** Finds the framework implementation on the class path. */
     private static ConnectFrameworkFactory factory() {
         return ServiceLoader.load(ConnectFrameworkFactory.class, NodeFramework.class.getClassLoader())
                 .findFirst()
@@ -148,7 +150,7 @@ public final class NodeFramework {
             installed.put(bundle, part);
             top = Math.max(top, part.startLevel());
         }
-        // all together: one after the other, as each is started, takes longer
+        // Resolving all bundles together is faster than resolving each when it starts.
         framework.adapt(FrameworkWiring.class).resolveBundles(installed.keySet());
         for (Map.Entry<Bundle, Part> entry : installed.entrySet()) {
             if (!entry.getValue().fragment()) {
@@ -165,10 +167,10 @@ public final class NodeFramework {
     }
 
     /**
-     * Waits for something of the node's start.
+     * Waits for a step of the node's startup.
      *
-     * @param late begins the sentence that is thrown when it does not come in time
-     * @throws IllegalStateException when it does not, or the node has ended by itself
+     * @param late the beginning of the exception message for a timeout
+     * @throws IllegalStateException on timeout, or if the node has exited by itself
      */
     public void await(CountDownLatch event, long patienceMillis, String late) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMillis);
@@ -190,13 +192,13 @@ public final class NodeFramework {
         }
         exitStatus.compareAndSet(NO_STATUS, status);
         try {
-            framework.stop(); // returns at once
+            framework.stop(); // Does not block.
         } catch (BundleException e) {
             complaints.add("The framework does not stop: " + e.getMessage());
         }
     }
 
-    /** What is wrong with the configuration went to the log; who started the node is told, too. */
+    /** Rereads the configuration to get the error for the caller's exception. The node itself has only logged it. */
     private void findRefusal() {
         ConfigurationReader reader = new NodeServices(this::context).find(ConfigurationReader.class);
         if (reader == null) {
@@ -216,28 +218,28 @@ public final class NodeFramework {
         }
     }
 
-    /** Null when it has ended. */
+    /** Returns the system bundle's context, or null if the framework is not running. */
     public @Nullable BundleContext context() {
         return framework.getState() == Bundle.ACTIVE || framework.getState() == Bundle.STARTING
                 ? framework.getBundleContext()
                 : null;
     }
 
-    /** What the node ended with by itself. */
+    /** Returns the exit status if the node has exited by itself. */
     public OptionalInt exitStatus() {
         int status = exitStatus.get();
         return status == NO_STATUS ? OptionalInt.empty() : OptionalInt.of(status);
     }
 
-    /** What the framework had to say about bundles that failed. */
+    /** Returns the errors that the framework reported for bundles. */
     public List<String> complaints() {
         return List.copyOf(complaints);
     }
 
     /**
-     * Stops every bundle in order, and returns when they have.
+     * Stops all bundles cleanly and blocks until they have stopped, for up to 15 seconds.
      *
-     * @throws IllegalStateException when they do not
+     * @throws IllegalStateException if they do not stop
      */
     public void stop() throws InterruptedException {
         try {

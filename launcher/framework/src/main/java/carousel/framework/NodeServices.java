@@ -12,18 +12,18 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 
-/** What the services of a node's framework say, whosever framework it is. */
+/** Queries the services of a node through a bundle context, regardless of which code started its framework. */
 public final class NodeServices {
     private static final long ANSWER_MILLIS = 2_000;
 
     private final Supplier<@Nullable BundleContext> context;
 
-    /** Of a framework; null while there is none. */
+    /** Creates an instance. The supplier returns the framework's context, or null while no framework is running. */
     public NodeServices(Supplier<@Nullable BundleContext> context) {
         this.context = context;
     }
 
-    /** The best service of a type; null when there is none now. */
+    /** Returns the highest-ranked service of a type, or null if there is none. */
     public <T> @Nullable T find(Class<T> type) {
         BundleContext bundles = context.get();
         if (bundles == null) {
@@ -33,11 +33,11 @@ public final class NodeServices {
             ServiceReference<T> reference = bundles.getServiceReference(type);
             return reference == null ? null : bundles.getService(reference);
         } catch (IllegalStateException e) {
-            return null; // the framework has just stopped
+            return null; // The framework has just stopped.
         }
     }
 
-    /** How the node stands; null while none runs. */
+    /** Returns the node's state, or null if the node is not running or does not respond within 2 seconds. */
     public @Nullable NodeStatus status() throws InterruptedException {
         Node node = find(Node.class);
         if (node == null) {
@@ -46,17 +46,17 @@ public final class NodeServices {
         try {
             return node.status().get(ANSWER_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            return null; // it has just stopped, or its loop is stuck
+            return null; // The node has just stopped, or its event loop is stuck.
         }
     }
 
-    /** What is known of quorum; undecided while no node runs. */
+    /** Returns the quorum state, which is undecided while the node is not running. */
     public QuorumState quorum() {
         Quorum quorum = find(Quorum.class);
         return quorum == null ? QuorumState.UNDECIDED : quorum.state();
     }
 
-    /** For a message: everything that an await asks for. */
+    /** Describes the ring and quorum state for a timeout message. */
     public String describe() throws InterruptedException {
         NodeStatus status = status();
         if (status == null) {

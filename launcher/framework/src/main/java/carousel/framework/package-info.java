@@ -1,4 +1,4 @@
-/** A node in a JVM that is not its own: its OSGi framework, its configuration, and its addresses on loopback. */
+/** Runs a node inside another application's JVM: its OSGi framework, its configuration and its loopback addresses. */
 @NullMarked
 package carousel.framework;
 

@@ -33,8 +33,8 @@ final class BundleFolder {
     private boolean complete = true;
 
     /**
-     * @param signatures null to install jars whoever has signed them
-     * @param state where the framework keeps what it knows of bundles
+     * @param signatures the trusted signers, or null to install jars without checking signatures
+     * @param state the directory that holds the framework's bundle cache
      */
     BundleFolder(BundleContext context, Properties startLevels, @Nullable Signatures signatures, InstanceFolder state) {
         this.context = context;
@@ -44,11 +44,12 @@ final class BundleFolder {
     }
 
     /**
-     * Installs every jar of the folder and asks for its start. A jar that is no bundle is named in the log and left out: the
-     * rest of the node may well do without it.
+     * Installs all jars in the directory and marks them for starting. A jar that is not a bundle is logged and skipped,
+     * because the node may be able to run without it.
      *
      * @return the highest start level in use
-     * @throws NodeFailure when the folder cannot be read, a start level is not a number, a jar is not signed where all have to be, or the disk is full
+     * @throws NodeFailure if the directory cannot be read, a start level is not a number, a required signature is
+     *     missing, or the disk is full
      */
     int install(Path folder) throws NodeFailure {
         int top = 1;
@@ -56,7 +57,7 @@ final class BundleFolder {
         tellMissing(folder, jars);
         List<Bundle> bundles =
                 new ArrayList<>(installAll(jars.stream().filter(Files::exists).toList()));
-        // all together: one after the other, as each is started, takes longer
+        // Resolving all bundles together is faster than resolving each when it starts.
         context.getBundle(Constants.SYSTEM_BUNDLE_ID)
                 .adapt(FrameworkWiring.class)
                 .resolveBundles(bundles);
@@ -75,7 +76,7 @@ final class BundleFolder {
         return top;
     }
 
-    /** Whether every bundle could be installed; what could not is told. */
+    /** Returns whether all bundles were installed. Failures have already been logged. */
     boolean isComplete() {
         return complete;
     }
@@ -93,7 +94,9 @@ final class BundleFolder {
         }
     }
 
-    /** Where bundles are missing, others cannot run; what has been said of the former is reason enough. */
+    /**
+     * Skips the bundles that depend on missing ones. A single warning suffices, because the cause is already logged.
+     */
     private static void leaveOutUnresolved(List<Bundle> bundles) {
         List<String> names = new ArrayList<>();
         bundles.removeIf(bundle -> {
@@ -109,8 +112,8 @@ final class BundleFolder {
     }
 
     /**
-     * The jars that the build has listed, also those that are missing. A newer distribution that was unpacked over an older one leaves that one's bundles there, whose names have
-     * another version: two engines would run.
+     * Returns the jars that the build listed, including missing ones. Unlisted jars are ignored: unpacking a new
+     * distribution over an old one leaves the old bundles in place, and two engines would run.
      */
     static List<Path> jars(Path folder) throws NodeFailure {
         try (Stream<Path> files = Files.list(folder)) {
@@ -119,7 +122,7 @@ final class BundleFolder {
                     .toList();
             Path list = folder.resolve(LIST);
             if (!Files.exists(list)) {
-                return jars; // put together by hand
+                return jars; // The distribution was assembled manually.
             }
             List<Path> listed = Files.readAllLines(list).stream()
                     .map(folder::resolve)
@@ -141,7 +144,9 @@ final class BundleFolder {
         }
     }
 
-    /** Where all have to be signed, a node does not run with some of them. */
+    /**
+     * Fails if signatures are required and any jar lacks a valid one. The node does not start with only some bundles.
+     */
     private void checkSignatures(List<Path> jars) throws NodeFailure {
         int refused = 0;
         for (Path jar : jars) {
@@ -159,14 +164,15 @@ final class BundleFolder {
         }
     }
 
-    /** All are installed before the first starts, so that each finds what it imports. */
+    /** Installs all bundles before any is started, so that each can resolve its imports. */
     private List<Bundle> installAll(List<Path> jars) throws NodeFailure {
         checkSignatures(jars);
         uninstallOthers(jars);
         List<Bundle> bundles = new ArrayList<>();
         for (Path jar : jars) {
             try {
-                Bundle bundle = context.installBundle(location(jar)); // or finds it, in a prepared cache
+                // Returns the existing bundle if the prepared cache has it.
+                Bundle bundle = context.installBundle(location(jar));
                 if (bundle.getSymbolicName() == null) {
                     bundle.uninstall();
                     LOGGER.error("{} is not a bundle: its manifest has no Bundle-SymbolicName. It is left out.", jar);
@@ -184,12 +190,14 @@ final class BundleFolder {
         return bundles;
     }
 
-    /** By reference: the framework reads the jar where it is instead of copying it into its cache. */
+    /**
+     * Returns a reference location, so that the framework reads the jar in place instead of copying it to its cache.
+     */
     private static String location(Path jar) {
         return "reference:" + jar.toUri();
     }
 
-    /** A prepared cache may know bundles that are not in the folder any more. */
+    /** Uninstalls bundles that are in the prepared cache but no longer in the directory. */
     private void uninstallOthers(List<Path> jars) {
         Set<String> wanted = jars.stream().map(BundleFolder::location).collect(Collectors.toSet());
         for (Bundle bundle : context.getBundles()) {
@@ -227,7 +235,7 @@ final class BundleFolder {
         }
     }
 
-    /** The innermost reason: the framework wraps it several times. */
+    /** Describes the root cause, which the framework wraps several times. */
     static String reason(Throwable failure) {
         Throwable cause = failure;
         while (cause.getCause() != null) {

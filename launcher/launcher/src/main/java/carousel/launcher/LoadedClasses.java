@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The classes of bundles that the virtual machine has loaded, as it tells them in a log ({@code -Xlog:class+load:file=FILE:none}). A class archive
- * takes those only that are linked, too; some are loaded because others mention them, and would be read anew at each start.
+ * Links the bundle classes that the JVM has loaded, according to its log ({@code -Xlog:class+load:file=FILE:none}). A
+ * class data sharing archive includes only linked classes. Classes that were loaded only because others refer to them
+ * would otherwise be read again at every start.
  */
 final class LoadedClasses {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
@@ -21,7 +22,7 @@ final class LoadedClasses {
 
     private LoadedClasses() {}
 
-    /** Links every class that the log tells of. */
+    /** Links every bundle class that the log lists. */
     static void link(BundleContext context, Path log) {
         Map<String, Bundle> bundles = new HashMap<>();
         for (Bundle bundle : context.getBundles()) {
@@ -44,7 +45,7 @@ final class LoadedClasses {
         return place.substring(place.lastIndexOf('/') + 1);
     }
 
-    /** The virtual machine links a class before it tells of its methods. */
+    /** Links a class by requesting its methods, which forces the JVM to link it. */
     private static void link(Bundle bundle, String name) {
         try {
             var unused = bundle.loadClass(name).getDeclaredMethods();

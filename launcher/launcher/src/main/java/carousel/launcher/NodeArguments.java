@@ -4,18 +4,18 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The words behind {@code carousel-node}. Read by hand: a parser that looks at annotations takes a tenth of the time that a node
- * needs to start.
+ * The command line of {@code carousel-node}. It is parsed without a library, because an annotation-based parser would
+ * take a tenth of the node's startup time.
  *
- * @param request what is asked for
- * @param configuration corosync.conf; null to use the distribution's own
- * @param nodeName the name that identifies the local node in the configuration; null to ask the system
- * @param state the state folder; null for the distribution's own
- * @param etc the folder with the user's settings; null for the distribution's own
- * @param deploy the folder with bundles to deploy; null for the distribution's own
- * @param pidFile locked while the node runs, with its process id; null for none
- * @param processName what the system calls the process; null to leave it as it is
- * @param parentPipe whether the node ends when standard input does
+ * @param request the requested action
+ * @param configuration the path of {@code corosync.conf}, or null for the distribution's own
+ * @param nodeName the local node's name in the configuration, or null to determine it from the system
+ * @param state the state directory, or null for the distribution's own
+ * @param etc the directory with the user's settings, or null for the distribution's own
+ * @param deploy the directory for hot deployment, or null for the distribution's own
+ * @param pidFile the file that holds the process id and is locked while the node runs, or null for none
+ * @param processName the process name to set, or null to leave it unchanged
+ * @param parentPipe whether the node stops when standard input is closed
  */
 record NodeArguments(
         Request request,
@@ -59,14 +59,14 @@ record NodeArguments(
               255  another node ended this one
             """;
 
-    /** What the program is asked to do. */
+    /** The action that the command line requests. */
     enum Request {
         RUN,
         HELP,
         VERSION
     }
 
-    /** Words that mean nothing; the message is a sentence for the user. */
+    /** A usage error. The message is shown to the user. */
     static final class Misuse extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -75,7 +75,7 @@ record NodeArguments(
         }
     }
 
-    /** Reads the words; a value may also stand behind its option and {@code =}. */
+    /** Parses the arguments. A long option also accepts the form {@code --option=value}. */
     static NodeArguments parse(String... words) throws Misuse {
         Request request = Request.RUN;
         Path configuration = null;

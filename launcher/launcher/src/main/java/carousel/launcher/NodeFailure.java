@@ -6,23 +6,23 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import org.slf4j.Logger;
 
-/** The node cannot run. The message is a sentence for the user; the status is what the process ends with. */
+/** A fatal error of the node, with a message for the user and the exit status of the process. */
 final class NodeFailure extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** Anything without a number of its own, and wrong options, as a daemon has it. */
+    /** A usage error, or any error without a specific status, as in Corosync. */
     static final int OTHER = 1;
 
-    /** The configuration cannot be read; Corosync's number. */
+    /** Corosync's status for a configuration that cannot be read. */
     static final int CONFIGURATION = 8;
 
-    /** The file for the process id cannot be written; Corosync's number. */
+    /** Corosync's status for a PID file that cannot be written. */
     static final int PID_FILE = 17;
 
-    /** Another node has the state folder; Corosync's number for a daemon that runs already. */
+    /** Another node uses the state directory. This is Corosync's status for a daemon that is already running. */
     static final int BUSY = 18;
 
-    /** The state folder cannot be used, or the distribution's; Corosync's number for the former. */
+    /** The state directory or the distribution's directory is unusable. Corosync uses this status for the former. */
     static final int STATE_FOLDER = 16;
 
     private final int exitStatus;
@@ -36,18 +36,18 @@ final class NodeFailure extends Exception {
         return exitStatus;
     }
 
-    /** Where in the source it was found, as a daemon's last line has it. */
+    /** Returns the source location of the failure, in the format of Corosync's exit line. */
     private String place() {
         StackTraceElement[] frames = getStackTrace();
         return frames.length == 0 ? "an unknown place" : frames[0].getFileName() + ":" + frames[0].getLineNumber();
     }
 
-    /** The last line of a node that could not go on. */
+    /** Logs Corosync's exit line with this failure's status. */
     void tellStatus(Logger log) {
         log.error("Corosync Cluster Engine exiting with status {} at {}.", exitStatus, place());
     }
 
-    /** The reason of an I/O failure in words: file exceptions carry only the name in their message. */
+    /** Describes an I/O failure. The message of many file exceptions is only the file name. */
     static String reason(IOException e) {
         if (e instanceof AccessDeniedException) {
             return "permission denied: " + e.getMessage();

@@ -7,19 +7,19 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Time as this process has it, in nanoseconds: it stands still while the process waits for a processor or a disk. So a bound by it is as long as it
- * has to be on a busy machine, and whoever hangs, idle or in an endless turn, still reaches it.
+ * A nanosecond clock that pauses while this process waits for a CPU or a disk. A timeout measured with it stretches on
+ * an overloaded machine, but still expires if the process is stuck, whether idle or spinning.
  */
 final class OwnTime implements LongSupplier {
-    /** What the system tells of the process. */
+    /** The operating system's measurements of this process. */
     interface Gauge {
-        /** The time on the wall. */
+        /** Returns the monotonic elapsed time. */
         long nanoTime();
 
-        /** Processor time that all threads together have used. */
+        /** Returns the total CPU time of all threads. */
         long processorNanos();
 
-        /** Whether a thread, other than the one that asks and the compilers, has something to do. */
+        /** Returns whether a thread other than the caller and the JIT compilers is runnable or waiting for a disk. */
         boolean isBusy();
     }
 
@@ -33,12 +33,15 @@ final class OwnTime implements LongSupplier {
         wallNanos = gauge.nanoTime();
     }
 
-    /** As Linux tells it. */
+    /** Returns the clock of this process, based on Linux's {@code /proc}. */
     static OwnTime ofThisProcess() {
         return new OwnTime(new ProcessGauge());
     }
 
-    /** To be asked about once a second by whoever waits: whether the process was busy since the last question is judged by how it is now. */
+    /**
+     * Returns the time. Call this about once per second while waiting, because the current thread states decide whether
+     * the whole interval since the previous call counts as busy.
+     */
     @Override
     public synchronized long getAsLong() {
         long wall = gauge.nanoTime();
@@ -51,12 +54,14 @@ final class OwnTime implements LongSupplier {
     }
 
     /**
-     * Whether a thread runs or waits for a disk, by its line in {@code /proc}, where the state stands behind a name that may contain anything. Compilers
-     * do not count: nobody waits for them, and the look at the threads is itself what wakes them.
+     * Returns whether a thread is runnable or waiting for a disk, given its {@code stat} line from {@code /proc}. The
+     * state follows the thread name, which can contain any character. JIT compiler threads are ignored: nothing waits
+     * for them, and this check itself wakes them.
      */
     static boolean hasWork(String line) {
         char state = line.charAt(line.lastIndexOf(')') + 2);
-        return (state == 'R' || state == 'D') && !line.contains(" CompilerThre)"); // names are cut to 15 bytes
+        // Thread names are truncated to 15 bytes.
+        return (state == 'R' || state == 'D') && !line.contains(" CompilerThre)");
     }
 
     private static final class ProcessGauge implements Gauge {
@@ -80,7 +85,7 @@ final class OwnTime implements LongSupplier {
         public boolean isBusy() {
             String[] threads = THREADS.toFile().list();
             if (threads == null) {
-                return false; // no Linux
+                return false; // Not Linux.
             }
             int busy = 0;
             for (String thread : threads) {
@@ -88,14 +93,14 @@ final class OwnTime implements LongSupplier {
                     busy++;
                 }
             }
-            return busy > 1; // who asks is one
+            return busy > 1; // The calling thread is always one of them.
         }
 
         private static boolean isBusy(Path file) {
             try {
                 return hasWork(Files.readString(file));
             } catch (IOException | IndexOutOfBoundsException e) {
-                return false; // it has ended
+                return false; // The thread has exited.
             }
         }
     }

@@ -11,7 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** The file of option {@code -l}: locked as by a daemon, so that a daemon and a node keep each other from starting, with the process id in it. */
+/** The PID file of option {@code -l}. It is locked as Corosync locks it, so a daemon and a node exclude each other. */
 final class PidFile implements AutoCloseable {
     private final Path file;
     private final FileChannel channel;
@@ -24,7 +24,7 @@ final class PidFile implements AutoCloseable {
     /**
      * Locks the file and writes the process id.
      *
-     * @throws NodeFailure when another process has it, or it cannot be written
+     * @throws NodeFailure if another process holds the lock or the file cannot be written
      */
     static PidFile take(Path file) throws NodeFailure {
         FileChannel channel = null;
@@ -59,7 +59,7 @@ final class PidFile implements AutoCloseable {
             FileLock lock = channel.tryLock();
             return lock != null;
         } catch (OverlappingFileLockException e) {
-            return false; // this very process has it
+            return false; // This process already holds the lock.
         }
     }
 

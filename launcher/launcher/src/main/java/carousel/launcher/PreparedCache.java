@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the framework and the component runtime know of a distribution's bundles once they are installed, kept by {@code carousel-archive}: a node
- * begins with a copy of it instead of reading every manifest and descriptor anew. Whether it fits the bundles as they are, {@code carousel-node}
- * has found out.
+ * A framework cache with the distribution's bundles already installed, created by {@code carousel-archive}. A node
+ * starts from a copy of it instead of reading every manifest and component descriptor. The {@code carousel-node} script
+ * has already checked that the cache matches the bundles.
  */
 final class PreparedCache {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
@@ -20,11 +20,11 @@ final class PreparedCache {
     private PreparedCache() {}
 
     /**
-     * Puts a copy in the place of a framework's cache.
+     * Replaces the framework's cache with a copy of the prepared one.
      *
-     * @param prepared what {@code carousel-archive} has made
-     * @param cache where the framework keeps what it knows; what is there goes
-     * @return false when it cannot be had: the framework has to begin with nothing
+     * @param prepared the directory that {@code carousel-archive} created
+     * @param cache the framework's cache directory, whose contents are deleted
+     * @return false if the copy failed, in which case the framework must start with an empty cache
      */
     static boolean restore(Path prepared, Path cache) {
         try {
@@ -47,7 +47,7 @@ final class PreparedCache {
         Files.deleteIfExists(file.toPath());
     }
 
-    /** By plain streams: of a hundred files with a line each, all else costs a cold virtual machine more. */
+    /** Copies with plain streams, which is fastest in a cold JVM for about a hundred one-line files. */
     private static void copy(File from, File to) throws IOException {
         File[] children = from.listFiles();
         if (children == null) {

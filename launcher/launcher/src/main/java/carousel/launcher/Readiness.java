@@ -8,7 +8,9 @@ import org.osgi.framework.ServiceEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the file {@code ready} in the state folder: it is there from the end of a node's start until the node stops. */
+/**
+ * Maintains the file {@code ready} in the state directory, which exists from the end of startup until the node stops.
+ */
 final class Readiness {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
     private static final String READY_NODE = "(&(objectClass=carousel.api.node.Node)(carousel.ready=true))";
@@ -19,7 +21,7 @@ final class Readiness {
         this.folder = folder;
     }
 
-    /** Watches the node's service by its name: the launcher does not see the API's classes. */
+    /** Watches the node service by class name, because the API classes are not visible to the launcher. */
     void watch(BundleContext context) {
         try {
             context.addServiceListener(this::nodeChanged, READY_NODE);
@@ -30,7 +32,7 @@ final class Readiness {
 
     private void nodeChanged(ServiceEvent event) {
         boolean ready = event.getType() == ServiceEvent.REGISTERED || event.getType() == ServiceEvent.MODIFIED;
-        // behind what the log has yet to write: whoever waits for the file reads there how the start went
+        // Run after the queued log lines, so that the startup log is complete when the file appears.
         var unused = NodeLog.process().behind(() -> tell(ready));
     }
 

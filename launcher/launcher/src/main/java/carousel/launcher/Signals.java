@@ -7,8 +7,8 @@ import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
 
 /**
- * What operators tell a node by signals (config 3). Not all of Corosync's: the virtual machine keeps SIGQUIT for itself and
- * prints the stacks of its threads.
+ * Handles the signals that operators send to a node (config 3). Unlike in Corosync, SIGQUIT is not handled: the JVM
+ * reserves it for printing a thread dump.
  */
 final class Signals {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
@@ -22,9 +22,9 @@ final class Signals {
     }
 
     /**
-     * Listens from now on.
+     * Installs the signal handlers.
      *
-     * @param dump tells the node's state to the log; run on a thread of its own
+     * @param dump logs the node's state; runs on its own thread
      */
     static void listen(Runnable dump) {
         Signals signals = new Signals(dump);

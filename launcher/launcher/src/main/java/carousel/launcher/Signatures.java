@@ -20,9 +20,12 @@ import java.util.jar.JarFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose bundles a node runs: those that somebody signed (jarsigner) whose certificate, or that of an authority above it, is in a keystore. The framework
- * property {@code carousel.signers} names the keystore, {@code carousel.signers.password} its password, and {@code carousel.signers.of} says what has to be
- * signed: {@code deployed} (what is dropped into deploy) or {@code all} (also what the distribution brings).
+ * Verifies bundle signatures made with jarsigner. A signer is trusted if a keystore contains its certificate or that of
+ * a certificate authority in its chain.
+ *
+ * <p>The framework property {@code carousel.signers} names the keystore, and {@code carousel.signers.password} gives
+ * its password. {@code carousel.signers.of} selects the bundles that must be signed: {@code deployed} (those in the
+ * deploy directory) or {@code all} (also those of the distribution).
  */
 final class Signatures {
     static final String SIGNERS = "carousel.signers";
@@ -40,10 +43,10 @@ final class Signatures {
     }
 
     /**
-     * What the properties ask for.
+     * Reads the signature settings from the framework properties.
      *
-     * @return null when nothing has to be signed
-     * @throws NodeFailure when the keystore cannot be used: then nothing may be run unchecked
+     * @return null if no signatures are required
+     * @throws NodeFailure if the settings or the keystore are unusable, so that no bundle runs unchecked
      */
     static @Nullable Signatures of(Map<String, String> properties) throws NodeFailure {
         String file = properties.get(SIGNERS);
@@ -78,12 +81,12 @@ final class Signatures {
         }
     }
 
-    /** Whether the bundles of the distribution have to be signed, too. */
+    /** Returns whether the distribution's own bundles must also be signed. */
     boolean all() {
         return all;
     }
 
-    /** Why a jar may not be run, as the end of a sentence; null when nothing speaks against it. */
+    /** Returns why a jar is rejected, as a clause for an error message, or null if it is accepted. */
     @Nullable
     String problem(Path jar) {
         try (JarFile opened = new JarFile(jar.toFile(), true)) {
@@ -121,12 +124,14 @@ final class Signatures {
     private static void readWhole(JarFile jar, JarEntry entry, byte[] buffer) throws IOException {
         try (InputStream content = jar.getInputStream(entry)) {
             while (content.read(buffer) >= 0) {
-                // reading is what checks the digest
+                // Reading the entry verifies its digest.
             }
         }
     }
 
-    /** The trusted certificate that a chain leads to, through certificates that are valid now; null for none. */
+    /**
+     * Returns the trusted certificate that a chain of currently valid certificates leads to, or null if there is none.
+     */
     private @Nullable X509Certificate anchor(List<? extends Certificate> chain) {
         try {
             for (int i = 0; i < chain.size(); i++) {
@@ -144,7 +149,7 @@ final class Signatures {
                 }
                 if (i + 1 < chain.size()) {
                     if (!(chain.get(i + 1) instanceof X509Certificate next) || next.getBasicConstraints() < 0) {
-                        return null; // who is no authority vouches for nobody
+                        return null; // Only a certificate authority can issue certificates.
                     }
                     certificate.verify(next.getPublicKey());
                 }
@@ -155,7 +160,7 @@ final class Signatures {
         }
     }
 
-    /** The trusted authority that issued a certificate, which need not come along in the jar. */
+    /** Returns the trusted authority that issued a certificate, or null. The jar need not include the authority. */
     private @Nullable X509Certificate issuer(X509Certificate certificate) {
         return trusted.stream()
                 .filter(candidate -> candidate.getBasicConstraints() >= 0
@@ -170,7 +175,7 @@ final class Signatures {
             certificate.verify(by.getPublicKey());
             return true;
         } catch (GeneralSecurityException e) {
-            return false; // another one of that name
+            return false; // A different authority with the same name.
         }
     }
 
@@ -180,7 +185,7 @@ final class Signatures {
                 : "somebody";
     }
 
-    /** What a signature itself consists of is not signed. */
+    /** Returns whether an entry is part of the signature itself, and therefore not signed. */
     private static boolean isOfTheSignature(String name) {
         String upper = name.toUpperCase(Locale.ROOT);
         return upper.equals(JarFile.MANIFEST_NAME)

@@ -1,4 +1,4 @@
-/** Starts a node: reads the options, owns the instance's state folder, and runs the OSGi framework of a distribution. */
+/** Starts a node: parses the options, owns the state directory, and runs the OSGi framework of a distribution. */
 @NullMarked
 package carousel.launcher;
 

@@ -12,7 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/** Appends lines to a file, or to standard error. Lines that wait for a flush are at most a few kilobytes. */
+/** Appends log lines to a file or to standard error, buffering a few kilobytes. Not thread-safe; writes can block. */
 public final class FileSink implements LogSink, AutoCloseable {
     private static final int FLUSH_CHARACTERS = 8192;
 
@@ -36,27 +36,27 @@ public final class FileSink implements LogSink, AutoCloseable {
     }
 
     /**
-     * A file that somebody else rotates ({@link #reopen}). It is made when it is missing, its folder is not.
+     * Opens a file that is rotated externally; see {@link #reopen}. Creates the file if needed, but not its directory.
      *
-     * @throws IOException when it cannot be opened
+     * @throws IOException if the file cannot be opened
      */
     public static FileSink append(Path path, LineFormat format) throws IOException {
         return new FileSink(path, open(path), format, Long.MAX_VALUE, 0);
     }
 
     /**
-     * A file that rotates itself: {@code FILE.1} is the newest of the older ones.
+     * Opens a file that this sink rotates. {@code FILE.1} is the most recent of the rotated files.
      *
-     * @param limitBytes from this size on a new file begins
-     * @throws IOException when it cannot be opened
+     * @param limitBytes the size at which the file is rotated
+     * @throws IOException if the file cannot be opened
      */
     public static FileSink rolling(Path path, LineFormat format, long limitBytes, int olderFiles) throws IOException {
         return new FileSink(path, open(path), format, limitBytes, olderFiles);
     }
 
     /**
-     * The process's standard error itself. Gogo swaps {@code System.err} for the thread of a shell session, so that lines
-     * would appear in the session of whoever typed a command.
+     * Returns a sink that writes directly to the standard error descriptor. It bypasses {@code System.err}, which Gogo
+     * redirects for shell threads; log lines would otherwise appear in a user's session.
      */
     public static FileSink standardError(LineFormat format) {
         try {
@@ -97,7 +97,7 @@ public final class FileSink implements LogSink, AutoCloseable {
         }
     }
 
-    /** For a file that could not be opened before; until it can, lines are lost instead of piling up. */
+    /** Retries opening the file. If that fails, the buffered lines are discarded so that they do not accumulate. */
     private void openAgain(Path missing) throws IOException {
         try {
             channel = open(missing);
@@ -126,10 +126,10 @@ public final class FileSink implements LogSink, AutoCloseable {
     }
 
     /**
-     * Closes the file and opens it under its name again; on the log's thread ({@link NodeLog#behind}). What waits is still
-     * written to the old file. When the new one cannot be opened, the next line tries again.
+     * Writes the buffered lines to the old file, closes it and reopens the path. If the open fails, the next flush
+     * retries. Must be called on the log thread; see {@link NodeLog#behind}.
      *
-     * @throws IOException when lines were lost or the file cannot be opened
+     * @throws IOException if lines were lost or the file cannot be opened
      */
     public void reopen() throws IOException {
         if (path == null) {
@@ -141,7 +141,9 @@ public final class FileSink implements LogSink, AutoCloseable {
         channel = open(path);
     }
 
-    /** What a full disk refuses is lost; its first part may be in the file and must not run into the next line. */
+    /**
+     * Writes the buffer. Text that a full disk rejects is lost; after a partial line, the next write starts a new line.
+     */
     private void writeWaiting() throws IOException {
         String text = torn ? "\n" + waiting : waiting.toString();
         waiting.setLength(0);
@@ -157,7 +159,7 @@ public final class FileSink implements LogSink, AutoCloseable {
         }
     }
 
-    /** Closes the file, on the log's thread; standard error stays open. */
+    /** Flushes and closes the file. Does nothing for standard error. Must be called on the log thread. */
     @Override
     public void close() throws IOException {
         if (path != null) {

@@ -9,23 +9,24 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The form of a line (logging 4).
+ * The format of a log line (logging 4). Immutable.
  *
- * @param time how exactly the time is told
- * @param process what stands between time and priority in a file, for instance {@code [23882] node1 corosync}; empty to leave it out
- * @param fileLine whether file and line of the caller stand before the text
- * @param functionName whether the caller's method stands before the text
+ * @param time the precision of the timestamp
+ * @param process the text between the timestamp and the priority, for example {@code [23882] node1 corosync}; empty to
+ *     omit it
+ * @param fileLine whether the caller's file and line precede the message
+ * @param functionName whether the caller's method name precedes the message
  */
 public record LineFormat(Time time, String process, boolean fileLine, boolean functionName) {
     private static final int SUBSYSTEM_WIDTH = 6;
 
-    /** How exactly the time is told, {@code logging.timestamp}. */
+    /** The precision of the timestamp, set by {@code logging.timestamp}. */
     public enum Time {
-        /** Not at all. */
+        /** No timestamp. */
         OFF(null),
-        /** To the second. */
+        /** A timestamp with seconds. */
         SECONDS("MMM dd HH:mm:ss"),
-        /** To the millisecond. */
+        /** A timestamp with milliseconds. */
         HIGH_RESOLUTION("MMM dd HH:mm:ss.SSS");
 
         private final @Nullable DateTimeFormatter formatter;
@@ -37,10 +38,10 @@ public record LineFormat(Time time, String process, boolean fileLine, boolean fu
         }
     }
 
-    /** The form of standard error without settings. */
+    /** The default format for standard error. */
     public static final LineFormat DEFAULT = new LineFormat(Time.HIGH_RESOLUTION, "", false, false);
 
-    /** Appends the whole line, with its end and, on lines of their own, the stack of its failure. */
+    /** Appends the whole line with its terminator, followed by the stack trace if the line has an exception. */
     public void append(StringBuilder target, LogLine line) {
         if (time.formatter != null) {
             time.formatter.formatTo(Instant.ofEpochMilli(line.epochMillis()), target);
@@ -59,7 +60,7 @@ public record LineFormat(Time time, String process, boolean fileLine, boolean fu
         }
     }
 
-    /** Appends what syslog gets: subsystem, place and text, without an end of line. */
+    /** Appends the part that syslog receives: subsystem, caller and message, without a line terminator. */
     public void appendMessage(StringBuilder target, LogLine line) {
         target.append('[').append(line.subsystem());
         target.append(" ".repeat(Math.max(0, SUBSYSTEM_WIDTH - line.subsystem().length())));
@@ -84,7 +85,7 @@ public record LineFormat(Time time, String process, boolean fileLine, boolean fu
         target.append(' ');
     }
 
-    /** One sentence stays one line, whatever was put into it: nobody shall write lines in the name of another. */
+    /** Escapes line breaks and replaces control characters, so that a message cannot forge other log lines. */
     private static void appendText(StringBuilder target, String text) {
         for (int i = 0; i < text.length(); i++) {
             char character = text.charAt(i);

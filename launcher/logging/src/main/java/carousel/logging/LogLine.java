@@ -3,14 +3,14 @@ package carousel.logging;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What somebody said.
+ * A log event.
  *
- * @param epochMillis when
- * @param priority how urgent it is
- * @param subsystem Corosync's name for who said it
- * @param text one sentence; may contain anything
- * @param failure whose stack is to be told, or null
- * @param caller the place in the code, or null when nobody wants to know
+ * @param epochMillis the time of the event
+ * @param priority its severity
+ * @param subsystem the Corosync-style name of the subsystem that logged it
+ * @param text the message, which can contain any characters
+ * @param failure the exception whose stack trace is logged, or null
+ * @param caller the source location, or null if no sink needs it
  */
 public record LogLine(
         long epochMillis,

@@ -10,7 +10,7 @@ import org.slf4j.event.Level;
 public enum LogPriority {
     /** The system is unusable. */
     EMERG(0),
-    /** Somebody must act at once. */
+    /** Immediate action is required. */
     ALERT(1),
     /** A critical condition. */
     CRIT(2),
@@ -18,13 +18,13 @@ public enum LogPriority {
     ERROR(3),
     /** A warning. */
     WARNING(4),
-    /** Normal, but worth to know: most lines that operators look for. */
+    /** A normal but significant event. Most lines that operators look for have this priority. */
     NOTICE(5),
-    /** For information. */
+    /** An informational message. */
     INFO(6),
-    /** For debugging. */
+    /** A debug message. */
     DEBUG(7),
-    /** Below debugging; syslog has no number for it. */
+    /** More detailed than debug. Syslog has no such severity, so debug's number is used. */
     TRACE(7);
 
     private static final int WORD_WIDTH = 7;
@@ -40,27 +40,27 @@ public enum LogPriority {
         this.severity = severity;
     }
 
-    /** Syslog's number, 0 to 7. */
+    /** Returns the syslog severity, 0 to 7. */
     public int severity() {
         return severity;
     }
 
-    /** The word that stands in a line. */
+    /** Returns the name that appears in log lines. */
     public String word() {
         return word;
     }
 
-    /** The word, padded to 7 characters (logging 4). */
+    /** Returns the name, padded to 7 characters (logging 4). */
     String paddedWord() {
         return paddedWord;
     }
 
-    /** Whether a target that takes everything down to {@code lowest} takes this. */
+    /** Returns whether this priority is at least as urgent as {@code lowest}. */
     public boolean isAtLeast(LogPriority lowest) {
         return compareTo(lowest) <= 0;
     }
 
-    /** SLF4J has five levels; a marker with the name of a priority makes up for those that it lacks. */
+    /** Maps an SLF4J level to a priority. A marker named after a priority selects one of those that SLF4J lacks. */
     static LogPriority of(Level level, @Nullable Marker marker) {
         LogPriority marked = marker == null ? null : MARKED.get(marker.getName());
         if (marked != null) {

@@ -9,17 +9,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bounded queue between those who say something and the log's thread. Putting something in takes no lock: the node's
- * loop may run with real-time priority, and would wait for a thread without it.
+ * The bounded queue between the threads that log and the log thread. Adding takes no lock, because the event loop may
+ * run at real-time priority and must not wait for a lower-priority thread.
  */
 final class LogQueue {
-    /** Lines of about 2 MiB of memory may wait. */
+    /** Limits the queued lines to about 2 MiB of memory. */
     static final int DEFAULT_LIMIT_CHARACTERS = 1 << 20;
 
-    /** A thread that cannot go on for want of memory gives the others this long to set some free. */
+    /** The delay after a failure, which gives other threads time to free memory. */
     private static final long RECOVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** A line's own weight beside its text. */
+    /** The fixed cost of a line, counted in addition to its text. */
     private static final int LINE_CHARACTERS = 64;
 
     private final ConcurrentLinkedQueue<Object> entries = new ConcurrentLinkedQueue<>();
@@ -31,14 +31,14 @@ final class LogQueue {
     private final Thread thread;
     private volatile boolean idle;
 
-    /** On the queue's thread only, as is the next one: failures that nobody has been told of. */
+    /** The number of failures not reported yet. Only the log thread uses this field and the next. */
     private long failures;
 
     private @Nullable Throwable lastFailure;
 
     /**
-     * @param write takes a line, on the queue's thread
-     * @param flush run when no line waits
+     * @param write writes a line; called on the log thread
+     * @param flush called when the queue is empty
      */
     LogQueue(int limitCharacters, Consumer<LogLine> write, Runnable flush) {
         this.limitCharacters = limitCharacters;
@@ -49,7 +49,7 @@ final class LogQueue {
         thread.start();
     }
 
-    /** Takes a line, or drops it when too much waits; lines for debugging leave half of the room to the others. */
+    /** Queues a line, or drops it if the queue is full. Debug and trace lines may fill only half of the queue. */
     void add(LogLine line) {
         int weight = weight(line);
         int limit = line.priority().isAtLeast(LogPriority.INFO) ? limitCharacters : limitCharacters / 2;
@@ -61,7 +61,7 @@ final class LogQueue {
         put(line);
     }
 
-    /** Takes a task for the queue's thread; it is never dropped. */
+    /** Queues a task for the log thread. Tasks are never dropped. */
     void add(Runnable task) {
         put(task);
     }
@@ -78,12 +78,12 @@ final class LogQueue {
         return line.text().length() + LINE_CHARACTERS;
     }
 
-    /** The thread ends with the process: a log that stays silent because memory was short once would hide why. */
+    /** Runs until the process exits. If one memory shortage stopped the log, its cause would never be reported. */
     private void run() {
         while (true) {
             try {
                 turn();
-            } catch (Throwable failure) { // OutOfMemoryError above all
+            } catch (Throwable failure) { // Mainly OutOfMemoryError.
                 failures++;
                 lastFailure = failure;
                 LockSupport.parkNanos(this, RECOVERY_NANOS);

@@ -4,24 +4,24 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Which lines go where.
+ * The routes from subsystems to sinks.
  *
- * @param subsystems routes of subsystems with settings of their own
- * @param others routes of all others
- * @param callers whether a sink wants to know the place in the code, which costs some microseconds a line
+ * @param subsystems the routes of the subsystems that have their own settings
+ * @param others the routes of all other subsystems
+ * @param callers whether a sink needs the source location, which costs a few microseconds per line
  */
 public record LogRouting(Map<String, List<Route>> subsystems, List<Route> others, boolean callers) {
-    /** Copies its lists. */
+    /** Makes shallow, unmodifiable copies of the map and the list. */
     public LogRouting {
         subsystems = Map.copyOf(subsystems);
         others = List.copyOf(others);
     }
 
     /**
-     * A target of a subsystem.
+     * One destination for the lines of a subsystem.
      *
-     * @param sink takes the lines
-     * @param lowest the least urgent priority that it gets
+     * @param sink the sink that receives the lines
+     * @param lowest the least urgent priority that the sink receives
      */
     public record Route(LogSink sink, LogPriority lowest) {}
 }

@@ -14,7 +14,7 @@ public final class LogServiceProvider implements SLF4JServiceProvider {
 
     @Override
     public void initialize() {
-        NodeLog.process(); // its thread starts
+        NodeLog.process(); // Starts the log thread.
     }
 
     @Override
@@ -34,6 +34,6 @@ public final class LogServiceProvider implements SLF4JServiceProvider {
 
     @Override
     public String getRequestedApiVersion() {
-        return "2.0.99"; // any 2.0
+        return "2.0.99"; // Any 2.0.x version.
     }
 }

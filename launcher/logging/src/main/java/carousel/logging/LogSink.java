@@ -3,24 +3,24 @@ package carousel.logging;
 import java.io.IOException;
 
 /**
- * Where lines go. Called by the log's own thread only, one call at a time; may block, for then lines wait and, when too many
- * do, are dropped and counted.
+ * A destination for log lines. Only the log thread calls a sink. A sink may block; lines then queue up, and are dropped
+ * and counted when the queue is full.
  */
 public interface LogSink {
-    /** For a message, for instance the file's path. */
+    /** Returns a name for error messages, such as the file path. */
     String name();
 
     /**
-     * Takes a line, and may keep it until {@link #flush}.
+     * Writes a line, or buffers it until {@link #flush}.
      *
-     * @throws IOException when the line is lost; the log goes on and tells its other targets
+     * @throws IOException if the line is lost; logging continues and the failure is reported to the other sinks
      */
     void write(LogLine line) throws IOException;
 
     /**
-     * Gives away what was kept; called whenever no line waits.
+     * Writes the buffered lines. Called whenever the queue is empty.
      *
-     * @throws IOException when lines are lost
+     * @throws IOException if lines are lost
      */
     default void flush() throws IOException {}
 }

@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The log of this process. Who says something puts a line into a queue without a lock and goes on; a thread of its own
- * takes lines out and gives them to the sinks of their subsystem. The queue is bounded: when sinks are too slow, lines are
- * dropped, and how many is told as soon as it can be.
+ * The asynchronous log of this process. Loggers add lines to a lock-free queue without blocking, and a dedicated thread
+ * writes them to the sinks of their subsystem. If the sinks are too slow and the queue fills up, lines are dropped and
+ * their number is logged later.
  *
- * <p>Until somebody says otherwise, lines from {@link LogPriority#INFO} up go to standard error.
+ * <p>By default, lines of priority {@link LogPriority#INFO} and above go to standard error. Thread-safe. The returned
+ * futures complete on the log thread.
  */
 public final class NodeLog {
     private static final NodeLog PROCESS = new NodeLog();
@@ -27,13 +28,13 @@ public final class NodeLog {
     private final Map<String, NodeLogger> loggers = new ConcurrentHashMap<>();
     private final LogQueue queue;
 
-    /** What lines said from now on are judged by. Written while holding this object's lock. */
+    /** The routes for lines that are logged from now on. Written while holding this object's monitor. */
     private volatile Snapshot latest = new Snapshot(standardRouting(), List.of(), null);
 
-    /** What lines that come out of the queue are judged by; for the log's thread only. */
+    /** The routes for lines that leave the queue. Used only by the log thread. */
     private Snapshot current = latest;
 
-    /** A log of its own, with a thread of its own, to which only its own loggers write. */
+    /** Creates a separate log with its own thread and loggers. */
     public NodeLog() {
         this(LogQueue.DEFAULT_LIMIT_CHARACTERS);
     }
@@ -42,7 +43,7 @@ public final class NodeLog {
         queue = new LogQueue(limitCharacters, this::write, this::flush);
     }
 
-    /** The one that SLF4J's loggers of this process write to. */
+    /** Returns the log that the SLF4J loggers of this process write to. */
     public static NodeLog process() {
         return PROCESS;
     }
@@ -53,25 +54,25 @@ public final class NodeLog {
     }
 
     /**
-     * Sends all later lines along other routes. Sinks that are in use no more may be closed when the result is there, by
-     * whoever made them.
+     * Changes the routes for all later lines. Once the future has completed, the caller can close the sinks that are no
+     * longer used.
      *
-     * @return complete when every line said before has reached the sinks of the old routes
+     * @return a future that completes when all earlier lines have reached the old sinks
      */
     public synchronized CompletableFuture<Void> route(LogRouting routing) {
         return change(new Snapshot(routing, latest.always, latest.recorder));
     }
 
-    /** Goes back to standard error alone, and to the sinks of {@link #always}. */
+    /** Restores the default route to standard error. Sinks added with {@link #always} stay. */
     public CompletableFuture<Void> routeToStandardError() {
         return route(standardRouting());
     }
 
     /**
-     * Adds a sink that stays whatever the routes are. It gets lines from {@link LogPriority#INFO} up, and less urgent ones of
-     * subsystems that are routed so.
+     * Adds a sink that is independent of the routes. It receives lines of priority {@link LogPriority#INFO} and above,
+     * and also less urgent lines of subsystems whose routes enable them.
      *
-     * @return complete when later lines go there
+     * @return a future that completes when the sink is in use
      */
     public synchronized CompletableFuture<Void> always(LogSink sink) {
         List<LogSink> sinks = new ArrayList<>(latest.always);
@@ -80,11 +81,11 @@ public final class NodeLog {
     }
 
     /**
-     * Has a sink take every line of every subsystem, down to {@link LogPriority#TRACE}, whatever the routes are. Of libraries, whose
-     * loggers are named after classes, it gets what the routes ask for.
+     * Sets the sink that receives all lines of all subsystems, down to {@link LogPriority#TRACE}, regardless of the
+     * routes. From library loggers, which are named after classes, it receives only what the routes enable.
      *
-     * @param recorder takes the place of the one before, null of none
-     * @return complete when every line said before has reached the one before
+     * @param recorder the sink that replaces the previous recorder, or null for none
+     * @return a future that completes when all earlier lines have reached the previous recorder
      */
     public synchronized CompletableFuture<Void> record(@Nullable LogSink recorder) {
         return change(new Snapshot(latest.routing, latest.always, recorder));
@@ -100,9 +101,9 @@ public final class NodeLog {
     }
 
     /**
-     * Runs a task on the log's thread, behind every line said so far.
+     * Runs a task on the log thread, after all lines that have been logged so far.
      *
-     * @return complete when it ran; with its exception when it failed
+     * @return a future that completes when the task has run, or fails with the task's exception
      */
     public CompletableFuture<Void> behind(Runnable task) {
         CompletableFuture<Void> done = new CompletableFuture<>();
@@ -118,9 +119,9 @@ public final class NodeLog {
     }
 
     /**
-     * Waits until every line said so far has reached its sinks.
+     * Blocks until all lines that have been logged so far have reached their sinks.
      *
-     * @return false when the sinks did not take them in time
+     * @return false on timeout
      */
     public boolean drain(long timeoutMillis) throws InterruptedException {
         try {
@@ -133,14 +134,14 @@ public final class NodeLog {
         }
     }
 
-    /** The logger of a subsystem, or of a class. */
+    /** Returns the logger for a subsystem or class name. */
     public Logger logger(String name) {
         NodeLogger known = loggers.get(name);
         if (known != null) {
             return known;
         }
         NodeLogger logger = loggers.computeIfAbsent(name, n -> new NodeLogger(n, this));
-        logger.lowest(latest.lowest(logger)); // again: the routes may have changed in between
+        logger.lowest(latest.lowest(logger)); // Set after publishing the logger, in case the routes changed meanwhile.
         return logger;
     }
 
@@ -166,10 +167,10 @@ public final class NodeLog {
 
     private void flush() {
         current.outlets.forEach(SinkOutlet::flush);
-        current.outlets.forEach(SinkOutlet::flush); // what the first round had to report
+        current.outlets.forEach(SinkOutlet::flush); // Flush any failures that the first pass reported.
     }
 
-    /** Tells the other sinks that one fails; on the log's thread. */
+    /** Reports the state of a failing sink to the other sinks. Called on the log thread. */
     private void report(SinkOutlet failed, LogPriority priority, String text) {
         LogLine line = new LogLine(System.currentTimeMillis(), priority, "MAIN", text, null, null);
         for (SinkOutlet outlet : current.outlets) {
@@ -179,10 +180,10 @@ public final class NodeLog {
         }
     }
 
-    /** A route in use. */
+    /** An active route. */
     private record Way(SinkOutlet outlet, LogPriority lowest) {}
 
-    /** All routes in use, with what each sink went through since they are. */
+    /** One configuration of routes, with the failure state of each sink since it took effect. */
     private final class Snapshot {
         final LogRouting routing;
         final List<LogSink> always;
@@ -224,7 +225,7 @@ public final class NodeLog {
             return subsystems.getOrDefault(subsystem, others);
         }
 
-        /** The least urgent priority that anybody takes of a logger. */
+        /** Returns the least urgent priority that any sink accepts from a logger. */
         LogPriority lowest(NodeLogger logger) {
             if (recorder != null && logger.isOfSubsystem()) {
                 return LogPriority.TRACE;

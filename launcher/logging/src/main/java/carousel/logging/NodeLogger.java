@@ -24,7 +24,10 @@ final class NodeLogger extends AbstractLogger {
         subsystem = subsystem(name);
     }
 
-    /** Names without a dot are subsystems; classes of libraries get one subsystem for each library. */
+    /**
+     * Returns the subsystem of a logger. A name without a dot is a subsystem. Netty and the web server have one
+     * subsystem each, and other classes use their simple name.
+     */
     static String subsystem(String loggerName) {
         if (loggerName.startsWith("io.netty.")) {
             return "NETTY";
@@ -39,14 +42,14 @@ final class NodeLogger extends AbstractLogger {
         return subsystem;
     }
 
-    /** Whether it is one of the node's, not of a library. */
+    /** Returns whether this logger belongs to a subsystem of the node rather than to a library class. */
     boolean isOfSubsystem() {
         return name.indexOf('.') < 0;
     }
 
-    /** Lets through everything down to a priority. */
+    /** Sets the least urgent priority that this logger passes on. */
     void lowest(LogPriority priority) {
-        // Jetty's lines for debugging hold whole requests, with their passwords and tokens.
+        // Jetty's debug lines contain whole requests, including passwords and tokens.
         boolean isMuted = subsystem.equals(WEB_SERVER) && !priority.isAtLeast(LogPriority.WARNING);
         lowest = isMuted ? LogPriority.WARNING : priority;
     }
@@ -87,7 +90,7 @@ final class NodeLogger extends AbstractLogger {
 
     @Override
     protected @Nullable String getFullyQualifiedCallerName() {
-        return null; // the stack tells
+        return null; // The caller is found by walking the stack.
     }
 
     @Override

@@ -1,4 +1,4 @@
-/** The log of a node: SLF4J in, lines of Corosync's form out, by a thread of its own. */
+/** The node's SLF4J provider, which writes lines in Corosync's format on a dedicated thread. */
 @Export
 @NullMarked
 @Version("1.0.0")

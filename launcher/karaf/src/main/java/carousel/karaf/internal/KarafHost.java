@@ -12,7 +12,10 @@ import org.osgi.framework.FrameworkUtil;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives the node its files in Karaf's folders. Where a daemon would end its process, stops the node alone: the process is Karaf's. */
+/**
+ * Hosts a node in Karaf and places its files in Karaf's directories. Where a daemon would exit, only the node stops,
+ * because the process belongs to Karaf.
+ */
 @Header(name = Constants.BUNDLE_ACTIVATOR, value = "${@class}")
 public final class KarafHost implements BundleActivator {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
@@ -22,13 +25,15 @@ public final class KarafHost implements BundleActivator {
     public void start(BundleContext context) {
         setDefault(context, "carousel.conf", context.getProperty("karaf.etc") + "/corosync.conf");
         setDefault(context, "carousel.state", context.getProperty("karaf.data") + "/carousel");
-        setDefault(context, "carousel.shell.server", "false"); // it knows nothing of Karaf's users and roles
-        // The caller is the node's loop or the engine's start, and stopping the engine waits for both.
+        // Carousel's own shell server would bypass Karaf's users and roles.
+        setDefault(context, "carousel.shell.server", "false");
+        // Use a new thread: the caller is the event loop or the engine's startup, and stopping the engine waits for
+        // both.
         IntConsumer exit = status -> new Thread(() -> stopEngine(context, status), "carousel-stop").start();
         context.registerService(IntConsumer.class, exit, FrameworkUtil.asDictionary(Map.of("carousel.exit", true)));
     }
 
-    /** A running framework takes no more properties, but falls back on those of the system. */
+    /** Sets a default as a system property. A running framework's properties are fixed, but it falls back on these. */
     private static void setDefault(BundleContext context, String property, String value) {
         if (context.getProperty(property) == null) {
             System.setProperty(property, value);
@@ -50,6 +55,6 @@ public final class KarafHost implements BundleActivator {
 
     @Override
     public void stop(BundleContext context) {
-        // the properties stay for a node that still runs
+        // Keep the properties, because the node may still be running.
     }
 }

@@ -1,4 +1,4 @@
-/** What a node needs of its launcher, in Apache Karaf. */
+/** Provides the launcher's services to a node that runs in Apache Karaf. */
 @NullMarked
 package carousel.karaf.internal;
 

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What is to be said at the end, when nobody comes to the account any more: whether every order that was given at a node that runs was
- * carried out on all of them.
+ * The demo's final check after the customers have stopped: whether all running nodes have applied every operation that
+ * was submitted on one of them.
  *
- * @param settled whether there is nothing to wait for
- * @param text a sentence
+ * @param settled whether there is nothing left to wait for
+ * @param text the result to display
  */
 record ClosingBalance(boolean settled, String text) {
     static ClosingBalance of(List<NodeReport> reports) {

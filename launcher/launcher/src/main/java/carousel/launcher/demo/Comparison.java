@@ -5,20 +5,21 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Whether the nodes agree: at the last number of operations that all have reached, balance and digest of the order are compared.
+ * Whether the nodes agree. Their balances and order digests are compared at the latest checkpoint that all have
+ * reached.
  *
- * @param verdict how they stand
- * @param text a sentence
+ * @param verdict the result
+ * @param text the result to display
  */
 record Comparison(Verdict verdict, String text) {
-    /** How the nodes stand to each other. */
+    /** The result of a comparison. */
     enum Verdict {
         EQUAL,
         DIFFERENT,
         WAITING
     }
 
-    /** As much of a digest as people compare, and a line of 80 columns has room for. */
+    /** The number of digest digits shown: enough to compare by eye, and short enough for an 80-column line. */
     private static final int SHOWN_DIGITS = 8;
 
     static Comparison of(List<NodeReport> reports) {
@@ -58,14 +59,17 @@ record Comparison(Verdict verdict, String text) {
                         + parts[1].substring(0, Math.min(SHOWN_DIGITS, parts[1].length())));
     }
 
-    /** Nodes are asked one after the other, so that a merge may fall between them: only who differs twice running differs. */
+    /**
+     * Reports a difference only if the previous comparison also found one. Nodes are polled separately, so a merge
+     * between two polls can cause a transient difference.
+     */
     Comparison confirmedBy(Comparison before) {
         return verdict == Verdict.DIFFERENT && before.verdict != Verdict.DIFFERENT
                 ? waiting("the nodes are compared again")
                 : this;
     }
 
-    /** Before anything is known. */
+    /** Returns the result to show before any node has reported. */
     static Comparison none() {
         return waiting("nothing to compare yet");
     }

@@ -3,7 +3,7 @@ package carousel.launcher.demo;
 import java.io.IOException;
 import java.util.List;
 
-/** What the keys do. */
+/** The actions that the demo's keys trigger. */
 final class DemoActions {
     private final DemoRing ring;
     private int nextVictim = DemoRing.SIZE;
@@ -13,7 +13,7 @@ final class DemoActions {
         this.ring = ring;
     }
 
-    /** Does it, and says what was done. */
+    /** Runs the action of a key and returns a description of it. */
     String run(char key) throws IOException, InterruptedException {
         return switch (key) {
             case 'k' -> kill();

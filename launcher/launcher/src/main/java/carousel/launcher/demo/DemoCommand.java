@@ -14,7 +14,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The program that shows a ring of three nodes on this machine. */
+/** The {@code carousel-demo} command, which runs and displays a ring of three nodes on this machine. */
 @Command(
         name = "carousel-demo",
         description = {
@@ -30,10 +30,10 @@ public final class DemoCommand implements Callable<Integer> {
     private static final long ROUND_MILLIS = 500;
     private static final int FAILED = 1;
 
-    /** Three nodes on a busy machine need some seconds from their rings to an account that all know. */
+    /** On a busy machine, the nodes need several seconds after forming a ring to synchronise the account. */
     private static final long FIRST_BALANCE_MILLIS = 60_000;
 
-    /** Orders that wait for a token or for a ring to form come back within a few token timeouts. */
+    /** Operations that wait for the token or for a new ring complete within a few token timeouts. */
     private static final long CLOSING_MILLIS = 10_000;
 
     @Option(
@@ -46,7 +46,7 @@ public final class DemoCommand implements Callable<Integer> {
     private boolean interactive;
 
     private final Path home;
-    /** Opened when the demo shall end; every thread waits on it between its rounds. */
+    /** Released when the demo should stop. Every thread waits on it between polls. */
     private final CountDownLatch end = new CountDownLatch(1);
 
     private final DemoTerminal terminal = new DemoTerminal();
@@ -56,7 +56,7 @@ public final class DemoCommand implements Callable<Integer> {
         this.home = home;
     }
 
-    /** Runs the demo; the process ends when it has taken everything away again. */
+    /** Runs the demo, cleans up and exits. */
     public static void main(String[] arguments) {
         Path home = Path.of(System.getProperty("carousel.home", ".")).toAbsolutePath();
         System.exit(new CommandLine(new DemoCommand(home)).execute(arguments));
@@ -71,9 +71,9 @@ public final class DemoCommand implements Callable<Integer> {
             ring.start(home);
             show(ring);
         } catch (IOException e) {
-            if (end.getCount() > 0) { // else it failed because the end came first
+            if (end.getCount() > 0) { // Otherwise the shutdown caused the failure.
                 status = FAILED;
-                terminal.giveBack(); // else the sentence would go with the screen
+                terminal.giveBack(); // Leave the alternate screen first, or the message would vanish with it.
                 System.err.println("carousel-demo: " + e.getMessage());
             }
         }
@@ -82,8 +82,8 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     /**
-     * Runs when the process ends. It halts the process itself: Ctrl-C is how the demo ends, so the status is 0 and not the
-     * signal's.
+     * Cleans up in the shutdown hook and then halts the JVM. Ctrl-C is the normal way to stop the demo, so the exit
+     * status must be 0 rather than the signal's.
      */
     private void end(DemoRing ring) {
         try {
@@ -141,7 +141,7 @@ public final class DemoCommand implements Callable<Integer> {
             ended |= seconds != null && System.nanoTime() - endNanos >= 0;
         }
         ClosingBalance closing = close(watches);
-        boolean waited = end.getCount() > 0; // Ctrl-C waits for no order
+        boolean waited = end.getCount() > 0; // After Ctrl-C, pending operations were not awaited.
         end.countDown();
         terminal.giveBack();
         if (waited || closing.settled()) {
@@ -149,12 +149,12 @@ public final class DemoCommand implements Callable<Integer> {
         }
     }
 
-    /** Whether a terminal of this type can do no more than print lines. */
+    /** Returns whether a terminal of this type can only print lines. */
     static boolean isDumb(@Nullable String type) {
         return type == null || type.isEmpty() || type.startsWith("dumb");
     }
 
-    /** The account as it is when nobody comes any more; as it stands when that takes too long, or Ctrl-C comes first. */
+    /** Stops the customers and waits for the account to settle. Returns its current state on timeout or Ctrl-C. */
     private ClosingBalance close(List<NodeWatch> watches) throws InterruptedException {
         watches.forEach(NodeWatch::sendCustomersHome);
         long beginNanos = System.nanoTime();

@@ -7,7 +7,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Keys as they come, from a terminal or a pipe. A demo goes on when a pipe ends, and ends with its terminal. */
+/**
+ * Reads keys from a terminal or a pipe. The demo continues at the end of a pipe, but stops when its terminal closes.
+ */
 final class DemoKeys {
     static final String HELP = "k kill a node  c cut a link  p part a node from the others  h heal all  q end";
 
@@ -18,10 +20,11 @@ final class DemoKeys {
     private final Runnable interrupted;
 
     /**
-     * Reads from now on.
+     * Starts reading on a background thread.
      *
-     * @param isTerminal whether the end of the input means that nobody is there any more: a program started by one that ignores SIGHUP gets no signal
-     * @param interrupted called once, for Ctrl-C or because the terminal is gone; no key follows
+     * @param isTerminal whether the end of input means that the terminal has closed. No signal reports this if the
+     *     parent process ignores SIGHUP
+     * @param interrupted called once, on Ctrl-C or when the terminal closes; no keys follow
      */
     DemoKeys(Reader input, boolean isTerminal, Runnable interrupted) {
         this.interrupted = interrupted;
@@ -42,14 +45,14 @@ final class DemoKeys {
                 }
             }
         } catch (IOException e) {
-            // the same as the end: a terminal that is gone can say either
+            // A closed terminal causes either an error or the end of input. Treat both alike.
         }
         if (isTerminal) {
             interrupted.run();
         }
     }
 
-    /** The next key, or null when none comes in this time. */
+    /** Returns the next key, or null on timeout. */
     @Nullable
     Character next(long timeoutMillis) throws InterruptedException {
         return keys.poll(timeoutMillis, TimeUnit.MILLISECONDS);

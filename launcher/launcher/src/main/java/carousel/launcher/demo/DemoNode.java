@@ -10,11 +10,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** One node of the demo: a process of the distribution, and what is asked of its shell. */
+/** One node of the demo: its process and access to its shell. */
 final class DemoNode {
     private static final long STOP_TIMEOUT_SECONDS = 12;
 
-    /** Ctrl-C is for the demo, which stops its nodes: one that ended by itself would look like a node that could not run. */
+    /** Makes the node ignore Ctrl-C. The demo stops its nodes itself and would report an earlier exit as a failure. */
     private static final String UNINTERRUPTED = "trap '' INT; exec \"$@\"";
 
     private final Path home;
@@ -29,7 +29,7 @@ final class DemoNode {
         this.process = launch();
     }
 
-    /** Starts a process that ends with this one: its standard input is a pipe from here. */
+    /** Starts a node. Its standard input is a pipe from this process, so it exits when this process does. */
     static DemoNode start(Path home, Path state, String name, String configuration) throws IOException {
         Files.createDirectories(state);
         Files.writeString(state.resolve("corosync.conf"), configuration);
@@ -37,7 +37,7 @@ final class DemoNode {
     }
 
     private Process launch() throws IOException {
-        Files.deleteIfExists(state.resolve("ready")); // of a life that was killed
+        Files.deleteIfExists(state.resolve("ready")); // A killed node leaves this file behind.
         return new ProcessBuilder(
                         "sh",
                         "-c",
@@ -56,7 +56,7 @@ final class DemoNode {
                 .start();
     }
 
-    /** Ends the process like a power failure. */
+    /** Kills the process with SIGKILL to simulate a crash. */
     void kill() throws InterruptedException {
         process.destroyForcibly().waitFor();
     }
@@ -77,7 +77,7 @@ final class DemoNode {
         return process.isAlive();
     }
 
-    /** The end of what the node said. */
+    /** Returns the last lines of the node's output. */
     String lastWords() throws IOException {
         List<String> lines = Files.readAllLines(state.resolve("console.log"));
         return String.join("\n", lines.subList(Math.max(0, lines.size() - 10), lines.size()));
@@ -87,7 +87,7 @@ final class DemoNode {
         return ShellConnection.open(state);
     }
 
-    /** Runs a command and returns its lines. */
+    /** Runs a shell command and returns its output lines. */
     static List<String> ask(ShellConnection connection, String command) throws IOException {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         connection.execute(command, output, output);
@@ -98,7 +98,7 @@ final class DemoNode {
         process.destroy();
     }
 
-    /** Waits for the end, and enforces it when the node does not stop by itself. */
+    /** Waits for the process to exit, and kills it on timeout. */
     void awaitStop() throws InterruptedException {
         if (!process.waitFor(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
             process.destroyForcibly().waitFor();

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes of the demo, in a temporary folder of their own. */
+/** The nodes of the demo, with their files in a temporary directory. */
 final class DemoRing {
     static final int SIZE = 3;
     static final int LINKS = 2;
@@ -29,15 +29,15 @@ final class DemoRing {
     private @Nullable LinkRelay cables;
     private boolean closed;
 
-    /** An empty ring in a new folder. */
+    /** Creates the directory without starting any node. */
     DemoRing() throws IOException {
         this.folder = Files.createTempDirectory("carousel-demo");
     }
 
     /**
-     * Starts all nodes and returns when each is ready.
+     * Starts all nodes and waits until they are ready.
      *
-     * @throws IOException when one cannot run; the message tells why
+     * @throws IOException if a node cannot start; the message gives the reason
      */
     void start(Path home) throws IOException, InterruptedException {
         int port = freePort();
@@ -60,17 +60,17 @@ final class DemoRing {
         }
     }
 
-    /** The relay between the nodes. */
+    /** Returns the relay that carries the traffic between the nodes. */
     synchronized LinkRelay cables() {
         return Objects.requireNonNull(cables, "the ring has not been started");
     }
 
-    /** Kills the node with this number, from 1. */
+    /** Kills the node with the given number, starting at 1. */
     void kill(int node) throws InterruptedException {
         nodes().get(node - 1).kill();
     }
 
-    /** Connects every cable and starts every node that does not run. */
+    /** Restores all links and restarts all nodes that are not running. */
     synchronized void heal() throws IOException {
         cables().heal();
         for (DemoNode node : nodes) {
@@ -102,7 +102,7 @@ final class DemoRing {
         }
     }
 
-    /** The first port from Corosync's own upwards that no address of the demo uses. */
+    /** Returns the first port, starting at Corosync's default, that is free on all addresses of the demo. */
     private static int freePort() throws IOException {
         for (int port = FIRST_PORT; port <= LAST_PORT; port += 2) {
             if (isFree(port)) {
@@ -133,7 +133,7 @@ final class DemoRing {
         }
     }
 
-    /** By which a node knows a node, itself too. */
+    /** Returns the address that node {@code from} uses for node {@code to}, which may be itself. */
     private static String address(int link, int from, int to) {
         return from == to ? LinkRelay.nodeAddress(link, to) : LinkRelay.relayAddress(link, from, to);
     }
@@ -172,7 +172,7 @@ final class DemoRing {
                 .toString();
     }
 
-    /** Stops every node and removes the folder; the second call does nothing. */
+    /** Stops all nodes and deletes the directory. Further calls do nothing. */
     synchronized void dispose() throws IOException, InterruptedException {
         if (closed) {
             return;

@@ -14,14 +14,14 @@ import org.jline.utils.InfoCmp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The user's terminal while the demo has it: on the alternate screen, so that what stood there comes back, and without echo. Any
- * thread may give it back; nothing is drawn on it behind that.
+ * Controls the user's terminal during the demo. It disables echo and uses the alternate screen, so that the previous
+ * contents reappear afterwards. Any thread can restore the terminal; nothing is drawn after that.
  *
- * <p>Ctrl-C is a key meanwhile. As a signal it would reach all that the terminal runs: the script that called the demo, and each
- * {@code stty} that JLine starts, without which the terminal stays as it is.
+ * <p>Meanwhile Ctrl-C is read as a key. As a signal it would reach all foreground processes, including the script that
+ * started the demo and the {@code stty} processes that JLine needs to restore the terminal.
  */
 final class DemoTerminal implements DemoView {
-    /** What "cursor_visible" of the terminals' database is for tmux and screen does not bring the cursor back. */
+    /** Sent directly, because terminfo's "cursor_visible" does not restore the cursor in tmux and screen. */
     private static final String SHOW_CURSOR = "\u001b[?25h";
 
     private @Nullable Terminal terminal;
@@ -30,16 +30,16 @@ final class DemoTerminal implements DemoView {
     private boolean over;
 
     /**
-     * Takes the terminal.
+     * Takes control of the terminal.
      *
-     * @return false when it cannot be drawn on, or when it has been given back already
+     * @return false if the terminal is unusable or has already been restored
      */
     synchronized boolean open() {
         if (over) {
             return false;
         }
         try {
-            // JLine's own handlers of signals would end the process without the demo's end.
+            // JLine's own signal handlers would terminate the process without the demo's cleanup.
             Terminal opened = TerminalBuilder.builder()
                     .system(true)
                     .dumb(false)
@@ -75,7 +75,7 @@ final class DemoTerminal implements DemoView {
             try {
                 screen.show(reports, comparison);
             } catch (IOError e) {
-                return; // stty did not tell the size: the next round asks again
+                return; // stty did not report the size. The next update retries.
             }
         }
     }
@@ -87,7 +87,7 @@ final class DemoTerminal implements DemoView {
         }
     }
 
-    /** Leaves the terminal as it was. The second call does nothing. */
+    /** Restores the terminal. Further calls do nothing. */
     synchronized void giveBack() {
         over = true;
         Terminal opened = terminal;
@@ -105,7 +105,7 @@ final class DemoTerminal implements DemoView {
             }
             opened.close();
         } catch (IOException | IOError e) {
-            return; // the terminal is gone, or Ctrl-C was a signal again already
+            return; // The terminal has closed, or Ctrl-C was already a signal again and interrupted stty.
         }
     }
 }

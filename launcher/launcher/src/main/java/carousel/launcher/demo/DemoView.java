@@ -2,11 +2,11 @@ package carousel.launcher.demo;
 
 import java.util.List;
 
-/** Where the demo shows its nodes. Called from one thread. */
+/** Displays the demo's nodes. Called from a single thread. */
 interface DemoView {
-    /** How the nodes stand; said again and again. */
+    /** Displays the current state of the nodes. Called periodically. */
     void show(List<NodeReport> reports, Comparison comparison);
 
-    /** The user did something. */
+    /** Displays the result of a user action. */
     void event(String text);
 }

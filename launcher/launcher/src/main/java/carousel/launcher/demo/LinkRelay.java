@@ -15,8 +15,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The cables of the demo. Each node knows every other by an address of this relay, which hands packets on from the address by
- * which the receiver knows the sender. So a cable can be cut without root: its packets are dropped.
+ * A UDP relay that carries all traffic between the demo's nodes. Each node addresses its peers through the relay, which
+ * forwards each packet from the address that the receiver has configured for the sender. The demo can therefore cut a
+ * link without root privileges, by dropping its packets.
  */
 final class LinkRelay implements AutoCloseable {
     private static final int LARGEST_DATAGRAM_BYTES = 65_535;
@@ -28,7 +29,7 @@ final class LinkRelay implements AutoCloseable {
     private final Set<Integer> cutNodes = ConcurrentHashMap.newKeySet();
     private final int firstPort;
 
-    /** One direction of the view: what {@code from} sends to {@code to} comes in here. */
+    /** One direction of a link: the relay socket that receives what {@code from} sends to {@code to}. */
     private record Cable(int link, int from, int to) {
         Cable back() {
             return new Cable(link, to, from);
@@ -36,9 +37,9 @@ final class LinkRelay implements AutoCloseable {
     }
 
     /**
-     * Opens a socket for each direction and starts.
+     * Opens a socket for each direction and starts forwarding.
      *
-     * @throws IOException when one cannot be bound
+     * @throws IOException if a socket cannot be bound
      */
     LinkRelay(int nodes, int links, int firstPort) throws IOException {
         this.firstPort = firstPort;
@@ -56,12 +57,12 @@ final class LinkRelay implements AutoCloseable {
         thread.start();
     }
 
-    /** A node's own address on a link. */
+    /** Returns a node's own address on a link. */
     static String nodeAddress(int link, int node) {
         return "127.0." + link + "." + node;
     }
 
-    /** The address by which a node knows another one. */
+    /** Returns the relay address that one node uses for another. */
     static String relayAddress(int link, int from, int to) {
         return "127.0." + (100 + link) + "." + (10 * from + to);
     }
@@ -103,7 +104,7 @@ final class LinkRelay implements AutoCloseable {
                 selector.selectedKeys().clear();
             }
         } catch (ClosedSelectorException e) {
-            return; // the end
+            return; // The relay was closed.
         } catch (IOException e) {
             throw new UncheckedIOException("the cables of the demo", e);
         }

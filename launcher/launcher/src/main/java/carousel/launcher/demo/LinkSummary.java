@@ -5,15 +5,15 @@ import java.util.List;
 /**
  * One row of {@code carousel:links}.
  *
- * @param peer the other node's name
- * @param number the link's number
- * @param connected whether it is up
- * @param latencyMillis there and back
+ * @param peer the name of the other node
+ * @param number the link number
+ * @param connected whether the link is up
+ * @param latencyMillis the round-trip time
  */
 record LinkSummary(String peer, String number, boolean connected, double latencyMillis) {
     private static final double MICROS_PER_MILLI = 1_000;
 
-    /** Every link of the node {@code self} to another; columns stand under their titles. */
+    /** Parses the links from node {@code self} to other nodes. Columns are identified by their titles. */
     static List<LinkSummary> of(List<String> lines, String self) {
         if (lines.isEmpty()) {
             return List.of();

@@ -7,20 +7,20 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * What a node last said of itself.
+ * The latest state that a node reported.
  *
- * @param name its name
- * @param ring {@link RingSummary}; empty when it is gone
- * @param links to the others
- * @param savings what {@code savings:status} says, by name
- * @param perSecond operations a second
+ * @param name the node name
+ * @param ring the {@link RingSummary}, or empty if the node is down
+ * @param links the links to the other nodes
+ * @param savings the fields of {@code savings:status}, by name
+ * @param perSecond the rate of operations
  */
 record NodeReport(String name, String ring, List<LinkSummary> links, Map<String, String> savings, long perSecond) {
     static NodeReport gone(String name) {
         return new NodeReport(name, "", List.of(), Map.of(), 0);
     }
 
-    /** The line {@code name=value name=value} as a map. */
+    /** Parses {@code name=value} pairs that are separated by spaces. */
     static Map<String, String> savings(List<String> lines) {
         return lines.stream()
                 .flatMap(line -> Arrays.stream(line.split(" ", -1)))
@@ -37,7 +37,7 @@ record NodeReport(String name, String ring, List<LinkSummary> links, Map<String,
         return "true".equals(savings.get("synchronised"));
     }
 
-    /** Orders that were given at this node and are not carried out yet; at least one more will come while it has customers. */
+    /** Returns whether this node has pending operations, or customers that will submit more. */
     boolean hasOpenOrders() {
         return !"0".equals(savings.get("customers")) || !"0".equals(savings.get("pending"));
     }
@@ -46,7 +46,7 @@ record NodeReport(String name, String ring, List<LinkSummary> links, Map<String,
         return Long.parseLong(savings.getOrDefault("operations", "0"));
     }
 
-    /** Balance and digest by number of operations. */
+    /** Returns the balance and digest of each checkpoint, by number of operations. */
     TreeMap<Long, String> checkpoints() {
         TreeMap<Long, String> points = new TreeMap<>();
         for (String point : savings.getOrDefault("checkpoints", "").split(",", -1)) {

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Asks one node again and again how it stands, over all its lives; in each it first brings in the savings sample. */
+/** Polls the state of one node across restarts. After each start, it first installs the savings sample. */
 final class NodeWatch {
     private static final long ROUND_MILLIS = 500;
     private static final int CUSTOMERS_PER_SECOND = 20;
@@ -35,18 +35,18 @@ final class NodeWatch {
         thread.start();
     }
 
-    /** The last answer. */
+    /** Returns the latest report. */
     NodeReport report() {
         return report;
     }
 
-    /** Why the node does not take the savings sample, without which there is nothing to see; null while it does. */
+    /** Returns why the node rejected the savings sample, which the demo needs, or null if it has not. */
     @Nullable
     String refusal() {
         return refusal;
     }
 
-    /** Nobody comes to the account any more, so that its last orders can be seen to be carried out. */
+    /** Stops the simulated customers, so that the last operations can complete and be checked. */
     void sendCustomersHome() {
         closing = true;
     }
@@ -59,7 +59,8 @@ final class NodeWatch {
                         bringSample(connection);
                         poll(connection);
                     } catch (IOException | NodeAbsentException e) {
-                        report = NodeReport.gone(node.name()); // killed, or not up yet: the next round sees
+                        // The node was killed or is not up yet. Retry in the next round.
+                        report = NodeReport.gone(node.name());
                     }
                 }
             } while (!end.await(ROUND_MILLIS, TimeUnit.MILLISECONDS));
@@ -69,7 +70,7 @@ final class NodeWatch {
     }
 
     private void bringSample(ShellConnection connection) throws IOException {
-        // Within quotes, because the shell takes the % of an escaped blank for the beginning of a sum.
+        // Quote the URI, because the shell reads the % of an escaped space as the start of an expression.
         String place = sample.toUri().toString().replace("'", "%27");
         String answer = String.join(" ", DemoNode.ask(connection, "felix:install '" + place + "'"));
         Matcher installed = INSTALLED.matcher(answer);

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Plain lines for pipes and files: rings and links when they change, and whether the nodes agree. */
+/** Line-based output for pipes and files. Prints the rings, links and comparison result whenever they change. */
 final class PlainView implements DemoView {
     private final PrintStream output;
     private final Map<String, String> last = new HashMap<>();

@@ -5,13 +5,13 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Of what {@code carousel:ring} prints, the part that is worth a look all the time: not the counters, which never rest. */
+/** Extracts the state, ring and members from {@code carousel:ring}, omitting the counters, which change constantly. */
 final class RingSummary {
     private static final Set<String> TITLES = Set.of("State", "Ring", "Members");
 
     private RingSummary() {}
 
-    /** One line, for instance {@code OPERATIONAL, ring 1.8, members 1 node1, 2 node2}. */
+    /** Returns one line, for example {@code OPERATIONAL, ring 1.8, members 1 node1, 2 node2}. */
     static String of(List<String> lines) {
         return lines.stream()
                 .map(line -> line.split("\\s{2,}", 2))

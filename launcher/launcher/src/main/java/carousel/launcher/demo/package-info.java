@@ -1,4 +1,4 @@
-/** A ring of three nodes to look at. */
+/** An interactive demo of a ring with three nodes. */
 @NullMarked
 package carousel.launcher.demo;
 

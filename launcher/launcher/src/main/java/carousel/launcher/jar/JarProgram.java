@@ -13,15 +13,16 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The program of an executable jar: {@code java -jar NAME.jar -c corosync.conf} does what {@code bin/carousel-node} of the unpacked distribution does,
- * in this very process. The folder it is unpacked to is {@code -Dcarousel.home}, or one in the user's cache.
+ * The main class of an executable jar. {@code java -jar NAME.jar -c corosync.conf} unpacks the distribution and does
+ * the work of {@code bin/carousel-node} in the same process. The distribution is unpacked to {@code -Dcarousel.home},
+ * by default a directory in the user's cache.
  */
 public final class JarProgram {
     private static final int CANNOT_RUN = 1;
 
     private JarProgram() {}
 
-    /** Runs a node; the process ends with the node's status. */
+    /** Runs a node and exits with its status. */
     public static void main(String[] words) {
         try {
             PackedDistribution distribution = new PackedDistribution(ownJar());
@@ -29,10 +30,10 @@ public final class JarProgram {
             Path home = chosen == null ? distribution.home(cache()) : Path.of(chosen);
             distribution.unpack(home);
             System.setProperty("carousel.home", home.toString());
-            Path options = home.resolve("etc/jvm.options"); // the user's, which nobody has to write
+            Path options = home.resolve("etc/jvm.options"); // The user's optional override.
             for (String option :
                     Files.readAllLines(Files.exists(options) ? options : home.resolve("defaults/jvm.options"))) {
-                setProperty(option.replace("\ufeff", "").strip()); // a byte-order mark is no part of it
+                setProperty(option.replace("\ufeff", "").strip()); // Strip a byte-order mark.
             }
             run(home, words);
         } catch (IOException | URISyntaxException | ReflectiveOperationException e) {
@@ -56,7 +57,9 @@ public final class JarProgram {
         return cache.resolve("carousel");
     }
 
-    /** Properties are taken over; the other options of a Java process only its command line can give. */
+    /**
+     * Applies a {@code -D} option. Other JVM options are ignored, because they take effect only on the command line.
+     */
     static void setProperty(String option) {
         int equals = option.indexOf('=');
         if (option.startsWith("-D") && equals > 0) {
@@ -76,7 +79,7 @@ public final class JarProgram {
                 jars.add(url(jar));
             }
         }
-        // never closed: the node's classes come from here until the process ends
+        // Never closed, because the node loads classes from it until the process exits.
         @SuppressWarnings("resource")
         ClassLoader loader = new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
         Thread.currentThread().setContextClassLoader(loader);

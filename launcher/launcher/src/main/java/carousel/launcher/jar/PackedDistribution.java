@@ -17,7 +17,7 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
-/** A jar with a distribution in its folder {@code distribution}. */
+/** A jar that contains a distribution in its directory {@code distribution}. */
 final class PackedDistribution {
     private static final String PREFIX = "distribution/";
     private static final int DIGEST_CHARACTERS = 16;
@@ -28,7 +28,7 @@ final class PackedDistribution {
         this.jar = jar;
     }
 
-    /** The folder that belongs to these very bytes: another build of the distribution gets another one. */
+    /** Returns the directory to unpack to. Its name includes the jar's digest, so each build gets its own. */
     Path home(Path cache) throws IOException {
         String name = jar.getFileName().toString();
         String plain = name.endsWith(".jar") ? name.substring(0, name.length() - ".jar".length()) : name;
@@ -36,9 +36,10 @@ final class PackedDistribution {
     }
 
     /**
-     * Unpacks the distribution, unless it is there. It appears whole or not at all, also when two processes do this at once.
+     * Unpacks the distribution unless the directory exists. The directory appears atomically, even if two processes
+     * unpack concurrently.
      *
-     * @throws IOException when the folder is there, but belongs to somebody else, or cannot be written
+     * @throws IOException if the directory belongs to another user or cannot be written
      */
     void unpack(Path home) throws IOException {
         if (Files.exists(home, LinkOption.NOFOLLOW_LINKS)) {
@@ -50,7 +51,7 @@ final class PackedDistribution {
             throw new IOException(home + " cannot hold a distribution");
         }
         Files.createDirectories(parent);
-        // for its owner only, as createTempDirectory makes it
+        // createTempDirectory makes the directory accessible only to its owner.
         Path work = Files.createTempDirectory(parent, ".unpacking");
         try {
             copyTo(work);
@@ -60,7 +61,7 @@ final class PackedDistribution {
             if (!(e instanceof FileAlreadyExistsException) && !Files.isDirectory(home.resolve("lib"))) {
                 throw e;
             }
-            requireOwn(home); // another process was quicker
+            requireOwn(home); // Another process unpacked it first.
         }
     }
 
@@ -114,7 +115,7 @@ final class PackedDistribution {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             return HexFormat.of().formatHex(digest.digest(Files.readAllBytes(jar)));
         } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError(e); // every Java has it
+            throw new AssertionError(e); // Every JDK provides SHA-256.
         }
     }
 }

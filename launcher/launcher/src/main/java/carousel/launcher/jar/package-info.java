@@ -1,4 +1,7 @@
-/** A distribution in one executable jar: unpacked at its first start, then run. It stands alone at the top of that jar. */
+/**
+ * Runs a distribution that is packed into one executable jar, unpacking it at the first start. This is the only package
+ * at the top level of that jar, so it must not depend on other packages of Carousel.
+ */
 @NullMarked
 package carousel.launcher.jar;
 

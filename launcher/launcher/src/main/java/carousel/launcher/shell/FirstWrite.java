@@ -3,7 +3,7 @@ package carousel.launcher.shell;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Passes on what is written, and does something once, when the first has been. For one thread. */
+/** Forwards all output and runs an action once, after the first write. Not thread-safe. */
 final class FirstWrite extends OutputStream {
     private final OutputStream target;
     private final Runnable action;

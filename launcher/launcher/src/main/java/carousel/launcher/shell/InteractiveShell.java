@@ -15,7 +15,7 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
 
-/** The shell on a terminal: history, completion by the node, Ctrl-C for the running command, Ctrl-D for the end. */
+/** The interactive shell, with history and completion by the node. Ctrl-C interrupts a command and Ctrl-D exits. */
 final class InteractiveShell {
     private final ShellConnection connection;
     private final Path history;
@@ -26,7 +26,7 @@ final class InteractiveShell {
     }
 
     void run() throws IOException {
-        // "exec" asks stty: no native library is needed for a prompt
+        // The "exec" provider uses stty, so no native library is needed.
         try (Terminal terminal =
                 TerminalBuilder.builder().system(true).provider("exec").build()) {
             terminal.handle(Terminal.Signal.INT, signal -> interrupt());
@@ -44,7 +44,7 @@ final class InteractiveShell {
     }
 
     private LineReader reader(Terminal terminal) {
-        // Quotes and braces are Gogo's matter, not the line editor's.
+        // Gogo interprets quotes and braces, so the line editor must leave them alone.
         DefaultParser words = new DefaultParser().escapeChars(null);
         words.setEofOnUnclosedQuote(false);
         return LineReaderBuilder.builder()
@@ -61,7 +61,7 @@ final class InteractiveShell {
         try {
             return reader.readLine(connection.nodeName() + "> ");
         } catch (UserInterruptException e) {
-            return ""; // Ctrl-C at the prompt drops the line
+            return ""; // Ctrl-C at the prompt discards the line.
         } catch (EndOfFileException e) {
             return null;
         }

@@ -1,6 +1,6 @@
 package carousel.launcher.shell;
 
-/** No node runs where one was looked for. The message is a sentence for the user. */
+/** Signals that no running node was found. The message is shown to the user. */
 public final class NodeAbsentException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The program that talks to a node's shell. */
+/** The {@code carousel-shell} command, a client for the shell of a running node. */
 @Command(
         name = "carousel-shell",
         description = "Talks to the shell of a running node; without -e on a terminal, or line by line from a pipe.",
@@ -41,10 +41,12 @@ public final class ShellCommand implements Callable<Integer> {
     private static final int FAILED = 1;
     private static final int NODE_ABSENT = 3;
 
-    /** What a shell calls a program that died of SIGPIPE, as the originals do. */
+    /**
+     * The status that shells report for a process killed by SIGPIPE, which is how Corosync's tools end in this case.
+     */
     private static final int OUTPUT_FAILED = 141;
 
-    /** Commands that know of terminals; those of Corosync's names look the same everywhere. */
+    /** The commands that adapt to a terminal. Commands that replace Corosync's tools always print the same output. */
     private static final Set<String> VIEWS = Set.of("ring", "links", "providers", "services", "watch");
 
     @Option(
@@ -72,7 +74,7 @@ public final class ShellCommand implements Callable<Integer> {
 
     private ShellCommand() {}
 
-    /** Runs the client; the process ends with the last command's status. */
+    /** Runs the client and exits with the status of the last command. */
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new ShellCommand()).execute(arguments));
     }
@@ -114,9 +116,9 @@ public final class ShellCommand implements Callable<Integer> {
     }
 
     /**
-     * Tells the command of its terminal.
+     * Runs a command line with variables that describe the terminal.
      *
-     * @param command which shows whether keys end it
+     * @param command the command, used to decide whether a key press ends it
      */
     private int onTerminal(ShellConnection connection, String command, String line) throws IOException {
         boolean isEndedByKey = TerminalRun.isEndedByKey(command);
@@ -129,7 +131,7 @@ public final class ShellCommand implements Callable<Integer> {
             }
             variables = TerminalRun.variables(terminal);
         }
-        // The terminal is as it was: Ctrl-C ends this program.
+        // The terminal has been restored, so Ctrl-C terminates this client.
         return connection.execute(variables + line, output, System.err);
     }
 

@@ -8,34 +8,34 @@ import java.nio.channels.WritableByteChannel;
 import java.nio.charset.StandardCharsets;
 
 /**
- * One frame of the shell's protocol: a type, a length of 4 bytes in big endian order, and that many bytes.
+ * A frame of the shell protocol: one byte for the type, a 4-byte big-endian length, and the payload.
  *
- * @param type one of the constants
- * @param payload what it means depends on the type; text is UTF-8
+ * @param type one of the constants of this class
+ * @param payload the content, which depends on the type; text is UTF-8
  */
 record ShellFrame(char type, ByteBuffer payload) {
-    /** To the node: execute this command line. */
+    /** To the node: a command line to execute. */
     static final char EXECUTE = 'X';
 
-    /** To the node: complete this; the cursor's place (4 bytes), then the line. */
+    /** To the node: a completion request, with the cursor position (4 bytes) followed by the line. */
     static final char COMPLETE = 'C';
 
     /** To the node: interrupt the running command. */
     static final char INTERRUPT = 'I';
 
-    /** From the node, once: a line with its version, a line with its name. */
+    /** From the node, once: its version and its name, on one line each. */
     static final char HELLO = 'H';
 
-    /** From the node: what a command printed. */
+    /** From the node: a command's standard output. */
     static final char OUTPUT = 'O';
 
-    /** From the node: what a command printed as an error. */
+    /** From the node: a command's error output. */
     static final char ERROR = 'E';
 
-    /** From the node: a command ended with this status (4 bytes). */
+    /** From the node: the exit status of a command (4 bytes). */
     static final char STATUS = 'S';
 
-    /** From the node: candidates for a completion, one a line. */
+    /** From the node: completion candidates, one per line. */
     static final char CANDIDATES = 'L';
 
     private static final int HEADER_BYTES = 5;

@@ -5,7 +5,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** The standard output, which says when nobody reads it any more; {@code System.out} keeps that to itself. */
+/** Standard output that throws on write errors such as a closed pipe, which {@code System.out} would hide. */
 final class StandardOutput extends OutputStream {
     private final OutputStream target;
 
@@ -17,7 +17,7 @@ final class StandardOutput extends OutputStream {
         this.target = target;
     }
 
-    /** It cannot be written to: the pipe's reader is gone, or the disk is full. */
+    /** Signals that the output cannot be written, for example because the pipe is closed or the disk is full. */
     static final class OutputFailure extends IOException {
         private static final long serialVersionUID = 1L;
 

@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a command of the node's shell as if it were a program: file names begin at the caller's folder, the standard input is the
- * caller's, and {@code q} or the end of the input ends what follows changes.
+ * Runs a command of the node's shell like a local program. Relative paths start at the caller's directory, and the
+ * command reads the caller's standard input. A command that tracks changes stops on {@code q} or at the end of input.
  */
 final class ToolRun {
     private static final int INTERRUPTED = 130;
@@ -29,8 +29,8 @@ final class ToolRun {
     /**
      * Runs the tool.
      *
-     * @param directory what relative file names begin at
-     * @return its status
+     * @param directory the base directory for relative paths
+     * @return the exit status
      */
     int run(String tool, List<String> arguments, Path directory, OutputStream output, OutputStream errors)
             throws IOException {
@@ -40,30 +40,30 @@ final class ToolRun {
         return quit && status == INTERRUPTED ? 0 : status;
     }
 
-    /** Only then is the standard input the tool's to read. */
+    /** Returns whether the tool tracks changes. Only then may this client read keys from standard input. */
     private static boolean follows(String tool, List<String> arguments) {
         return tool.equals("cmapctl") && arguments.stream().anyMatch(argument -> argument.matches("-[a-zA-Z]*[tT]"));
     }
 
-    /** What the node's shell is told. */
+    /** Builds the command line for the node's shell, including the working directory and the input. */
     static String line(String tool, List<String> arguments, Path directory, byte @Nullable [] input) {
         return "tool_directory=" + quoted(directory.toString()) + "; "
                 + (input == null ? "" : "tool_input=" + quoted(HexFormat.of().formatHex(input)) + "; ")
                 + words(tool, arguments);
     }
 
-    /** A command with its arguments. */
+    /** Builds the command with its quoted arguments. */
     static String words(String tool, List<String> arguments) {
         return "carousel:" + tool + " "
                 + arguments.stream().map(ToolRun::quoted).collect(Collectors.joining(" "));
     }
 
-    /** A word as the node's shell takes it, whatever its characters. */
+    /** Quotes an argument for the node's shell. */
     private static String quoted(String word) {
         return "'" + word.replace("'", "'\\''") + "'";
     }
 
-    /** Once the tool has begun to write. */
+    /** Starts watching for the quit key. Called after the tool's first output. */
     private void startAwaitingQuit() {
         Thread thread = new Thread(this::awaitQuit, "carousel-tool-input");
         thread.setDaemon(true);
@@ -79,7 +79,7 @@ final class ToolRun {
             quit = true;
             connection.interrupt();
         } catch (IOException e) {
-            quit = true; // the connection is gone, and the tool with it; or there is no input to wait for
+            quit = true; // Either the connection has closed, which ends the tool, or the input cannot be read.
         }
     }
 }

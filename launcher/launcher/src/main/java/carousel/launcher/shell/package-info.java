@@ -1,4 +1,4 @@
-/** The client of a node's shell: frames over a Unix socket, on a terminal, from a pipe, or for one command. */
+/** The client of a node's shell. It uses a Unix socket and runs interactively, from a pipe or for a single command. */
 @NullMarked
 package carousel.launcher.shell;
 
