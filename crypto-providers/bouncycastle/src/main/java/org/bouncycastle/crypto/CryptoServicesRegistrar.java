@@ -1,23 +1,24 @@
 package org.bouncycastle.crypto;
 
 /**
- * What the embedded classes ask of the library's class of this name, for which it stands in: the original makes parameters of
- * key exchanges, entropy threads and a shutdown hook, which would keep every deployed version of this bundle in memory.
+ * Replaces Bouncy Castle's class of the same name with only the methods that the embedded classes need. The original
+ * creates key exchange parameters, entropy threads and a shutdown hook, which would keep every deployed version of this
+ * bundle in memory.
  */
 public final class CryptoServicesRegistrar {
     private static final NativeCode NATIVE_CODE = NativeCode.load();
 
     private CryptoServicesRegistrar() {}
 
-    /** Called by the library's factories: whether there is native code for a service named in {@link NativeServices}. */
+    /** Returns whether a {@link NativeServices} service has native code. Called by the library's factories. */
     public static boolean hasEnabledService(String service) {
         return NATIVE_CODE.services().contains(service);
     }
 
-    /** Called by each digest and cipher; every service is allowed. */
+    /** Allows every service. Called by each digest and cipher. */
     public static void checkConstraints(CryptoServiceProperties properties) {}
 
-    /** What native code there is, or why there is none, in a few words. */
+    /** Returns a short description of the available native code, or the reason why there is none. */
     public static String nativeStatus() {
         return NATIVE_CODE.status();
     }

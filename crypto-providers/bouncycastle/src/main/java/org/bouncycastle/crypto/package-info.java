@@ -1,4 +1,4 @@
-/** What stands in for a class of Bouncy Castle in this bundle, and what needs the library's own package. */
+/** A replacement for a Bouncy Castle class, and code that needs package-private access to the library. */
 @NullMarked
 package org.bouncycastle.crypto;
 

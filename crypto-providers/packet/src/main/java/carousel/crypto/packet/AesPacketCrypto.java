@@ -5,13 +5,14 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Packets in AES-CBC, encrypted first and signed then.
+ * Encrypts packets with AES-CBC and then authenticates them with an HMAC. Not thread-safe.
  *
- * <p>The salt comes into play as a block in front: the first block of CBC over zeros is AES(block), and it is the vector of the
- * blocks behind it, and so the salt. To open, the same in reverse: the salt is decrypted with the rest, as a first block whose
- * plain text is of no use. So nothing has to be initialised for a packet.
+ * <p>The salt is knet's initialisation vector (IV). To avoid initialising the cipher for each packet, a block from
+ * {@link SaltSource} is prepended and the whole is encrypted with a zero IV. The first ciphertext block is then the
+ * salt, because CBC uses it as the IV of the following blocks. Decryption likewise treats the salt as the first block
+ * and discards its plaintext.
  *
- * <p>The padding is made and checked here, because libraries allocate a copy of each packet for it.
+ * <p>This class adds and checks the padding itself, because libraries allocate a copy of each packet to do so.
  */
 public final class AesPacketCrypto implements PacketCrypto {
     private static final int BLOCK_BYTES = BlockChain.BLOCK_BYTES;
@@ -23,7 +24,7 @@ public final class AesPacketCrypto implements PacketCrypto {
     private final WorkBuffer wire = new WorkBuffer();
     private boolean closed;
 
-    /** A sealer and opener; what it is made of belongs to it. */
+    /** Creates an instance that owns its arguments and wipes them when it is closed. */
     public AesPacketCrypto(BlockChain chain, PacketHmac hmac, SaltSource salts) {
         this.chain = chain;
         this.authenticator = new Authenticator(hmac);
@@ -59,7 +60,7 @@ public final class AesPacketCrypto implements PacketCrypto {
         }
     }
 
-    /** Seals packets of one length. In the arrays they stand as they will on the wire. */
+    /** Encrypts and authenticates packets of equal length. The work arrays use the same layout as the wire. */
     private void seal(ByteBuffer plain, int firstAt, int plainBytes, int packets, ByteBuffer sealed) {
         if (closed) {
             throw new IllegalStateException("This crypto configuration is closed.");
@@ -115,8 +116,8 @@ public final class AesPacketCrypto implements PacketCrypto {
     }
 
     /**
-     * How much PKCS#7 padding the last block ends with, 0 when it is not well formed. The packet is authentic by now, so
-     * nobody learns anything from how long this takes.
+     * Returns the length of the PKCS#7 padding, or 0 if it is malformed. The packet has already been authenticated, so
+     * the timing of this check gives an attacker no information.
      */
     private static int paddingBytes(byte[] bytes, int lengthBytes) {
         int padding = bytes[lengthBytes - 1];

@@ -3,7 +3,7 @@ package carousel.crypto.packet;
 import java.security.MessageDigest;
 import java.util.Arrays;
 
-/** Puts an HMAC behind packets and checks it. */
+/** Appends and verifies the HMAC of packets. */
 final class Authenticator {
     private final PacketHmac hmac;
     private final byte[] computed;
@@ -19,12 +19,12 @@ final class Authenticator {
         return computed.length;
     }
 
-    /** Writes the HMAC of some bytes behind them. */
+    /** Writes the HMAC of a range of bytes directly after that range. */
     void append(byte[] packet, int offset, int lengthBytes) {
         hmac.compute(packet, offset, lengthBytes, packet, offset + lengthBytes);
     }
 
-    /** Whether the HMAC of the first bytes stands behind them; takes the same time wherever it differs. */
+    /** Returns whether the first {@code lengthBytes} bytes are followed by their HMAC. Compares in constant time. */
     boolean verify(byte[] packet, int lengthBytes) {
         hmac.compute(packet, 0, lengthBytes, computed, 0);
         System.arraycopy(packet, lengthBytes, claimed, 0, claimed.length);

@@ -1,20 +1,20 @@
 package carousel.crypto.packet;
 
-/** AES-CBC with one key, on whole blocks at the beginning of arrays. */
+/** AES-CBC with a fixed key. Operates on whole blocks, starting at index 0 of the arrays. */
 public interface BlockChain {
-    /** Length of a block. */
+    /** The AES block size. */
     int BLOCK_BYTES = 16;
 
     /**
-     * Encrypts packets of one length, each with an initialisation vector of zeros.
+     * Encrypts packets of equal length, each with an initialisation vector of zeros.
      *
-     * @param strideBytes from the beginning of one to that of the next, in both arrays
+     * @param strideBytes the distance between the starts of consecutive packets, in both arrays
      */
     void encrypt(byte[] clear, byte[] wire, int lengthBytes, int strideBytes, int packets);
 
-    /** Decrypts with any initialisation vector: what becomes of the first block is of no use. */
+    /** Decrypts a packet with an arbitrary initialisation vector, so the first output block is meaningless. */
     void decrypt(byte[] wire, byte[] clear, int lengthBytes);
 
-    /** Wipes what can be wiped of the key. */
+    /** Erases the key material, as far as the library allows. */
     void wipe();
 }

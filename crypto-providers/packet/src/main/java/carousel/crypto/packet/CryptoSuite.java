@@ -4,10 +4,10 @@ import carousel.api.crypto.CryptoSettings;
 import java.util.Map;
 
 /**
- * A pair of cipher and hash that knet has (knet-wire 2.6).
+ * A combination of cipher and hash that knet supports (knet-wire 2.6).
  *
- * @param aesKeyBytes 16, 24 or 32; 0 for the cipher {@code none}
- * @param hash the hash
+ * @param aesKeyBytes the AES key size: 16, 24 or 32, or 0 for the cipher {@code none}
+ * @param hash the hash algorithm of the HMAC
  */
 public record CryptoSuite(int aesKeyBytes, HashAlgorithm hash) {
     private static final Map<String, Integer> AES_KEY_BYTES =
@@ -21,9 +21,9 @@ public record CryptoSuite(int aesKeyBytes, HashAlgorithm hash) {
             "sha512", HashAlgorithm.SHA512);
 
     /**
-     * The pair that settings name.
+     * Returns the suite that the settings specify.
      *
-     * @throws IllegalArgumentException when there is none; the message says what there is
+     * @throws IllegalArgumentException if it is not supported; the message lists the valid values
      */
     public static CryptoSuite of(CryptoSettings settings) {
         String cipher = settings.cipher();

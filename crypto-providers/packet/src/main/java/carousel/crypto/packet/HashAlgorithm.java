@@ -1,6 +1,6 @@
 package carousel.crypto.packet;
 
-/** The hashes of knet. */
+/** The hash algorithms that knet supports. */
 public enum HashAlgorithm {
     /** MD5. */
     MD5(64, 16),
@@ -21,12 +21,12 @@ public enum HashAlgorithm {
         this.hashBytes = hashBytes;
     }
 
-    /** What the hash takes at a time, and so the length of an HMAC key. */
+    /** Returns the block size of the hash, which is also the length of the padded HMAC key. */
     public int blockBytes() {
         return blockBytes;
     }
 
-    /** Length of the result. */
+    /** Returns the length of the digest. */
     public int hashBytes() {
         return hashBytes;
     }

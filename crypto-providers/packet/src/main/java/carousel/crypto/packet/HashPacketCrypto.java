@@ -3,13 +3,13 @@ package carousel.crypto.packet;
 import carousel.api.crypto.PacketCrypto;
 import java.nio.ByteBuffer;
 
-/** Packets in clear with an HMAC behind them. */
+/** Authenticates packets with an appended HMAC, without encrypting them. Not thread-safe. */
 public final class HashPacketCrypto implements PacketCrypto {
     private final Authenticator authenticator;
     private final WorkBuffer work = new WorkBuffer();
     private boolean closed;
 
-    /** A sealer and opener; the HMAC belongs to it. */
+    /** Creates an instance that owns the HMAC and wipes it when it is closed. */
     public HashPacketCrypto(PacketHmac hmac) {
         this.authenticator = new Authenticator(hmac);
     }

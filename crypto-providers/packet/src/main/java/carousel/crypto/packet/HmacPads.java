@@ -2,7 +2,7 @@ package carousel.crypto.packet;
 
 import java.util.Arrays;
 
-/** The two blocks that an HMAC begins its hashes with. */
+/** The inner and outer key pads of an HMAC (RFC 2104). */
 public final class HmacPads {
     private static final byte INNER = 0x36;
     private static final byte OUTER = 0x5c;
@@ -11,9 +11,9 @@ public final class HmacPads {
     private final byte[] outer;
 
     /**
-     * Pads of a key.
+     * Derives the pads from a key.
      *
-     * @param key not longer than a block: a longer one comes as its hash
+     * @param key the key, at most one block long; the caller must hash a longer key first
      */
     public HmacPads(byte[] key, int blockBytes) {
         inner = Arrays.copyOf(key, blockBytes);
@@ -24,17 +24,17 @@ public final class HmacPads {
         }
     }
 
-    /** Stands before the packet. */
+    /** Returns the pad that is hashed before the packet. */
     public byte[] inner() {
         return inner;
     }
 
-    /** Stands before the hash of the packet. */
+    /** Returns the pad that is hashed before the inner digest. */
     public byte[] outer() {
         return outer;
     }
 
-    /** Forgets the key. */
+    /** Erases the pads. */
     public void wipe() {
         Arrays.fill(inner, (byte) 0);
         Arrays.fill(outer, (byte) 0);

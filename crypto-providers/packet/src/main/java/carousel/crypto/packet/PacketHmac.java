@@ -1,13 +1,13 @@
 package carousel.crypto.packet;
 
-/** HMAC (RFC 2104) with one key. */
+/** An HMAC (RFC 2104) with a fixed key. */
 public interface PacketHmac {
-    /** Length of the result. */
+    /** Returns the length of the HMAC. */
     int hashBytes();
 
-    /** Writes the HMAC of some bytes; the target may be the array that has them. */
+    /** Computes the HMAC of a range of bytes. The source and the target may be the same array. */
     void compute(byte[] packet, int offset, int lengthBytes, byte[] target, int targetOffset);
 
-    /** Wipes what can be wiped of the key. */
+    /** Erases the key material, as far as the library allows. */
     void wipe();
 }

@@ -5,8 +5,9 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 
 /**
- * What the salts are made of: blocks that count up from a secret random one. Encrypted, none of them can be foretold and none
- * comes twice (NIST SP 800-38A, appendix C). Fresh random bytes for each packet would take as long as the hash of a short one.
+ * Generates the blocks from which salts are derived: a counter with a secret random start. Once encrypted, the blocks
+ * are unpredictable and never repeat (NIST SP 800-38A, appendix C). Generating random bytes for each packet would take
+ * as long as hashing a short packet.
  */
 public final class SaltSource {
     static final int SALT_BYTES = 16;
@@ -14,13 +15,13 @@ public final class SaltSource {
     private final ByteBuffer block = ByteBuffer.allocate(SALT_BYTES);
     private long count;
 
-    /** A source that begins somewhere else each time. */
+    /** Creates a source with a random start value. */
     public SaltSource(SecureRandom random) {
         random.nextBytes(block.array());
         count = block.getLong(Long.BYTES);
     }
 
-    /** Writes 16 bytes that this source has not given before. */
+    /** Writes the next 16-byte block, which differs from all earlier ones. */
     void next(byte[] target, int offset) {
         block.putLong(Long.BYTES, count++);
         System.arraycopy(block.array(), 0, target, offset, SALT_BYTES);

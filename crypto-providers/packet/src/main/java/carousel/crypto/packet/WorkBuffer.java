@@ -3,15 +3,15 @@ package carousel.crypto.packet;
 import java.util.Arrays;
 
 /**
- * An array that grows to the longest packet seen. The JDK's ciphers work on arrays; given direct buffers they would
- * allocate copies for each packet.
+ * A reusable array that grows to fit the largest packet. The JDK's ciphers work on arrays and would allocate a copy of
+ * each packet if they were given direct buffers.
  */
 final class WorkBuffer {
     private static final int FIRST_BYTES = 2048;
 
     private byte[] bytes = new byte[FIRST_BYTES];
 
-    /** The array, with room for so many bytes; its content is undefined. */
+    /** Returns the array, with at least the given length. Its contents are undefined. */
     byte[] ofAtLeast(int wantedBytes) {
         if (bytes.length < wantedBytes) {
             wipe();

@@ -1,4 +1,4 @@
-/** The framing of sealed packets (knet-wire 2.6), over whatever library does the AES and the hash. */
+/** The format of encrypted and authenticated packets (knet-wire 2.6), independent of the crypto library. */
 @NullMarked
 package carousel.crypto.packet;
 

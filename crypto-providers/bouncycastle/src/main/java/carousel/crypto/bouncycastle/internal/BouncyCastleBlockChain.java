@@ -8,15 +8,15 @@ import org.bouncycastle.crypto.modes.CBCModeCipher;
 import org.bouncycastle.crypto.params.KeyParameter;
 import org.bouncycastle.crypto.params.ParametersWithIV;
 
-/** AES-CBC of Bouncy Castle. */
+/** AES-CBC implemented with Bouncy Castle. */
 final class BouncyCastleBlockChain implements BlockChain {
     private final CBCModeCipher encryption = CBCBlockCipher.newInstance(AESEngine.newInstance());
     private final CBCModeCipher decryption = CBCBlockCipher.newInstance(AESEngine.newInstance());
 
     /**
-     * A chain.
+     * Creates the ciphers.
      *
-     * @param key the private key, of which the AES key is the beginning
+     * @param key the cluster key, whose first {@code aesKeyBytes} bytes are the AES key
      */
     BouncyCastleBlockChain(byte[] key, int aesKeyBytes) {
         KeyParameter aesKey = new KeyParameter(key, 0, aesKeyBytes);
@@ -39,7 +39,9 @@ final class BouncyCastleBlockChain implements BlockChain {
         decryption.processBlocks(wire, 0, lengthBytes / BLOCK_BYTES, clear, 0);
     }
 
-    /** Native code wipes its key schedules when it frees them, the library's Java code cannot. */
+    /**
+     * Does nothing. Native code wipes its key schedules when it frees them, and the library's Java code cannot wipe.
+     */
     @Override
     public void wipe() {}
 }

@@ -16,8 +16,9 @@ import org.bouncycastle.util.Memoable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HMAC of Bouncy Castle's hashes. Those in Java go back to their state behind a pad, which spares two blocks of hashing; those
- * in native code would allocate for it and are quick enough to take the pads again.
+ * An HMAC built on Bouncy Castle's digests. The Java digests restore a saved state that already includes the key pad,
+ * which saves hashing two blocks per packet. The native digests would allocate to do that, and are fast enough to hash
+ * the pads again.
  */
 final class BouncyCastleHmac implements PacketHmac {
     private final Digest digest;

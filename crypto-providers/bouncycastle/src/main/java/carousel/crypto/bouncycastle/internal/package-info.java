@@ -1,4 +1,4 @@
-/** Crypto model nss on Bouncy Castle's lightweight API (knet-wire 2.6). */
+/** The crypto model nss, implemented with Bouncy Castle's lightweight API (knet-wire 2.6). */
 @NullMarked
 package carousel.crypto.bouncycastle.internal;
 

@@ -3,16 +3,16 @@ package org.bouncycastle.util.dispose;
 import java.lang.ref.Cleaner;
 
 /**
- * Frees native contexts that are no longer reachable. Stands in for the library's class of this name, whose two threads and
- * shutdown hook never end and would keep every version of this bundle, that was ever deployed, in memory. The thread of a
- * cleaner ends when there is nothing left to clean.
+ * Frees native contexts that are no longer reachable. Replaces Bouncy Castle's class of the same name, whose two
+ * threads and shutdown hook never end and would keep every deployed version of this bundle in memory. A {@link
+ * Cleaner}'s thread ends once the cleaner is unreachable and has nothing left to clean.
  */
 public final class DisposalDaemon {
     private static final Cleaner CLEANER = Cleaner.create();
 
     private DisposalDaemon() {}
 
-    /** Called by the library for each native context. */
+    /** Registers a native context for cleanup. Called by the library. */
     public static void addDisposable(Disposable disposable) {
         CLEANER.register(disposable, disposable.getDisposeAction());
     }

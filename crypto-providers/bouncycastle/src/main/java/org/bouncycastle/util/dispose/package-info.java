@@ -1,4 +1,4 @@
-/** What stands in for a class of Bouncy Castle in this bundle. */
+/** A replacement for a Bouncy Castle class. */
 @NullMarked
 package org.bouncycastle.util.dispose;
 

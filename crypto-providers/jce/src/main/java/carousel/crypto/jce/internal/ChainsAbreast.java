@@ -11,15 +11,16 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts several packets in AES-CBC side by side: the first block of each, then the second of each, and so on. Within one chain a block has to wait
- * for the one before, which leaves most of a processor's units for AES idle. The mode ECB is only the bare cipher here; the chaining is done around it.
+ * Encrypts several packets with AES-CBC in an interleaved order: the first block of each packet, then the second, and
+ * so on. Within one packet, each block depends on the previous one, which leaves most of the CPU's AES units idle. ECB
+ * mode serves only as the raw block cipher; this class does the CBC chaining.
  */
 final class ChainsAbreast {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
     private final Cipher cipher;
 
-    /** A block of each packet, on its way into the cipher and out of it. */
+    /** The cipher's input and output, each with one block per packet. */
     private byte[] before = new byte[0];
 
     private byte[] after = new byte[0];
@@ -29,7 +30,7 @@ final class ChainsAbreast {
         cipher.init(Cipher.ENCRYPT_MODE, key);
     }
 
-    /** See {@link carousel.crypto.packet.BlockChain#encrypt}. */
+    /** Encrypts packets as specified by {@link carousel.crypto.packet.BlockChain#encrypt}. */
     void encrypt(byte[] clear, byte[] wire, int lengthBytes, int strideBytes, int packets)
             throws GeneralSecurityException {
         int rowBytes = packets * BLOCK_BYTES;
@@ -38,7 +39,7 @@ final class ChainsAbreast {
             before = new byte[rowBytes];
             after = new byte[rowBytes];
         }
-        Arrays.fill(after, (byte) 0); // the initialisation vectors
+        Arrays.fill(after, (byte) 0); // The initialisation vectors are zero.
         for (int at = 0; at < lengthBytes; at += BLOCK_BYTES) {
             chain(clear, at, strideBytes, rowBytes);
             cipher.update(before, 0, rowBytes, after, 0);
@@ -46,7 +47,7 @@ final class ChainsAbreast {
         }
     }
 
-    /** Joins a clear block of each packet with the encrypted one before it. */
+    /** XORs the next plaintext block of each packet with that packet's previous ciphertext block. */
     private void chain(byte[] clear, int firstAt, int strideBytes, int rowBytes) {
         for (int column = 0, at = firstAt; column < rowBytes; column += BLOCK_BYTES, at += strideBytes) {
             LONGS.set(before, column, (long) LONGS.get(clear, at) ^ (long) LONGS.get(after, column));
@@ -61,7 +62,7 @@ final class ChainsAbreast {
         }
     }
 
-    /** Forgets what it has of clear blocks. */
+    /** Erases the buffer from which plaintext could be recovered. */
     void wipe() {
         Arrays.fill(before, (byte) 0);
     }

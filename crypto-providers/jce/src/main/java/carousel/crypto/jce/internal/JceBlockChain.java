@@ -7,11 +7,11 @@ import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * AES-CBC of the JDK. The ciphers are initialised once and never again, which would cost more than a short packet does: the
- * end of a packet brings them back to their initialisation vector.
+ * AES-CBC implemented with the JDK. The ciphers are initialised only once, because that costs more than encrypting a
+ * short packet. {@code doFinal} resets them to their initialisation vector after each packet.
  */
 final class JceBlockChain implements BlockChain {
-    /** With fewer, a processor without vector instructions for AES gains nothing by encrypting them side by side. */
+    /** The minimum number of packets to interleave. With fewer, a CPU without vector AES instructions gains nothing. */
     private static final int PACKETS_ABREAST = 16;
 
     private final ChainsAbreast abreast;
@@ -19,10 +19,10 @@ final class JceBlockChain implements BlockChain {
     private final Cipher decryption;
 
     /**
-     * A chain.
+     * Creates the ciphers.
      *
-     * @param key the private key, of which the AES key is the beginning
-     * @throws GeneralSecurityException when the runtime lacks the cipher
+     * @param key the cluster key, whose first {@code aesKeyBytes} bytes are the AES key
+     * @throws GeneralSecurityException if the runtime lacks the cipher
      */
     JceBlockChain(byte[] key, int aesKeyBytes) throws GeneralSecurityException {
         SecretKeySpec aesKey = new SecretKeySpec(key, 0, aesKeyBytes, "AES");
@@ -55,7 +55,7 @@ final class JceBlockChain implements BlockChain {
         }
     }
 
-    /** The JDK's ciphers cannot be wiped; they end with this object. */
+    /** Erases the work buffer. The JDK's ciphers cannot be wiped and are left to the garbage collector. */
     @Override
     public void wipe() {
         abreast.wipe();

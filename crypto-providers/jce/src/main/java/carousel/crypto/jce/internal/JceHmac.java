@@ -9,8 +9,8 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
- * An HMAC made of the JDK's plain hash, because the JDK's own {@code Mac} makes a new array for each result and keeps a key
- * that nobody can wipe.
+ * An HMAC built on the JDK's {@code MessageDigest}. The JDK's {@code Mac} is not used, because it allocates an array
+ * for each result and keeps a key that cannot be wiped.
  */
 final class JceHmac implements PacketHmac {
     private final MessageDigest digest;
@@ -18,9 +18,9 @@ final class JceHmac implements PacketHmac {
     private final byte[] inner;
 
     /**
-     * An HMAC.
+     * Creates an HMAC for a key.
      *
-     * @throws GeneralSecurityException when the runtime lacks the hash
+     * @throws GeneralSecurityException if the runtime lacks the hash
      */
     JceHmac(HashAlgorithm hash, byte[] key) throws GeneralSecurityException {
         digest = MessageDigest.getInstance(nameOf(hash));
