@@ -2,11 +2,11 @@ package carousel.compression.message;
 
 import java.nio.ByteBuffer;
 
-/** Memory outside the heap that grows to the longest message seen. */
+/** A reusable direct buffer that grows to fit the largest message. Not thread-safe. */
 public final class DirectBuffer {
     private ByteBuffer buffer = ByteBuffer.allocateDirect(0);
 
-    /** An empty buffer with room for so many bytes; the same memory at each call, unless it had to grow. */
+    /** Returns the cleared buffer, with at least the given capacity. The memory is reused unless it has to grow. */
     public ByteBuffer ofAtLeast(int wantedBytes) {
         if (buffer.capacity() < wantedBytes) {
             buffer = ByteBuffer.allocateDirect(Math.max(wantedBytes, 2 * buffer.capacity()));
@@ -14,7 +14,7 @@ public final class DirectBuffer {
         return buffer.clear();
     }
 
-    /** The bytes between position and limit of a buffer, itself or in a copy at position 0; leaves the buffer as it was. */
+    /** Returns the source if it is direct, or else a direct copy of its remaining bytes. The source is not changed. */
     public ByteBuffer holding(ByteBuffer source) {
         if (source.isDirect()) {
             return source;

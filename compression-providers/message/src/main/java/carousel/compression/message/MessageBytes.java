@@ -2,11 +2,11 @@ package carousel.compression.message;
 
 import java.nio.ByteBuffer;
 
-/** An array that grows to the longest message seen. */
+/** A reusable array that grows to fit the largest message. Not thread-safe. */
 public final class MessageBytes {
     private byte[] array = new byte[0];
 
-    /** The array, with room for so many bytes. */
+    /** Returns the array, with at least the given length. */
     public byte[] ofAtLeast(int wantedBytes) {
         if (array.length < wantedBytes) {
             array = new byte[Math.max(wantedBytes, 2 * array.length)];
@@ -14,7 +14,7 @@ public final class MessageBytes {
         return array;
     }
 
-    /** The array, with the bytes between position and limit of a buffer at its start; leaves the buffer as it was. */
+    /** Copies the remaining bytes of a buffer to the start of the array and returns it. The buffer is not changed. */
     public byte[] holding(ByteBuffer source) {
         int length = source.remaining();
         byte[] copy = ofAtLeast(length);

@@ -3,14 +3,14 @@ package carousel.compression.message;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
-/** Keeps what is written as long as it fits, and drops the rest without an exception. */
+/** An output stream with a size limit. It discards excess bytes instead of throwing; {@link #copyTo} reports that. */
 public final class MessageSink extends OutputStream {
     private final MessageBytes bytes = new MessageBytes();
     private byte[] array = {};
     private int roomBytes;
     private long writtenBytes;
 
-    /** Begins a stream that may have so many bytes. */
+    /** Starts a new stream with the given limit in bytes. */
     public void start(int room) {
         array = bytes.ofAtLeast(room);
         roomBytes = room;
@@ -33,14 +33,14 @@ public final class MessageSink extends OutputStream {
         writtenBytes += length;
     }
 
-    /** Changes a byte that was written. */
+    /** Overwrites a byte that was already written. */
     public void set(int offset, int value) {
         if (offset < Math.min(writtenBytes, roomBytes)) {
             array[offset] = (byte) value;
         }
     }
 
-    /** Whether all of it fitted, and is in the target now. */
+    /** Copies the stream to the target. Returns false, without copying, if the stream exceeded its limit. */
     public boolean copyTo(ByteBuffer target) {
         if (writtenBytes > roomBytes) {
             return false;

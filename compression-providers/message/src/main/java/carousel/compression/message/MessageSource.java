@@ -2,7 +2,7 @@ package carousel.compression.message;
 
 import java.io.InputStream;
 
-/** The bytes of a message as a stream that can be used again for the next. */
+/** A reusable input stream over the bytes of a message. */
 public final class MessageSource extends InputStream {
     private byte[] array = {};
     private int position;

@@ -5,22 +5,22 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/** Decompresses a message by a library that reads streams. The stream has to be the whole message: bytes behind its end are an error. */
+/** A base class for decompressors that use a stream-based library. Trailing bytes after the stream are an error. */
 public abstract class StreamDecompressor implements Decompressor {
     private final MessageBytes sourceCopy = new MessageBytes();
     private final MessageBytes result = new MessageBytes();
     private final MessageSource stream = new MessageSource();
 
     /**
-     * Looks at a message before the library does, and may lower what it declares: a stranger may have written it.
+     * Checks an untrusted message before the library reads it. May reduce the sizes that its header declares.
      *
-     * @param message a copy
-     * @param roomBytes the longest result that is taken
-     * @return whether it can be one of this kind
+     * @param message a copy of the message, which may be modified
+     * @param roomBytes the maximum size of the output
+     * @return false if the message is not in this format
      */
     protected abstract boolean accept(byte[] message, int messageBytes, int roomBytes);
 
-    /** Begins to read one. */
+    /** Opens a stream that decompresses the message. */
     protected abstract InputStream open(InputStream message, int roomBytes) throws IOException;
 
     @Override
@@ -36,7 +36,7 @@ public abstract class StreamDecompressor implements Decompressor {
         int length;
         try {
             length = read(out, roomBytes);
-        } catch (IOException | RuntimeException e) { // whatever the library makes of bytes from the network
+        } catch (IOException | RuntimeException e) { // Malformed network input can make the library throw anything.
             return false;
         }
         if (length < 0 || !stream.isExhausted()) {
@@ -52,7 +52,7 @@ public abstract class StreamDecompressor implements Decompressor {
         result.free();
     }
 
-    /** The length of the result, or -1 when there is more than fits. */
+    /** Returns the length of the output, or -1 if it does not fit. */
     private int read(byte[] out, int roomBytes) throws IOException {
         try (InputStream decoder = open(stream, roomBytes)) {
             int length = 0;
@@ -60,7 +60,7 @@ public abstract class StreamDecompressor implements Decompressor {
             while (length < roomBytes && (bytes = decoder.read(out, length, roomBytes - length)) >= 0) {
                 length += bytes;
             }
-            // reads the checksums behind the last byte
+            // Reading past the last byte makes the library verify the checksums.
             return decoder.read() < 0 ? length : -1;
         }
     }

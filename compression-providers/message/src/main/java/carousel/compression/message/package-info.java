@@ -1,4 +1,4 @@
-/** A message as an array, as memory outside the heap and as a stream, kept for the next one: what compression libraries work on. */
+/** Reusable arrays, direct buffers and streams that adapt a message to the APIs of compression libraries. */
 @NullMarked
 package carousel.compression.message;
 

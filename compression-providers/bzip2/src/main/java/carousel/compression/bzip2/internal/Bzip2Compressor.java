@@ -8,7 +8,10 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorOutputStream;
 
-/** One bzip2 stream per message. The library makes its encoder anew each time, more than a megabyte for the smallest block. */
+/**
+ * Compresses each message into one bzip2 stream. The library allocates a new encoder each time, which takes more than a
+ * megabyte even for the smallest block size.
+ */
 final class Bzip2Compressor implements Compressor {
     private final int level;
     private final MessageBytes message = new MessageBytes();
@@ -27,7 +30,7 @@ final class Bzip2Compressor implements Compressor {
         try (BZip2CompressorOutputStream encoder = new BZip2CompressorOutputStream(sink, digit)) {
             encoder.write(bytes, 0, length);
         } catch (IOException e) {
-            // Only the sink can fail, and it never does.
+            // Unreachable: only the sink could throw, and it never does.
             throw new UncheckedIOException(e);
         }
         sink.set(Bzip2Header.DIGIT_OFFSET, '0' + level);

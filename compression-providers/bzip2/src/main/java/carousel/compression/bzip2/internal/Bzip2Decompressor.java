@@ -6,9 +6,9 @@ import java.io.InputStream;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorInputStream;
 
 /**
- * One bzip2 stream per message. The library makes its decoder anew each time; how much it allocates follows from the digit
- * in the header, which a stranger may have written, and which is lowered to what the target has room for: less than half a
- * megabyte for the largest message of knet.
+ * Decompresses one bzip2 stream per message. The library allocates a new decoder each time, sized by the block size in
+ * the header. The header is untrusted, so that size is reduced to what the target can hold. The decoder then takes less
+ * than half a megabyte for the largest knet message.
  */
 final class Bzip2Decompressor extends StreamDecompressor {
     @Override

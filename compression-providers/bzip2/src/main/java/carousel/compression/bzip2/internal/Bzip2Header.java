@@ -1,9 +1,9 @@
 package carousel.compression.bzip2.internal;
 
 /**
- * The header of a bzip2 stream: {@code BZh} and a digit, the largest size of a block in units of 100,000 bytes. Encoder and
- * decoder allocate that much and several times more for each message, and the blocks of messages are much smaller; so both
- * work with a smaller digit than the stream has.
+ * The header of a bzip2 stream: {@code BZh} and a digit, which is the maximum block size in units of 100,000 bytes. The
+ * encoder and decoder allocate several times that size for each message. Messages are much smaller, so both run with a
+ * lower digit than the one on the wire.
  */
 final class Bzip2Header {
     static final int DIGIT_OFFSET = 3;
@@ -13,13 +13,13 @@ final class Bzip2Header {
 
     private Bzip2Header() {}
 
-    /** The digit for blocks of a message: run lengths, taken out before the block, lengthen it by a quarter at most. */
+    /** Returns the lowest digit for a message size. The initial run-length encoding adds at most a quarter. */
     static int digitFor(int messageBytes) {
         long blockBytes = messageBytes * 5L / 4 + 100;
         return (int) Math.min(LARGEST_BLOCK_DIGIT, 1 + blockBytes / BLOCK_UNIT_BYTES);
     }
 
-    /** Whether a stream starts like one of bzip2. */
+    /** Returns whether a stream starts with a bzip2 header. */
     static boolean isAt(byte[] stream, int streamBytes) {
         return streamBytes > DIGIT_OFFSET
                 && stream[0] == 'B'

@@ -23,10 +23,10 @@ public final class Bzip2Provider implements CompressionProvider {
     }
 
     /**
-     * An encoder.
+     * Creates a compressor.
      *
-     * @param level the size of a block in units of 100,000 bytes, 1 to 9; others are refused, as in libknet. A message is
-     *     shorter than the smallest block, so the level does not change more than the stream's header
+     * @param level the block size in units of 100,000 bytes, 1 to 9. Other values are rejected, as in libknet. Messages
+     *     are shorter than the smallest block, so the level changes only the stream's header
      */
     @Override
     public Compressor newCompressor(int level) {

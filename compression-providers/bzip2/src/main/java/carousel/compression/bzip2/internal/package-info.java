@@ -1,4 +1,4 @@
-/** Compression model bzip2 by Apache Commons Compress (knet-wire 2.3). */
+/** The compression model bzip2, implemented with Apache Commons Compress (knet-wire 2.3). */
 @NullMarked
 package carousel.compression.bzip2.internal;
 

@@ -7,8 +7,8 @@ import net.jpountz.lz4.LZ4Compressor;
 import net.jpountz.lz4.LZ4Factory;
 
 /**
- * Writes raw blocks. In C the working memory is kept from message to message; the Java implementation allocates its hash
- * table for each message, which the library does not let us change.
+ * Compresses messages into raw LZ4 blocks. The native implementation reuses its working memory. The Java implementation
+ * allocates a hash table for each message, and the library offers no way to avoid that.
  */
 final class Lz4BlockCompressor implements Compressor {
     private final LZ4Compressor encoder;
@@ -19,14 +19,14 @@ final class Lz4BlockCompressor implements Compressor {
         this.encoder = encoder;
     }
 
-    /** The encoder of model lz4; in Java the acceleration is always 1. */
+    /** Returns the compressor for model lz4. The Java implementation always uses acceleration 1. */
     static Lz4BlockCompressor fast(Lz4Library library, int acceleration) {
         LZ4Factory factory = library.factory();
         return new Lz4BlockCompressor(
                 library.isNative() ? factory.fastResetCompressor(acceleration) : factory.fastCompressor());
     }
 
-    /** The encoder of model lz4hc. */
+    /** Returns the compressor for model lz4hc. */
     static Lz4BlockCompressor high(Lz4Library library, int level) {
         LZ4Factory factory = library.factory();
         return new Lz4BlockCompressor(
@@ -42,7 +42,7 @@ final class Lz4BlockCompressor implements Compressor {
             target.position(position + compress(in, target, position, target.remaining()));
             return true;
         }
-        // A target that may be too small must not become an exception for each message that does not shrink.
+        // The target may be too small. Use a scratch buffer, so that incompressible messages cause no exceptions.
         ByteBuffer out = result.ofAtLeast(boundBytes);
         int resultBytes = compress(in, out, 0, boundBytes);
         if (resultBytes > target.remaining()) {

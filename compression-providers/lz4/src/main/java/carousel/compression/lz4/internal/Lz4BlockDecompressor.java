@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4SafeDecompressor;
 
-/** Reads raw blocks, whichever of the two models wrote them. */
+/** Decompresses the raw blocks of both lz4 and lz4hc. */
 final class Lz4BlockDecompressor implements Decompressor {
     private final LZ4SafeDecompressor decoder;
     private final DirectBuffer sourceCopy = new DirectBuffer();
@@ -15,7 +15,7 @@ final class Lz4BlockDecompressor implements Decompressor {
         decoder = library.factory().safeDecompressor();
     }
 
-    /** {@inheritDoc} A block has no end mark: one that is cut between two of its sequences gives the message's beginning. */
+    /** {@inheritDoc} A block has no end marker, so truncation between two sequences yields a prefix of the message. */
     @Override
     public boolean decompress(ByteBuffer source, ByteBuffer target) {
         if (!source.hasRemaining()) {

@@ -8,7 +8,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 
-/** The model {@code lz4hc}: the blocks of model lz4, made with more effort. */
+/** The model {@code lz4hc}: the block format of lz4, with slower but better compression. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
 @Capability(namespace = CompressionProvider.NAMESPACE, attribute = "model=lz4hc")
 public final class Lz4HcProvider implements CompressionProvider {
@@ -17,7 +17,7 @@ public final class Lz4HcProvider implements CompressionProvider {
 
     private final Lz4Library library;
 
-    /** The model by the fastest implementation there is. */
+    /** Creates the provider with the fastest available implementation. */
     @Activate
     public Lz4HcProvider() {
         this(Lz4Library.fastest());
@@ -38,9 +38,9 @@ public final class Lz4HcProvider implements CompressionProvider {
     }
 
     /**
-     * An encoder.
+     * Creates a compressor.
      *
-     * @param level the effort, 1 to 12; below that it means 9, above it 12, as libknet does it
+     * @param level the compression level, 1 to 12. As in libknet, lower values mean 9 and higher values mean 12
      */
     @Override
     public Compressor newCompressor(int level) {

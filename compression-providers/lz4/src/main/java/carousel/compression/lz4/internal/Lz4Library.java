@@ -4,7 +4,7 @@ import net.jpountz.lz4.LZ4Factory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Which of the library's implementations is used: C where there is one for the machine, else Java. */
+/** Selects the implementation of lz4-java: native code if it is available for this platform, otherwise Java. */
 final class Lz4Library {
     private static final Logger LOGGER = LoggerFactory.getLogger("KNET");
 
@@ -16,11 +16,14 @@ final class Lz4Library {
         this.isNative = isNative;
     }
 
-    /** The fastest one. {@code LZ4Factory.fastestInstance()} never chooses C outside the system class loader. */
+    /**
+     * Returns the fastest implementation. {@code LZ4Factory.fastestInstance()} is not used, because it never selects
+     * native code outside the system class loader.
+     */
     static Lz4Library fastest() {
         try {
             return new Lz4Library(LZ4Factory.nativeInstance(), true);
-        } catch (LinkageError | AssertionError e) { // the library turns some failures to load into AssertionErrors
+        } catch (LinkageError | AssertionError e) { // The library reports some load failures as AssertionError.
             LOGGER.warn(
                     "compress: The native library of lz4 cannot be loaded, lz4 and lz4hc run in Java: {}",
                     e.toString());
@@ -28,7 +31,7 @@ final class Lz4Library {
         }
     }
 
-    /** The one for machines without a native library. */
+    /** Returns the Java implementation, for platforms without the native library. */
     static Lz4Library inJava() {
         return new Lz4Library(LZ4Factory.fastestJavaInstance(), false);
     }

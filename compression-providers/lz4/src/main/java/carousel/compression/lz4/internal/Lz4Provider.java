@@ -10,7 +10,7 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The model {@code lz4}: one raw LZ4 block, without frame and without size. */
+/** The model {@code lz4}: one raw LZ4 block, without a frame or a size field. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
 @Capability(namespace = CompressionProvider.NAMESPACE, attribute = "model=lz4")
 public final class Lz4Provider implements CompressionProvider {
@@ -18,7 +18,7 @@ public final class Lz4Provider implements CompressionProvider {
 
     private final Lz4Library library;
 
-    /** The model by the fastest implementation there is. */
+    /** Creates the provider with the fastest available implementation. */
     @Activate
     public Lz4Provider() {
         this(Lz4Library.fastest());
@@ -39,10 +39,10 @@ public final class Lz4Provider implements CompressionProvider {
     }
 
     /**
-     * An encoder.
+     * Creates a compressor.
      *
-     * @param level the acceleration: more is faster and shrinks less. Below 1 it means 1, and the library has an end of its
-     *     own for large ones. Where the library runs in Java it is always 1, which any decoder reads just as well
+     * @param level the acceleration: higher values are faster and compress less. Values below 1 mean 1, and the library
+     *     caps large values. The Java implementation always uses 1, which does not affect compatibility
      */
     @Override
     public Compressor newCompressor(int level) {

@@ -3,9 +3,9 @@ package carousel.compression.lzma.internal;
 import java.util.zip.CRC32;
 
 /**
- * The size of the dictionary that the first block of an .xz file declares (the .xz file format 1.2.1, 3.1 and 5.3.1). A
- * match cannot reach back farther than the result is long, so a dictionary of the result's largest length decodes whatever
- * a larger one would; a header that declares a larger one can be changed without a difference to the result.
+ * Limits the dictionary size that the first block of an .xz file declares (the .xz file format 1.2.1, 3.1 and 5.3.1). A
+ * match cannot refer back further than the length of the output. A dictionary as large as the maximum output is
+ * therefore enough, and reducing a larger declared size does not change the result.
  */
 final class DeclaredDictionary {
     private static final int STREAM_HEADER_BYTES = 12;
@@ -19,10 +19,10 @@ final class DeclaredDictionary {
     private int position;
     private int end;
 
-    /** Lowers a declared size to what a result of at most so many bytes needs. A header that is damaged stays as it is. */
+    /** Reduces the declared size to what an output of {@code resultBytes} needs. Leaves a corrupt header unchanged. */
     void limit(byte[] stream, int streamBytes, int resultBytes) {
         if (streamBytes <= STREAM_HEADER_BYTES || stream[STREAM_HEADER_BYTES] == 0) {
-            return; // no block
+            return; // The stream has no block.
         }
         int headerBytes = ((stream[STREAM_HEADER_BYTES] & 0xff) + 1) * 4;
         header = stream;
@@ -43,7 +43,7 @@ final class DeclaredDictionary {
         }
     }
 
-    /** Sizes are 2^n and 2^n + 2^(n-1), from 4 KiB on. */
+    /** Returns the code of the smallest sufficient dictionary. Valid sizes are 2^n and 2^n + 2^(n-1), from 4 KiB. */
     static int sizeCode(int bytes) {
         int code = 0;
         while (code < LARGEST_SIZE_CODE && (2L | (code & 1)) << (code / 2 + 11) < bytes) {
@@ -52,14 +52,14 @@ final class DeclaredDictionary {
         return code;
     }
 
-    /** Where the size stands in the header, -1 if it does not. */
+    /** Returns the offset of the dictionary size code in the header, or -1 if there is none. */
     private int findSizeCode() {
         int flags = header[STREAM_HEADER_BYTES + 1];
         int filters = (flags & 3) + 1;
         position = STREAM_HEADER_BYTES + 2;
         for (int bit = 0x40; bit <= 0x80; bit <<= 1) {
             if ((flags & bit) != 0) {
-                integer(); // compressed size, uncompressed size
+                integer(); // Skip the compressed or uncompressed size.
             }
         }
         for (int filter = 0; filter < filters; filter++) {
@@ -76,7 +76,7 @@ final class DeclaredDictionary {
         return -1;
     }
 
-    /** An integer of variable length, -1 when it does not end. */
+    /** Reads a variable-length integer. Returns -1 if it is not terminated. */
     private long integer() {
         long value = 0;
         for (int i = 0; i < MAX_INTEGER_BYTES && position < end; i++) {

@@ -12,13 +12,13 @@ import org.tukaani.xz.XZ;
 import org.tukaani.xz.XZOutputStream;
 
 /**
- * One .xz file per message. The large arrays are kept from message to message; the library still makes its encoder anew
- * each time: 40 kilobytes, and 440 at presets from 4 on.
+ * Compresses each message into one .xz file. The large arrays are reused, but the library still allocates a new encoder
+ * each time: 40 kilobytes, or 440 for presets 4 and higher.
  */
 final class LzmaCompressor implements Compressor {
     /**
-     * More dictionary than the largest message has no use. Preset 9 would ask for 64 MiB of it, and for 674 MiB of memory
-     * to make each message, for the same stream but for one byte in its header.
+     * A dictionary larger than the largest message is useless. Preset 9 would use a 64 MiB dictionary and 674 MiB of
+     * memory per message, and the stream would differ only in one header byte.
      */
     private static final int DICTIONARY_BYTES = 65_536;
 
@@ -44,7 +44,7 @@ final class LzmaCompressor implements Compressor {
         try (XZOutputStream encoder = new XZOutputStream(sink, options, XZ.CHECK_NONE, arrays)) {
             encoder.write(bytes, 0, length);
         } catch (IOException e) {
-            // Only the sink can fail, and it never does.
+            // Unreachable: only the sink could throw, and it never does.
             throw new UncheckedIOException(e);
         }
         return sink.copyTo(target);

@@ -7,10 +7,13 @@ import org.tukaani.xz.BasicArrayCache;
 import org.tukaani.xz.SingleXZInputStream;
 
 /**
- * Reads .xz files with any integrity check and any filters. How large a dictionary a stream may declare, and so make us
- * allocate, is limited in two steps: the first block, the only one that the encoders of libknet and xz make of a message,
- * gets one of the size of the result, whatever it declares, and any other block has to stay below one mebibyte. The large
- * arrays are kept from message to message; the library makes the rest of its decoder anew, some 25 kilobytes.
+ * Decompresses .xz files with any integrity check and any filters.
+ *
+ * <p>The dictionary size that a stream declares determines how much memory is allocated, so it is limited in two ways.
+ * The dictionary of the first block is reduced to the size of the output; libknet and xz produce only that block for a
+ * message. Any further block is subject to a memory limit of about 1 MiB.
+ *
+ * <p>The large arrays are reused. The library allocates the rest of its decoder, about 25 kilobytes, for each message.
  */
 final class LzmaDecompressor extends StreamDecompressor {
     private static final int MEMORY_LIMIT_KIBIBYTES = 1024;

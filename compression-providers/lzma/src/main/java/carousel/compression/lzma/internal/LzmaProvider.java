@@ -23,10 +23,10 @@ public final class LzmaProvider implements CompressionProvider {
     }
 
     /**
-     * An encoder.
+     * Creates a compressor.
      *
-     * @param level the preset of xz, 0 to 9; -1 is not one, as in libknet. The presets differ in their effort as in xz, but
-     *     the dictionary is never larger than the largest message of knet
+     * @param level the xz preset, 0 to 9. As in libknet, -1 is rejected. The presets differ in effort as in xz, but the
+     *     dictionary is never larger than the largest knet message
      */
     @Override
     public Compressor newCompressor(int level) {

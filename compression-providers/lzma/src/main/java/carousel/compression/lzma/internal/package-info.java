@@ -1,4 +1,4 @@
-/** Compression model lzma by XZ for Java (knet-wire 2.3). */
+/** The compression model lzma, implemented with XZ for Java (knet-wire 2.3). */
 @NullMarked
 package carousel.compression.lzma.internal;
 

@@ -2,14 +2,14 @@ package carousel.compression.lzo2.internal;
 
 import java.util.Arrays;
 
-/** A decoder of LZO1X that checks every length and distance (knet-wire Appendix A). */
+/** An LZO1X decoder that checks every length and distance (knet-wire Appendix A). */
 final class Lzo1xDecoder {
-    /** What {@link #decode} returns for a stream that is damaged, or whose result does not fit. */
+    /** The result of {@link #decode} if the stream is corrupt or its output does not fit. */
     static final int BAD_STREAM = -1;
 
     private static final byte[] NOTHING = {};
 
-    /** The state after a long run of literals; below it stands the number of literals that followed the last match. */
+    /** The state after a run of four or more literals. Lower states are the number of literals after the last match. */
     private static final int AFTER_RUN = 4;
 
     private static final int END_DISTANCE = 16_384;
@@ -21,7 +21,7 @@ final class Lzo1xDecoder {
     private int outPosition;
     private int outEnd;
 
-    /** The number of bytes written to the start of the target, or {@link #BAD_STREAM}. */
+    /** Decodes a stream to the start of the target. Returns the output length, or {@link #BAD_STREAM}. */
     int decode(byte[] stream, int streamBytes, byte[] target, int targetBytes) {
         in = stream;
         inPosition = 0;
@@ -79,10 +79,10 @@ final class Lzo1xDecoder {
                 return false;
             }
         }
-        return false; // no end mark
+        return false; // The end marker is missing.
     }
 
-    /** The length in the low bits of an instruction; with none set it goes on in bytes. */
+    /** Reads the length from the low bits of an instruction or, if they are all zero, from the following bytes. */
     private int length(int instruction, int mask) {
         int length = instruction & mask;
         if (length != 0) {
@@ -91,12 +91,12 @@ final class Lzo1xDecoder {
         length = mask;
         while (inPosition < inEnd && in[inPosition] == 0) {
             inPosition++;
-            length = Math.min(length, outEnd) + 255; // longer than all there is room for is long enough
+            length = Math.min(length, outEnd) + 255; // Avoids overflow; any length above outEnd fails anyway.
         }
         return length + nextByte();
     }
 
-    /** The next byte; behind the end of the stream there are zeros, and the position shows it. */
+    /** Reads the next byte. Past the end it returns 0 but still advances, so the caller can detect the overrun. */
     private int nextByte() {
         int position = inPosition++;
         return position < inEnd ? in[position] & 0xff : 0;
@@ -118,7 +118,7 @@ final class Lzo1xDecoder {
         return true;
     }
 
-    /** Copies what was written so and so long ago; a copy may read what it has just written itself. */
+    /** Copies earlier output from the given distance. The source may overlap the bytes being written. */
     private boolean copyMatch(int distance, int length) {
         int from = outPosition - distance;
         if (from < 0 || length > outEnd - outPosition) {

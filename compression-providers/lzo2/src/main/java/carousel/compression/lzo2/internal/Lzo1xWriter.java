@@ -1,8 +1,8 @@
 package carousel.compression.lzo2.internal;
 
-/** Writes the instructions of LZO1X (knet-wire Appendix A). */
+/** Writes LZO1X instructions (knet-wire Appendix A). */
 final class Lzo1xWriter {
-    /** How far back the farthest match may be. */
+    /** The maximum distance of a match. */
     static final int LARGEST_DISTANCE = 49_151;
 
     private static final byte[] NOTHING = {};
@@ -10,21 +10,21 @@ final class Lzo1xWriter {
     private static final int SHORT_LENGTH = 8;
     private static final int MIDDLE_DISTANCE = 16_384;
     private static final int FAR_BIT = 16_384;
-    /** The longest first run that needs one byte. */
+    /** The longest initial literal run whose length fits into one byte. */
     private static final int SHORT_FIRST_RUN = 238;
-    /** So many literals go into two bits of the match before. */
+    /** Up to this many literals are counted in two bits of the preceding match. */
     private static final int LITERALS_IN_MATCH = 3;
 
     private byte[] in = NOTHING;
     private byte[] out = NOTHING;
     private int position;
 
-    /** More than the longest stream of a message: what does not repeat costs a byte per 255, and a match never lengthens it. */
+    /** Returns an upper bound of the stream size. Literals add one byte per 255, and a match never adds any. */
     static int boundBytes(int lengthBytes) {
         return lengthBytes + lengthBytes / 16 + 67;
     }
 
-    /** Whether a match is shorter than its bytes and the run that it may interrupt. */
+    /** Returns whether a match saves space, allowing for the cost of interrupting a literal run. */
     static boolean isWorthwhile(int distance, int length) {
         return length >= (distance > MIDDLE_DISTANCE ? 5 : 4);
     }
@@ -35,7 +35,7 @@ final class Lzo1xWriter {
         position = 0;
     }
 
-    /** Writes the literals from a position to another and a match there. */
+    /** Writes the literals from {@code literalsStart} to {@code matchStart}, followed by the match. */
     void putMatch(int literalsStart, int matchStart, int distance, int length) {
         putLiterals(literalsStart, matchStart);
         int back = distance - 1;
@@ -54,7 +54,7 @@ final class Lzo1xWriter {
         put(back >> 6);
     }
 
-    /** Writes the last literals and the end mark; the length of the whole stream. */
+    /** Writes the last literals and the end marker. Returns the length of the stream. */
     int end(int literalsStart, int literalsEnd) {
         putLiterals(literalsStart, literalsEnd);
         put(0x11);
@@ -73,7 +73,7 @@ final class Lzo1xWriter {
         if (position == 0 && count <= SHORT_FIRST_RUN) {
             put(count + 17);
         } else if (position > 0 && count <= LITERALS_IN_MATCH) {
-            // both kinds of matches have the two bits in the last byte but one
+            // Both kinds of match have these two bits in their second-to-last byte.
             out[position - 2] |= (byte) count;
         } else {
             putLength(0, count - 3, 15);
@@ -82,7 +82,7 @@ final class Lzo1xWriter {
         position += count;
     }
 
-    /** Writes an instruction with a length of at least 1 in its low bits, or in bytes behind it if it is above the mask. */
+    /** Writes an instruction with a length of at least 1: in its low bits, or in extra bytes if it exceeds the mask. */
     private void putLength(int instruction, int length, int mask) {
         if (length <= mask) {
             put(instruction | length);

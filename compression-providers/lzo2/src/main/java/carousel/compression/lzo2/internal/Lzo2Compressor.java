@@ -4,7 +4,7 @@ import carousel.api.compression.Compressor;
 import carousel.compression.message.MessageBytes;
 import java.nio.ByteBuffer;
 
-/** Writes into an array of its own that has room for the worst case, and gives what fits. */
+/** Compresses into a scratch array that is sized for the worst case, and copies the result if it fits the target. */
 final class Lzo2Compressor implements Compressor {
     private final MessageBytes sourceCopy = new MessageBytes();
     private final MessageBytes result = new MessageBytes();
@@ -48,7 +48,7 @@ final class Lzo2Compressor implements Compressor {
                 position = end;
                 literalsStart = end;
             } else {
-                // where nothing repeats the steps become longer
+                // Take longer steps through data without matches.
                 position += 1 + ((position - literalsStart) >> 6);
             }
         }

@@ -4,13 +4,13 @@ import carousel.api.compression.Decompressor;
 import carousel.compression.message.MessageBytes;
 import java.nio.ByteBuffer;
 
-/** Reads into an array of its own: the target is not touched unless the stream is whole. */
+/** Decompresses into a scratch array, so that the target is changed only if the stream is valid. */
 final class Lzo2Decompressor implements Decompressor {
     private final MessageBytes sourceCopy = new MessageBytes();
     private final MessageBytes result = new MessageBytes();
     private final Lzo1xDecoder decoder = new Lzo1xDecoder();
 
-    /** {@inheritDoc} The stream has to be the whole source: bytes behind its end are an error, as in libknet. */
+    /** {@inheritDoc} As in libknet, trailing bytes after the end of the stream are an error. */
     @Override
     public boolean decompress(ByteBuffer source, ByteBuffer target) {
         byte[] in = sourceCopy.holding(source);

@@ -7,7 +7,7 @@ import org.osgi.annotation.bundle.Capability;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 
-/** The model {@code lzo2}: a raw LZO1X stream with its end mark. */
+/** The model {@code lzo2}: a raw LZO1X stream with its end marker. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
 @Capability(namespace = CompressionProvider.NAMESPACE, attribute = "model=lzo2")
 public final class Lzo2Provider implements CompressionProvider {
@@ -22,11 +22,11 @@ public final class Lzo2Provider implements CompressionProvider {
     }
 
     /**
-     * An encoder.
+     * Creates a compressor. Its output is not identical to liblzo2's, but any LZO1X decoder can read it.
      *
-     * @param level which of libknet's five compressors to stand in for: 11, 12 and 15 look for repetitions in a table of
-     *     2^11, 2^12 and 2^15 places, 999 in chains of up to 256 places, and 1 and all other numbers in a table of 2^14.
-     *     The streams are not those of liblzo2 byte for byte, but any decoder of LZO1X reads them
+     * @param level selects the equivalent of one of libknet's five compressors. Levels 11, 12 and 15 use a hash table
+     *     of 2^11, 2^12 and 2^15 entries. Level 999 searches hash chains of up to 256 entries. Level 1 and all other
+     *     values use a table of 2^14 entries
      */
     @Override
     public Compressor newCompressor(int level) {

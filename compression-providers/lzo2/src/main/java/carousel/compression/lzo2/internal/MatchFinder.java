@@ -5,9 +5,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/** Finds repetitions by a table of places where the same four bytes may stand, and by chains of them if asked to try more. */
+/** Finds matches with a hash table of four-byte sequences, and with hash chains if several attempts are allowed. */
 final class MatchFinder {
-    /** What has to stand behind a position for a search there. */
+    /** The number of bytes that must remain at a position to search there. */
     static final int LOOK_AHEAD_BYTES = 4;
 
     private static final int SHORTEST_MATCH_BYTES = 4;
@@ -16,7 +16,7 @@ final class MatchFinder {
 
     private final int largestTableBits;
     private final int attempts;
-    /** Places are stored plus one: 0 is none. */
+    /** Holds positions plus one, so that 0 means empty. */
     private final int[] table;
 
     private int[] chain = {};
@@ -32,7 +32,7 @@ final class MatchFinder {
         table = new int[1 << tableBits];
     }
 
-    /** Forgets the message before. A short message gets a small table, which is sooner cleared. */
+    /** Starts a new message. A short message uses only part of the table, which is faster to clear. */
     void start(byte[] message, int lengthBytes) {
         in = message;
         end = lengthBytes;
@@ -45,7 +45,7 @@ final class MatchFinder {
         }
     }
 
-    /** Whether something before repeats at a position; enters the position itself. */
+    /** Returns whether the bytes at a position match earlier ones, and adds the position to the table. */
     boolean find(int position) {
         int first = (int) INT.get(in, position);
         int place = place(first);
@@ -69,7 +69,7 @@ final class MatchFinder {
         return length > 0;
     }
 
-    /** Enters positions that are part of a match: all of them if more than one place is tried, else the last few. */
+    /** Adds the positions inside a match to the table: all of them if chains are used, otherwise only the last two. */
     void skip(int from, int to) {
         int start = attempts > 1 ? from : Math.max(from, to - 2);
         int last = Math.min(to, end - LOOK_AHEAD_BYTES + 1);

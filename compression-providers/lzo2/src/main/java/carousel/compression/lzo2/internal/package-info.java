@@ -1,6 +1,6 @@
 /**
- * Compression model lzo2: raw LZO1X streams (knet-wire Appendix A), encoder and decoder in plain Java. What there is as a
- * library either has a licence that does not fit or reads bytes from the network through unchecked memory access.
+ * The compression model lzo2: a pure Java encoder and decoder for raw LZO1X streams (knet-wire Appendix A). Existing
+ * libraries either have an incompatible licence or parse network input with unchecked memory access.
  */
 @NullMarked
 package carousel.compression.lzo2.internal;

@@ -4,7 +4,7 @@ import carousel.api.compression.Compressor;
 import java.nio.ByteBuffer;
 import java.util.zip.Deflater;
 
-/** One deflater, reset for each message. */
+/** Compresses with a single deflater, which is reset for each message. */
 final class ZlibCompressor implements Compressor {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 

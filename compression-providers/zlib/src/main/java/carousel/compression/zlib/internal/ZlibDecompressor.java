@@ -5,13 +5,13 @@ import java.nio.ByteBuffer;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
-/** One inflater, reset for each message. */
+/** Decompresses with a single inflater, which is reset for each message. */
 final class ZlibDecompressor implements Decompressor {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private final Inflater inflater = new Inflater();
 
-    /** {@inheritDoc} The stream has to be the whole source: bytes behind its end are an error. */
+    /** {@inheritDoc} Trailing bytes after the end of the stream are an error. */
     @Override
     public boolean decompress(ByteBuffer source, ByteBuffer target) {
         int sourcePosition = source.position();

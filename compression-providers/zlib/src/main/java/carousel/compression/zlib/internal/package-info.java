@@ -1,4 +1,4 @@
-/** Compression model zlib on the JDK's own encoder and decoder (knet-wire 2.3). */
+/** The compression model zlib, implemented with the JDK's deflater and inflater (knet-wire 2.3). */
 @NullMarked
 package carousel.compression.zlib.internal;
 

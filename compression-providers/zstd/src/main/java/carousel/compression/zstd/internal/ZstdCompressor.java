@@ -6,7 +6,7 @@ import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdCompressCtx;
 import java.nio.ByteBuffer;
 
-/** One compression context, used for each message. */
+/** Compresses with a single context, which is reused for all messages. */
 final class ZstdCompressor implements Compressor {
     private final ZstdCompressCtx context = new ZstdCompressCtx();
     private final DirectBuffer sourceCopy = new DirectBuffer();
@@ -27,7 +27,7 @@ final class ZstdCompressor implements Compressor {
             target.position(position + compress(in, target, position, target.remaining()));
             return true;
         }
-        // A target that may be too small must not become an exception for each message that does not shrink.
+        // The target may be too small. Use a scratch buffer, so that incompressible messages cause no exceptions.
         ByteBuffer out = result.ofAtLeast(boundBytes);
         int resultBytes = compress(in, out, 0, boundBytes);
         if (resultBytes > target.remaining()) {

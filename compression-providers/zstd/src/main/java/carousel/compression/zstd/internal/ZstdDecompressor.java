@@ -6,7 +6,7 @@ import com.github.luben.zstd.ZstdDecompressCtx;
 import com.github.luben.zstd.ZstdException;
 import java.nio.ByteBuffer;
 
-/** One decompression context, used for each message. */
+/** Decompresses with a single context, which is reused for all messages. */
 final class ZstdDecompressor implements Decompressor {
     private final ZstdDecompressCtx context = new ZstdDecompressCtx();
     private final DirectBuffer sourceCopy = new DirectBuffer();

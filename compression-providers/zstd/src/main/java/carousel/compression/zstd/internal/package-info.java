@@ -1,4 +1,4 @@
-/** Compression model zstd by zstd-jni (knet-wire 2.3). */
+/** The compression model zstd, implemented with zstd-jni (knet-wire 2.3). */
 @NullMarked
 package carousel.compression.zstd.internal;
 
