@@ -15,8 +15,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes flight data as a daemon does (logging reference 7): a header, the state of libqb's ring buffer, the buffer. Files have
- * the daemon's names and size; what was never written to takes no room on the disk.
+ * Writes flight data (blackbox) files in Corosync's format (logging reference 7): a header, the state of libqb's ring
+ * buffer, and the buffer. The files have the same names and size as Corosync's, but are sparse.
  */
 final class FlightDataFile {
     private static final String LINK = "fdata";
@@ -32,9 +32,9 @@ final class FlightDataFile {
     private FlightDataFile() {}
 
     /**
-     * @param recording null while nothing is recorded: then there is a header only, and the link stays
-     * @param processId who recorded
-     * @param time names the file; one of the same second is replaced
+     * @param recording null if recording is off; the file then has only a header, and the symbolic link is not updated
+     * @param processId the process that made the recording
+     * @param time the time in the file's name; a file from the same second is replaced
      */
     static Path write(Path directory, @Nullable FlightRecords recording, long processId, LocalDateTime time)
             throws IOException {
@@ -63,13 +63,15 @@ final class FlightDataFile {
         return file;
     }
 
-    /** Reading begins at the start of the buffer, writing would go on behind what is there. */
+    /**
+     * Writes the ring buffer's state: the read position is at the start, and the write position is after the records.
+     */
     private static void putState(ByteBuffer head, int usedWords) {
         head.putInt(BUFFER_WORDS).putInt(usedWords).putInt(0).putInt(BUFFER_VERSION);
-        head.putInt(BUFFER_WORDS + usedWords + BUFFER_VERSION); // a sum to check by
+        head.putInt(BUFFER_WORDS + usedWords + BUFFER_VERSION); // checksum
     }
 
-    /** Whoever follows the link finds one file or the other. */
+    /** Replaces the symbolic link atomically, so that a reader always finds either the old or the new file. */
     private static void link(Path directory, Path file) throws IOException {
         Path made = directory.resolve("." + LINK + "-" + ProcessHandle.current().pid());
         Files.deleteIfExists(made);

@@ -12,11 +12,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A line as a chunk of libqb's ring buffer (logging reference 7): length, mark, then source line, tag of the subsystem, priority,
- * function, time and message. A message is a format with its arguments behind it; here the format is always {@code %s}.
+ * Encodes a log line as chunks of libqb's ring buffer (logging reference 7). A chunk holds its length, a magic number,
+ * the source line, the subsystem tag, the priority, the function, the time and the message. A message is a format
+ * string followed by its arguments; here the format is always {@code %s}.
  */
 final class FlightRecord {
-    /** Readers have room for 512, with format and end. */
+    /** Readers have a buffer of 512 bytes, which must also hold the format and the terminator. */
     static final int MAX_TEXT_BYTES = 500;
 
     private static final int MAX_FUNCTION_BYTES = 60;
@@ -46,13 +47,14 @@ final class FlightRecord {
             Map.entry("KNET", 16),
             Map.entry("QB", 1 << 31));
 
-    /** Frames of a failure's stack that are kept. */
+    /** Maximum number of stack frames recorded for an exception. */
     private static final int MAX_FRAMES = 40;
 
     private final ByteBuffer buffer = ByteBuffer.allocate(MAX_BYTES).order(ByteOrder.nativeOrder());
 
     /**
-     * The chunks of a line, each to be used before the next is asked for: a long text and the stack of a failure take several.
+     * Returns the chunks of a line. A long message or a stack trace needs several. They share one buffer, so consume
+     * each chunk before requesting the next.
      */
     Iterable<ByteBuffer> encode(LogLine line) {
         List<byte[]> texts = texts(line);
@@ -86,7 +88,7 @@ final class FlightRecord {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         for (int i = 0; i < bytes.length; i++) {
             if (bytes[i] >= 0 && bytes[i] < ' ') {
-                bytes[i] = ' '; // one record is one line, and 0 would end it
+                bytes[i] = ' '; // a record is a single line, and a NUL would terminate it
             }
         }
         int from = 0;
@@ -124,7 +126,10 @@ final class FlightRecord {
         return buffer.flip();
     }
 
-    /** A reader prints this before the text: the subsystem says most, unless somebody wants to know the place in the code. */
+    /**
+     * Writes the function field, which readers print before the message. It holds the subsystem unless the caller's
+     * location was recorded.
+     */
     private void putFunction(String subsystem, @Nullable StackTraceElement caller) {
         byte[] name = (caller == null ? subsystem : caller.getMethodName()).getBytes(StandardCharsets.UTF_8);
         int length = Math.min(name.length, MAX_FUNCTION_BYTES);

@@ -3,11 +3,11 @@ package carousel.recorder.internal;
 import java.io.IOException;
 import java.nio.channels.WritableByteChannel;
 
-/** Records of the flight recorder in their order, as they go to a file. */
+/** A sequence of flight recorder records that can be written to a file. */
 interface FlightRecords {
-    /** Bytes of all records, a multiple of 4. */
+    /** Returns the total length of the records in bytes, a multiple of 4. */
     int lengthBytes();
 
-    /** Writes all records, the oldest first. */
+    /** Writes all records, oldest first. */
     void writeTo(WritableByteChannel channel) throws IOException;
 }

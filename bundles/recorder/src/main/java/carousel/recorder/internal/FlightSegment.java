@@ -3,13 +3,13 @@ package carousel.recorder.internal;
 import java.nio.ByteBuffer;
 
 /**
- * A part of a recording's memory, in the machine's order: what another process has to know to make sense of it, then records.
+ * One segment of a recording's memory, in native byte order. Its header lets another process interpret the records.
  *
  * <pre>
- *  0  mark           u32
- *  4  used bytes     u32, with this head
- *  8  sequence       i64, grows with each segment that is begun
- * 16  process        i64
+ *  0  magic          u32
+ *  4  used bytes     u32, including this header
+ *  8  sequence       i64, increases with each new segment
+ * 16  process id     i64
  * 24  last record    i64, milliseconds since 1970
  * 32  records
  * </pre>
@@ -25,7 +25,7 @@ final class FlightSegment {
 
     private FlightSegment() {}
 
-    /** Makes it empty, for records from its position on. */
+    /** Initialises an empty segment and positions the buffer for the first record. */
     static void begin(ByteBuffer segment, long sequence) {
         segment.clear().position(HEAD_BYTES);
         segment.putInt(0, 0);
@@ -36,7 +36,7 @@ final class FlightSegment {
         segment.putInt(0, MARK);
     }
 
-    /** Adds a record, which counts once it is whole. */
+    /** Appends a record. The used length is updated last, so a reader never sees a partial record. */
     static void add(ByteBuffer segment, ByteBuffer record, long epochMillis) {
         segment.put(record);
         segment.putLong(LAST, epochMillis);
@@ -63,7 +63,7 @@ final class FlightSegment {
         return segment.getLong(LAST);
     }
 
-    /** All its records. */
+    /** Returns the segment's records. */
     static ByteBuffer records(ByteBuffer segment) {
         return segment.slice(HEAD_BYTES, segment.getInt(USED) - HEAD_BYTES);
     }

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out whether standard error ends in systemd's journal, which has the lines of syslog, too. */
+/** Detects whether standard error goes to systemd's journal, which also receives the syslog messages. */
 final class JournalStream {
     private JournalStream() {}
 
@@ -15,9 +15,9 @@ final class JournalStream {
     }
 
     /**
-     * Whether a file is the stream that systemd.exec(5) speaks of.
+     * Returns whether a file is the stream that JOURNAL_STREAM identifies (systemd.exec(5)).
      *
-     * @param stream device and inode, {@code 8:4711}; null when the process is no service
+     * @param stream the device and inode, such as {@code 8:4711}; null if the process is not a systemd service
      */
     static boolean isAt(@Nullable String stream, Path file) {
         if (stream == null) {

@@ -12,13 +12,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a process left in the file of its memory that did not end in order.
+ * The flight data that a process left in its recording file because it did not exit cleanly.
  *
- * @param processId its number
- * @param lastEpochMillis when it recorded for the last time
+ * @param processId the id of that process
+ * @param lastEpochMillis the time of its last record
  */
 record LeftFlightData(long processId, long lastEpochMillis, List<ByteBuffer> parts) implements FlightRecords {
-    /** Reads such a file; null when there is nothing in it. Segments that are none are passed over. */
+    /** Reads such a file, skipping invalid segments. Returns null if it has no valid segment. */
     static @Nullable LeftFlightData read(Path file, int segmentBytes) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.nativeOrder());
         List<ByteBuffer> segments = new ArrayList<>();

@@ -14,7 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Hands what framework and Felix bundles say to the OSGi log to SLF4J, so that a node has one log: as subsystem OSGI. */
+/**
+ * Forwards the OSGi log of the framework and the Felix bundles to SLF4J as subsystem OSGI, so that a node has a single
+ * log.
+ */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = {},
@@ -25,7 +28,7 @@ public final class LogBridge implements LogListener {
 
     private final LogReaderService reader;
 
-    /** Starts to listen. */
+    /** Starts listening to the OSGi log. */
     @Activate
     public LogBridge(@Reference LogReaderService reader) {
         this.reader = reader;
@@ -47,7 +50,8 @@ public final class LogBridge implements LogListener {
         } else if (level == Level.ERROR || LOGGER.isDebugEnabled()) {
             LOGGER.atLevel(level).setCause(cause).log(text);
         } else {
-            // a warning of a foreign bundle, for instance of one that cannot be resolved: the reason is enough
+            // For a third-party warning, such as an unresolved bundle, the message is enough and the stack trace is
+            // omitted.
             LOGGER.atLevel(level).log(text + ": " + cause.getMessage());
         }
     }
@@ -56,13 +60,16 @@ public final class LogBridge implements LogListener {
         return entry.getBundle() == null ? null : entry.getBundle().getSymbolicName();
     }
 
-    /** The bundle stands before the text, because logger names of the OSGi log seldom name it. */
+    /** Prefixes the message with the bundle's name, because OSGi logger names rarely include it. */
     static String text(@Nullable String symbolicName, @Nullable String message) {
         String said = message == null ? "" : message;
         return symbolicName == null || said.contains(symbolicName) ? said : symbolicName + ": " + said;
     }
 
-    /** Every start and stop of every bundle and service is an event; they matter to who looks for a fault in them. */
+    /**
+     * Maps an OSGi log level. Routine bundle and service events are lowered to DEBUG, because they only matter for
+     * troubleshooting.
+     */
     static Level level(LogLevel level, @Nullable String loggerName) {
         boolean event = loggerName != null && loggerName.startsWith(EVENT_LOGGERS);
         return switch (level) {

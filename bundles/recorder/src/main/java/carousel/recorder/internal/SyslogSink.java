@@ -17,14 +17,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends lines to the local syslog, as {@code syslog(3)} does: {@code <29>Nov 26 20:28:07 corosync[59]:   [MAIN  ] text}. The
- * service that reads them may come later, and may come again.
+ * Sends lines to the local syslog in the format of {@code syslog(3)}: {@code <29>Nov 26 20:28:07 corosync[59]:   [MAIN
+ * ] text}. The syslog daemon may start later than the node and may be restarted.
  */
 final class SyslogSink implements LogSink, AutoCloseable {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("MMM ppd HH:mm:ss", Locale.ENGLISH).withZone(ZoneId.systemDefault());
 
-    /** Longer ones are cut: readers take 8 KiB. */
+    /** Longer messages are truncated, because syslog daemons accept 8 KiB. */
     private static final int MAX_BYTES = 8000;
 
     private static final int FACILITY_SHIFT = 3;
@@ -36,9 +36,9 @@ final class SyslogSink implements LogSink, AutoCloseable {
     private @Nullable LocalDatagramSocket socket;
 
     /**
-     * @param address of the socket, usually {@code /dev/log}
-     * @param datagrams asked whenever there is no connection
-     * @param facility its number in syslog(3), 0 to 23
+     * @param address the syslog socket, usually {@code /dev/log}
+     * @param datagrams supplies the socket service; called for every connection attempt
+     * @param facility the facility number in syslog(3), 0 to 23
      */
     SyslogSink(String address, Supplier<@Nullable LocalDatagrams> datagrams, int facility, LineFormat format) {
         this.address = address;
@@ -52,7 +52,7 @@ final class SyslogSink implements LogSink, AutoCloseable {
         return "syslog (" + address + ")";
     }
 
-    /** The reader may have been restarted since the last line, so a connection that fails is made once more. */
+    /** Sends a line. If the existing connection fails, reconnects once, because the daemon may have been restarted. */
     @Override
     public void write(LogLine line) throws IOException {
         byte[] datagram = datagram(line);
@@ -92,7 +92,10 @@ final class SyslogSink implements LogSink, AutoCloseable {
         return bytes.length <= MAX_BYTES ? bytes : Arrays.copyOf(bytes, MAX_BYTES);
     }
 
-    /** Syslog's usual filters throw debug away, so what is let through is raised by one (logging 2). */
+    /**
+     * Maps a priority to a syslog severity. DEBUG and TRACE are raised by one level, because typical syslog filters
+     * discard debug messages (logging 2).
+     */
     private static int severity(LogPriority priority) {
         return switch (priority) {
             case DEBUG -> LogPriority.INFO.severity();

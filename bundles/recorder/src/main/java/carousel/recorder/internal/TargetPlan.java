@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns settings into targets and routes: each file is opened once and each facility of syslog connected once, however many
- * subsystems write there.
+ * Builds the log targets and routes from the settings. Each file and each syslog facility is opened once, even if
+ * several subsystems use it.
  */
 final class TargetPlan implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
@@ -37,12 +37,13 @@ final class TargetPlan implements AutoCloseable {
     private final LogRouting routing;
 
     /**
-     * Opens what the settings name.
+     * Opens the configured targets.
      *
-     * @param process what stands between time and priority in a file
-     * @param syslogHasStandardError whether who reads syslog reads standard error, too: then lines for both are written to syslog alone
-     * @param newSyslog makes the target of a facility
-     * @throws IOException when a file cannot be opened
+     * @param process the string between the time and the priority in a log file
+     * @param syslogHasStandardError whether standard error ends up in the same place as syslog; lines for both then go
+     *     only to syslog
+     * @param newSyslog creates the target for a facility
+     * @throws IOException if a file cannot be opened
      */
     TargetPlan(
             LoggingConfiguration settings,
@@ -97,7 +98,9 @@ final class TargetPlan implements AutoCloseable {
         return routes;
     }
 
-    /** {@code debug} lets through more than a target's own priority does (logging 2). */
+    /**
+     * Returns the lowest priority that a target logs. {@code debug} overrides the target's own priority (logging 2).
+     */
     private static LogPriority lowest(carousel.api.config.LogPriority own, LogSettings.Debug debug) {
         return switch (debug) {
             case ON -> LogPriority.DEBUG;
@@ -139,7 +142,7 @@ final class TargetPlan implements AutoCloseable {
         return files.values();
     }
 
-    /** Closes every target. What a full disk did not take is lost, as were the lines before. */
+    /** Closes all targets. Lines that cannot be written because the disk is full are lost, like earlier ones. */
     @Override
     public void close() {
         for (FileSink file : files.values()) {

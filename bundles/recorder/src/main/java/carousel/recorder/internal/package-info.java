@@ -1,4 +1,4 @@
-/** Where log entries of the framework and of foreign bundles go. */
+/** The node's log targets, the flight recorder, and the bridge from the OSGi log. */
 @NullMarked
 package carousel.recorder.internal;
 
