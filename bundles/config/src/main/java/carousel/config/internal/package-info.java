@@ -1,4 +1,4 @@
-/** Reads corosync.conf for a node, and for the command that checks one. */
+/** Reads corosync.conf, for a node and for the command that validates a file. */
 @NullMarked
 package carousel.config.internal;
 

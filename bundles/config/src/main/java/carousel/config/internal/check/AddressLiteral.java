@@ -7,8 +7,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Addresses in digits, read as getaddrinfo(3) reads them, without asking anybody. The JDK's parser takes other spellings of IPv4, makes
- * IPv4 of mapped addresses, and wants the interface of a link-local address to be there.
+ * Parses numeric addresses as getaddrinfo(3) does, without name resolution. The JDK's parser is unsuitable: it accepts
+ * different IPv4 notations, converts IPv4-mapped addresses to IPv4, and requires the interface of a link-local address
+ * to exist.
  */
 final class AddressLiteral {
     private static final int IPV4_PARTS = 4;
@@ -20,20 +21,21 @@ final class AddressLiteral {
     private static final Pattern DOTTED_QUAD = Pattern.compile("(?:[0-9]{1,3}[.]){3}[0-9]{1,3}");
     private static final Pattern GROUP = Pattern.compile("[0-9a-fA-F]{1,4}");
 
-    /** What Linux takes for an interface's name, within 15 bytes. */
+    /** A valid Linux interface name, at most 15 bytes long. */
     private static final Pattern INTERFACE = Pattern.compile("[^/:\\s]{1,15}");
 
     private AddressLiteral() {}
 
-    /** Whether the text can only be a host name: it is no address, and no bad one either. */
+    /** Returns whether the string can only be a host name: it is neither an address nor a malformed IPv6 address. */
     static boolean isHostName(String text) {
         return !text.isEmpty() && text.indexOf(':') < 0 && parse(text) == null;
     }
 
     /**
-     * The address, null when the text is none.
+     * Parses an address.
      *
-     * @return a link-local address with an interface has the text as its host name, because the interface may not be there yet
+     * @return the address, or null if the string is not one. A link-local address with an interface keeps the string as
+     *     its host name, because the interface may not exist yet.
      */
     static @Nullable InetAddress parse(String text) {
         try {
@@ -43,7 +45,7 @@ final class AddressLiteral {
         }
     }
 
-    /** One to four numbers; the last has all bytes that are left (inet_aton(3)). */
+    /** Parses one to four numbers. The last number fills all remaining bytes (inet_aton(3)). */
     private static @Nullable InetAddress ipv4(String text) throws UnknownHostException {
         String[] parts = text.split("\\.", -1);
         if (parts.length > IPV4_PARTS) {
@@ -62,7 +64,7 @@ final class AddressLiteral {
                 new byte[] {(byte) (address >> 24), (byte) (address >> 16), (byte) (address >> 8), (byte) address});
     }
 
-    /** A number of C: decimal, octal behind a 0, hexadecimal behind 0x; -1 for anything else. */
+    /** Parses a C integer: decimal, octal with a leading 0, or hexadecimal with 0x. Returns -1 for anything else. */
     private static long number(String text) {
         boolean hexadecimal = text.startsWith("0x") || text.startsWith("0X");
         int radix = hexadecimal ? 16 : text.startsWith("0") ? 8 : 10;
@@ -94,7 +96,10 @@ final class AddressLiteral {
         return DECIMAL.matcher(scope).matches() ? plain : null;
     }
 
-    /** Eight groups, of which {@code ::} stands for one or more zeros and a dotted quad for the last two (inet_pton(3)). */
+    /**
+     * Parses eight groups. {@code ::} stands for one or more zero groups, and a dotted quad for the last two
+     * (inet_pton(3)).
+     */
     private static byte @Nullable [] groups(String text) {
         int gap = text.indexOf("::");
         byte[] address = new byte[2 * IPV6_GROUPS];
@@ -111,12 +116,18 @@ final class AddressLiteral {
         return address;
     }
 
-    /** A dotted quad ends an address, also before a gap. */
+    /**
+     * Returns whether there is a dot before {@code end}. A dotted quad is only valid at the end, never before {@code
+     * ::}.
+     */
     private static boolean hasQuad(String text, int end) {
         return text.lastIndexOf('.', end) >= 0;
     }
 
-    /** Writes the groups of a text from the beginning; answers how many bytes, -1 when the text is wrong. */
+    /**
+     * Writes the parsed groups to the start of the target. Returns the number of bytes, or -1 if the string is
+     * malformed.
+     */
     private static int fill(String text, byte[] target) {
         if (text.isEmpty()) {
             return 0;

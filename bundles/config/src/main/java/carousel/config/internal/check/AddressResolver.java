@@ -6,9 +6,9 @@ import java.net.InetAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the addresses of the file into numbers, by {@code totem.ip_version} (config reference 7). */
+/** Resolves the addresses in the file according to {@code totem.ip_version} (config reference 7). */
 final class AddressResolver {
-    /** What knet uses when the file says nothing. */
+    /** The default for the knet transport. */
     static final String DEFAULT_IP_VERSION = "ipv6-4";
 
     private final NameTable names;
@@ -24,7 +24,7 @@ final class AddressResolver {
         };
     }
 
-    /** The first address of the preferred family; null when there is none of an allowed one. */
+    /** Returns the first address of the most preferred family, or null if no allowed family has one. */
     @Nullable
     InetAddress resolve(String text) {
         List<InetAddress> found = names.addresses(text);
@@ -38,7 +38,7 @@ final class AddressResolver {
         return null;
     }
 
-    /** Whether nobody could say if there is such a name. */
+    /** Returns whether the lookup got no answer, so that it is unknown whether the name exists. */
     boolean isUnanswered(String text) {
         return names.isUnanswered(text);
     }

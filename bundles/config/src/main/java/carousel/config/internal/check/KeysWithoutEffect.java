@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Keys that a daemon acts on and this version does not. What an operator relies on and does not get must not pass in silence; who
- * makes a key work takes its row out, here and in docs/configuration.md.
+ * Keys that Corosync supports and this version ignores. They cause a warning, because an operator may rely on them.
+ * When you implement a key, remove it here and in docs/configuration.md.
  */
 enum KeysWithoutEffect {
     /** The load generator. */
@@ -20,12 +20,12 @@ enum KeysWithoutEffect {
         this.consequence = consequence;
     }
 
-    /** A sentence for each that the file sets to something. */
+    /** Returns a warning for each such key that the file enables. */
     static List<String> warnings(ConfigurationKeys keys) {
         List<String> warnings = new ArrayList<>();
         for (KeysWithoutEffect row : values()) {
             String value = keys.text(row.key, "");
-            // Empty, zero and off ask for nothing.
+            // An empty value, 0 and off leave the feature disabled.
             if (!value.isEmpty() && !value.equals("0") && !value.equals("off")) {
                 warnings.add(row.key + " " + value + " has no effect in this version: " + row.consequence + ".");
             }

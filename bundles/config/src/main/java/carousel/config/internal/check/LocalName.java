@@ -4,21 +4,21 @@ import carousel.config.internal.host.HostSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name by which the local node is looked for.
+ * The name used to find the local node in the nodelist.
  *
- * @param text as {@code uname -n} would say it
- * @param explanation for who finds no such node in the file
+ * @param text the name, as {@code uname -n} would print it
+ * @param explanation the hint to show if the file has no such node
  */
 public record LocalName(String text, String explanation) {
-    /** A name that was given. */
+    /** Returns an explicitly specified name. */
     public static LocalName of(String given) {
         return new LocalName(given, "no node of the list is called " + given);
     }
 
     /**
-     * The name that was given, else the machine's.
+     * Returns the specified name or, if it is null, the machine's host name.
      *
-     * @param effect what the option {@code --node NAME} would do
+     * @param effect describes what the option {@code --node NAME} would do
      */
     public static LocalName of(@Nullable String given, HostSystem host, String effect) {
         if (given != null) {

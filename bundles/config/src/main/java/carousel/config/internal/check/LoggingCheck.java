@@ -19,12 +19,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The section {@code logging} in Corosync's order (logging reference 5): line format, then the common targets, then each subsystem. */
+/**
+ * Validates the {@code logging} section in Corosync's order (logging reference 5): the line format, the common targets,
+ * and then each subsystem.
+ */
 final class LoggingCheck {
     private static final String COMMON = "logging.";
     private static final String SUBSYSTEMS = "logging.logger_subsys.";
 
-    /** libqb's limits; a daemon that starts has made 15 subsystems itself. */
+    /** libqb's limits. The count excludes the 15 subsystems that Corosync itself creates at startup. */
     private static final int MAX_FURTHER_SUBSYSTEMS = 17;
 
     private static final int MAX_SUBSYSTEM_BYTES = 63;
@@ -34,7 +37,7 @@ final class LoggingCheck {
     private static final List<String> YES = List.of("yes", "on");
     private static final List<String> NO = List.of("no", "off");
 
-    /** Facilities by their numbers in syslog(3), from 0. */
+    /** The facilities, indexed by their numbers in syslog(3). */
     private static final List<String> FACILITIES = List.of(
             "kern", "user", "mail", "daemon", "auth", "syslog", "lpr", "news", "uucp", "cron", "authpriv", "ftp");
 
@@ -64,7 +67,10 @@ final class LoggingCheck {
                 timestamp, fileLine, functionName, blackbox, common, Collections.unmodifiableSortedMap(subsystems));
     }
 
-    /** Names that have a {@code subsys} key, which each section leaves; a name with a dot is none. */
+    /**
+     * Returns the names of the configured subsystems. Every section stores at least its {@code subsys} key. Names that
+     * contain a dot are ignored.
+     */
     private SortedSet<String> subsystemNames() {
         SortedSet<String> names = new TreeSet<>();
         for (String key : keys.below(SUBSYSTEMS).keySet()) {
@@ -87,7 +93,7 @@ final class LoggingCheck {
         }
     }
 
-    /** The line format knows on and off only. */
+    /** Reads a boolean option that accepts only "on" and "off". */
     private boolean isOn(String name, boolean standard) {
         String word = keys.text(COMMON + name);
         if (word != null && !word.equals("on") && !word.equals("off")) {
@@ -167,7 +173,10 @@ final class LoggingCheck {
         return standard;
     }
 
-    /** Nothing is written here, so only what can be seen is reported. The file's folder is not made, as Corosync does not. */
+    /**
+     * Returns the log file, and reports the problems that can be detected without writing to it. Like Corosync, the
+     * node does not create the file's directory.
+     */
     private @Nullable Path logFile(String prefix, @Nullable Path standard) {
         String text = keys.text(prefix + "logfile");
         if (text == null) {

@@ -17,11 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the resolver for what a {@link NameTable} lacks: everything at once, each on a thread of its own. A call into the resolver cannot
- * be ended, so one that does not answer in time is left alone with its thread, and keeps none from the next.
+ * Resolves the missing entries of a {@link NameTable} concurrently, each on its own thread. A resolver call cannot be
+ * cancelled, so a call that times out is abandoned with its thread and does not delay later lookups.
  */
 public final class NameLookup {
-    /** A second name server that answers when the first is silent has its say within 10 s. */
+    /** The default timeout. If the first name server is silent, the second one answers within 10 s. */
     public static final long PATIENCE_MILLIS = 20_000;
 
     private static final long IDLE_SECONDS = 1;
@@ -34,20 +34,20 @@ public final class NameLookup {
             0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), NameLookup::thread);
 
     /**
-     * @param resolver who is asked; another one may have taken its place by the next time
-     * @param patienceMillis how long all queries together may take
+     * @param resolver supplies the resolver, which may change between lookups
+     * @param patienceMillis the timeout for all queries together
      */
     public NameLookup(Supplier<HostNames> resolver, long patienceMillis) {
         this.resolver = resolver;
         this.patienceMillis = patienceMillis;
     }
 
-    /** An answer on its way into the table. */
+    /** A lookup result that is ready to be stored in the table. */
     private interface Answer {
         void enter(NameTable table);
     }
 
-    /** Completes the table; it is not to be used until the result is there. */
+    /** Resolves the table's missing entries. Do not use the table until the returned future completes. */
     public CompletableFuture<Void> complete(NameTable table) {
         HostNames names = resolver.get();
         List<CompletableFuture<Answer>> answers = Stream.concat(
@@ -80,7 +80,7 @@ public final class NameLookup {
             return table -> table.setAddresses(name, List.of());
         } catch (IOException | RuntimeException e) {
             LOG.debug("No answer for {}", name, e);
-            return table -> {}; // stays missing
+            return table -> {}; // the entry stays missing
         }
     }
 

@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /**
- * What is known of host names while a file is checked. Nobody waits here: what is asked for and not known is noted, and when all of it
- * was looked up ({@link NameLookup}) the file is checked again.
+ * The host names and addresses known during the validation of a file. Lookups here never block. An unknown entry is
+ * recorded as missing, {@link NameLookup} resolves all missing entries, and the file is then validated again.
  */
 public final class NameTable {
     private final Map<String, List<InetAddress>> addresses = new HashMap<>();
@@ -24,7 +24,8 @@ public final class NameTable {
     private final Set<InetAddress> missingNames = new LinkedHashSet<>();
 
     /**
-     * What a running node knows: its names stay what they are while one of its keys changes, whatever the system says now.
+     * Creates a table with the addresses that a running node uses. Changing a single key thus keeps these addresses,
+     * even if the names now resolve differently.
      */
     public static NameTable of(ClusterConfiguration running) {
         NameTable table = new NameTable();
@@ -43,7 +44,10 @@ public final class NameTable {
         return table;
     }
 
-    /** The addresses of a name or of an address's text; none while the name is not known. */
+    /**
+     * Returns the addresses of a host name or address literal. If the name is unknown, records it as missing and
+     * returns an empty list.
+     */
     List<InetAddress> addresses(String text) {
         if (!AddressLiteral.isHostName(text)) {
             InetAddress literal = AddressLiteral.parse(text);
@@ -57,7 +61,7 @@ public final class NameTable {
         return known;
     }
 
-    /** The name of an address; none while it is not known. */
+    /** Returns the name of an address. If it is unknown, records the address as missing and returns empty. */
     Optional<String> name(InetAddress address) {
         Optional<String> known = names.get(address);
         if (known == null) {
@@ -67,39 +71,39 @@ public final class NameTable {
         return known;
     }
 
-    /** Whether nobody could say if there is such a name. */
+    /** Returns whether the lookup got no answer, so that it is unknown whether the name exists. */
     boolean isUnanswered(String name) {
         return unanswered.contains(name);
     }
 
-    /** Whether everything that was asked for is known. */
+    /** Returns whether no requested entry is missing. */
     public boolean isComplete() {
         return missingAddresses.isEmpty() && missingNames.isEmpty();
     }
 
-    /** Names whose addresses were asked for in vain. */
+    /** Returns the names that still need a lookup. */
     Set<String> missingAddresses() {
         return Set.copyOf(missingAddresses);
     }
 
-    /** Addresses whose names were asked for in vain. */
+    /** Returns the addresses that still need a reverse lookup. */
     Set<InetAddress> missingNames() {
         return Set.copyOf(missingNames);
     }
 
-    /** The addresses of a name, none when there is no such name. */
+    /** Stores the addresses of a name. An empty list means that the name does not exist. */
     void setAddresses(String name, List<InetAddress> found) {
         addresses.put(name, List.copyOf(found));
         missingAddresses.remove(name);
     }
 
-    /** The name of an address, if it has one. */
+    /** Stores the result of a reverse lookup. */
     void setName(InetAddress address, Optional<String> found) {
         names.put(address, found);
         missingNames.remove(address);
     }
 
-    /** What is still missing counts as unknown: nobody answered. */
+    /** Marks all entries that are still missing as unresolved, because their lookups got no answer. */
     void giveUp() {
         missingAddresses.forEach(name -> addresses.put(name, List.of()));
         unanswered.addAll(missingAddresses);

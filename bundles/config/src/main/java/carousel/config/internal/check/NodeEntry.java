@@ -4,13 +4,13 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node as the file has it.
+ * A node as written in the file, before validation.
  *
- * @param position its place in the file, from 0
- * @param nodeId 0 when absent
- * @param nodeIdRefused whether what stands there is no number at all
- * @param name null when absent
- * @param addresses texts of {@code ringX_addr} by X
+ * @param position the node's position in the file, from 0
+ * @param nodeId 0 if absent
+ * @param nodeIdRefused whether the file has a nodeid that is not a valid number
+ * @param name null if absent
+ * @param addresses the values of {@code ringX_addr}, keyed by X
  */
 record NodeEntry(
         int position,
@@ -19,12 +19,12 @@ record NodeEntry(
         @Nullable String name,
         SortedMap<Integer, String> addresses) {
 
-    /** The same with an id. */
+    /** Returns a copy with the given node id. */
     NodeEntry withNodeId(long newNodeId) {
         return new NodeEntry(position, newNodeId, nodeIdRefused, name, addresses);
     }
 
-    /** The text that stands in for a missing name: the first address, or the id where there is not even that. */
+    /** Returns the name or, if there is none, the first address or else the node id. */
     String displayName() {
         if (name != null) {
             return name;

@@ -6,7 +6,10 @@ import carousel.api.config.QuorumConfiguration.TieBreakerNode;
 import carousel.config.internal.grammar.Problems;
 import java.util.List;
 
-/** What votequorum refuses when it starts, in its order and words, and what it switches off (config reference 4.5). */
+/**
+ * Rejects the settings that Corosync's votequorum rejects at startup, in the same order and wording (config reference
+ * 4.5). Features that votequorum would disable are not counted as conflicts.
+ */
 final class QuorumCheck {
     private static final String ERROR = "configuration error: ";
 
@@ -18,7 +21,7 @@ final class QuorumCheck {
         this.problems = problems;
     }
 
-    /** Refuses a provider that there is not. */
+    /** Rejects an unknown provider. */
     static void checkProvider(String provider, Problems problems) {
         if (!List.of("", "corosync_votequorum", "corosync_ykd").contains(provider)) {
             problems.quorum(provider, "Invalid quorum provider");
@@ -70,7 +73,7 @@ final class QuorumCheck {
         }
     }
 
-    /** Adds up the nodelist's votes; an explicit number of expected ones has no part in what is refused for it. */
+    /** Returns the sum of the nodelist's votes. The checks use it even if expected_votes is set. */
     private long sum() {
         return quorum.nodeVotes().values().stream().mapToLong(Long::longValue).sum();
     }

@@ -15,10 +15,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The section {@code quorum} with its types (config reference 4.4, 4.5). */
+/** Reads the {@code quorum} section into typed settings (config reference 4.4, 4.5). */
 final class QuorumSection {
     private static final String PREFIX = "quorum.";
-    /** The next of several numbers that only blanks divide. */
+    /** Matches the next number in a list separated by spaces or tabs. */
     private static final Pattern LEADING_NUMBER = Pattern.compile("\\G[ \t]*([0-9]+)");
 
     private final ConfigurationKeys keys;
@@ -48,7 +48,7 @@ final class QuorumSection {
                 device());
     }
 
-    /** 0 is as no key: the nodelist's votes count. */
+    /** Returns expected_votes, or null if it is absent or 0. The nodelist's votes apply in that case. */
     private @Nullable Long expectedVotes() {
         Long votes = number("expected_votes");
         return votes == null || votes == 0 ? null : votes;
@@ -84,8 +84,8 @@ final class QuorumSection {
     }
 
     /**
-     * Numbers up to the first text that is none, as Corosync reads them: {@code 1,2,3} is node 1. Empty when there is none, which
-     * switches the tie breaker off.
+     * Parses node ids up to the first non-number, as Corosync does: {@code 1,2,3} means only node 1. An empty result
+     * disables the tie breaker.
      */
     private static List<Integer> leadingIds(String text) {
         List<Integer> nodeIds = new ArrayList<>();
@@ -98,7 +98,7 @@ final class QuorumSection {
                 }
                 nodeIds.add((int) nodeId);
             } catch (InvalidLineException e) {
-                break; // no node has an id of that size
+                break; // too large for a node id
             }
         }
         return List.copyOf(nodeIds);

@@ -8,7 +8,10 @@ import carousel.config.internal.grammar.InvalidLineException;
 import carousel.config.internal.grammar.NumberType;
 import carousel.config.internal.grammar.Problems;
 
-/** The section {@code system} with its types; the parser has checked all its words but the priority (config reference 4.7). */
+/**
+ * Reads the {@code system} section into typed settings. The parser has already validated all values except the priority
+ * (config reference 4.7).
+ */
 final class SystemSection {
     private SystemSection() {}
 

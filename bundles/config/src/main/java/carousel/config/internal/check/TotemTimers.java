@@ -5,16 +5,16 @@ import carousel.config.internal.grammar.ConfigurationKeys;
 import carousel.config.internal.grammar.Problems;
 import java.util.List;
 
-/** The ring's times and limits: defaults, the formulas that derive one from another, and their checks (reference 4.1). */
+/** The ring's timeouts and limits: their defaults, derived values and validation (config reference 4.1). */
 final class TotemTimers {
     static final int MIN_TIMEOUT_MILLIS = 30;
     private static final int MIN_HOLD_MILLIS = 14;
     private static final int MAX_NET_MTU_BYTES = 65_536;
 
-    /** What a datagram may have where nobody cuts it. */
+    /** The default datagram size for transports that do not fragment. */
     private static final int ETHERNET_MTU_BYTES = 1500;
 
-    /** Every IP network carries this much in a packet; less would not hold a join message of a large ring. */
+    /** Every IP network carries packets of this size. A smaller one would not hold the join message of a large ring. */
     private static final int MIN_NET_MTU_BYTES = 576;
 
     private final ConfigurationKeys keys;
@@ -42,14 +42,14 @@ final class TotemTimers {
                 keys.numberOrDefault("totem.token_retransmit", (long) (tokenMillis / (retransmitsBeforeLoss + 0.2)));
         holdMillis = keys.numberOrDefault("totem.hold", (long) (tokenRetransmitMillis * 0.8 - 10));
         joinMillis = keys.numberOrDefault("totem.join", 50);
-        // Multiplied as double and rounded to float before the fraction is cut: 1.2 * 4305 is 5166, not 5165.
+        // The product is rounded to float before it is truncated, so 1.2 * 4305 gives 5166, not 5165.
         consensusMillis = keys.numberOrDefault("totem.consensus", (long) (float) (1.2 * tokenMillis));
         mergeMillis = keys.numberOrDefault("totem.merge", 200);
         downcheckMillis = keys.numberOrDefault("totem.downcheck", 1000);
         maxNetworkDelayMillis = keys.numberOrDefault("totem.max_network_delay", 50);
     }
 
-    /** Adds what is out of range, in Corosync's order. */
+    /** Reports the values that are out of range, in Corosync's order. */
     void validate(Problems problems) {
         checkTimeout(problems, "max_network_delay parameter", maxNetworkDelayMillis);
         checkTimeout(problems, "token timeout parameter", tokenMillis);
@@ -59,7 +59,7 @@ final class TotemTimers {
         }
         boolean derived = keys.number("totem.token_retransmit", 0) == 0;
         if (derived && tokenRetransmitMillis < MIN_TIMEOUT_MILLIS) {
-            // A token that is too short by itself was reported already.
+            // A token timeout below the minimum has already been reported.
             if (tokenMillis >= MIN_TIMEOUT_MILLIS) {
                 problems.invalid("Not appropriate token or token_retransmits_before_loss_const value set");
             }
@@ -90,17 +90,17 @@ final class TotemTimers {
         }
     }
 
-    /** {@code totem.downcheck}, which the ring over knet has no use for. */
+    /** Returns {@code totem.downcheck}, which the knet transport does not use. */
     long downcheckMillis() {
         return downcheckMillis;
     }
 
-    /** {@code totem.token_retransmits_before_loss_const}. */
+    /** Returns {@code totem.token_retransmits_before_loss_const}. */
     long retransmitsBeforeLoss() {
         return retransmitsBeforeLoss;
     }
 
-    /** The checked settings. */
+    /** Returns the settings, which must have been validated. */
     TotemSettings settings(int nodeId, TotemTransport transport, List<String> warnings) {
         return new TotemSettings(
                 nodeId,

@@ -1,4 +1,4 @@
-/** What the keys of a whole file mean together: links, nodes, timers, crypto, quorum, and which node this one is. */
+/** Validates and interprets the keys of a whole file: links, nodes, timers, crypto, quorum, and the local node. */
 @NullMarked
 package carousel.config.internal.check;
 

@@ -5,15 +5,18 @@ import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Differentiated services code points by number or by name (RFC 2474, 2597, 3246), as {@code totem.ip_dscp} takes them. */
+/**
+ * Parses the value of {@code totem.ip_dscp}: a DSCP (differentiated services code point) number or name (RFC 2474,
+ * 2597, 3246).
+ */
 public final class CodePoint {
-    /** The key that has one. */
+    /** The key whose value is a code point. */
     public static final String KEY = "totem.ip_dscp";
 
     private static final int MAX = 63;
     private static final int EXPEDITED = 46;
 
-    /** What may be a number in base 10, 8 or 16, as C writes them. */
+    /** Matches candidates for a decimal, octal or hexadecimal number in C notation. */
     private static final Pattern NUMBER = Pattern.compile("[+-]?[0-9][0-9a-fA-FxX]*");
 
     private static final Pattern CLASS = Pattern.compile("cs([0-7])");
@@ -21,12 +24,12 @@ public final class CodePoint {
 
     private CodePoint() {}
 
-    /** Whether Corosync takes the text, too. */
+    /** Returns whether Corosync accepts this value. */
     static boolean isCorosyncs(String text) {
         return parse(text).isPresent();
     }
 
-    /** The code point: also of a name in capital letters, and 0 for a text that is none. */
+    /** Returns the code point, ignoring case, or 0 if the value is invalid. */
     public static int of(String text) {
         return parse(text.toLowerCase(Locale.ROOT)).orElse(0);
     }

@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Every key of the file under its dotted path, in byte order as the configuration map has them; the last one wins. */
+/** All keys of the file by dotted path, sorted in byte order as in cmap. If a key occurs twice, the last value wins. */
 public final class ConfigurationKeys {
-    /** The ring key in clear; read, but never handed on. */
+    /** The key that holds the unencrypted cluster key. It is read but never published. */
     public static final String PRIVATE_KEY = "totem.key";
 
     private static final Pattern LEGAL = Pattern.compile("[a-zA-Z0-9._/:-]{3,255}");
@@ -23,7 +23,7 @@ public final class ConfigurationKeys {
     private final Map<String, CmapValue.IntegerValue> numbers = new HashMap<>();
     private final Set<String> refused = new HashSet<>();
 
-    /** Takes the keys of a configuration, with their types; the private one is not among them. */
+    /** Returns the typed keys of a configuration, which do not include the private key. */
     public static ConfigurationKeys of(ClusterConfiguration configuration) {
         ConfigurationKeys keys = new ConfigurationKeys();
         configuration.keys().forEach((key, text) -> {
@@ -33,7 +33,7 @@ public final class ConfigurationKeys {
         return keys;
     }
 
-    /** Copies the keys, to be changed. */
+    /** Returns a copy that can be modified independently. */
     public ConfigurationKeys copy() {
         ConfigurationKeys copy = new ConfigurationKeys();
         copy.texts.putAll(texts);
@@ -42,7 +42,7 @@ public final class ConfigurationKeys {
         return copy;
     }
 
-    /** Stores a text. */
+    /** Stores a string. */
     void putText(String key, String value) throws InvalidLineException {
         check(key);
         texts.put(key, value);
@@ -56,12 +56,12 @@ public final class ConfigurationKeys {
         numbers.put(key, value);
     }
 
-    /** Remembers a key whose value was refused, so that nothing is said about its absence later. */
+    /** Records that a key's value was rejected, so that the key is not also reported as missing. */
     void refuse(String key) {
         refused.add(key);
     }
 
-    /** Whether a value of the key was refused. */
+    /** Returns whether a value of the key was rejected. */
     public boolean isRefused(String key) {
         return refused.contains(key);
     }
@@ -73,40 +73,40 @@ public final class ConfigurationKeys {
         }
     }
 
-    /** The text of a key, null when absent. */
+    /** Returns a key's value as a string, or null if the key is absent. */
     @Nullable
     public String text(String key) {
         return texts.get(key);
     }
 
-    /** The text of a key, or a default. */
+    /** Returns a key's value as a string, or {@code absent} if the key is absent. */
     public String text(String key, String absent) {
         return texts.getOrDefault(key, absent);
     }
 
-    /** The value of a typed key of at most 32 bits; absent when the key is, or has no number as value. */
+    /** Returns the value of a numeric key of at most 32 bits, or {@code absent} if the key is absent or not numeric. */
     public long number(String key, long absent) {
         CmapValue.IntegerValue value = numbers.get(key);
         return value == null ? absent : value.number();
     }
 
-    /** Answers {@link #number}, with 0 standing for the default too, as for nearly all keys of Corosync. */
+    /** Returns {@link #number}, but treats 0 as "use the default", as Corosync does for nearly all keys. */
     public long numberOrDefault(String key, long standard) {
         long value = number(key, 0);
         return value == 0 ? standard : value;
     }
 
-    /** Answers {@link #numberOrDefault}, cut to what an int holds. */
+    /** Returns {@link #numberOrDefault}, capped at the maximum int value. */
     public int intOrDefault(String key, int standard) {
         return (int) Math.min(numberOrDefault(key, standard), Integer.MAX_VALUE);
     }
 
-    /** Keys that begin with a prefix. */
+    /** Returns the keys that start with a prefix. */
     public NavigableMap<String, String> below(String prefix) {
         return texts.subMap(prefix, true, prefix + Character.MAX_VALUE, false);
     }
 
-    /** The value of a key with its type, null when absent. */
+    /** Returns a key's typed value, or null if the key is absent. */
     @Nullable
     public CmapValue value(String key) {
         CmapValue.IntegerValue number = numbers.get(key);
@@ -114,7 +114,7 @@ public final class ConfigurationKeys {
         return number != null || text == null ? number : CmapValue.of(text);
     }
 
-    /** Puts a value in place of another. */
+    /** Sets a key's value, replacing any existing one. */
     public void replace(String key, CmapValue value) {
         texts.put(key, value.toString());
         numbers.remove(key);
@@ -123,13 +123,13 @@ public final class ConfigurationKeys {
         }
     }
 
-    /** Takes a key out. */
+    /** Removes a key. */
     public void remove(String key) {
         texts.remove(key);
         numbers.remove(key);
     }
 
-    /** All keys but the private one, with their types. */
+    /** Returns all keys except the private key, with typed values. */
     public NavigableMap<String, CmapValue> typed() {
         NavigableMap<String, CmapValue> typed = new TreeMap<>();
         texts.forEach((key, text) -> {
@@ -140,7 +140,7 @@ public final class ConfigurationKeys {
         return typed;
     }
 
-    /** All keys but the private one. */
+    /** Returns all keys except the private key, with string values. */
     public NavigableMap<String, String> published() {
         NavigableMap<String, String> copy = new TreeMap<>(texts);
         copy.remove(PRIVATE_KEY);

@@ -4,11 +4,11 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Names of files as a configuration has them. */
+/** Converts file names in the configuration to paths. */
 public final class FileNames {
     private FileNames() {}
 
-    /** A path, null when no file can have that name. */
+    /** Returns the path, or null if the string is empty or not a valid path. */
     public static @Nullable Path path(String text) {
         try {
             return text.isEmpty() ? null : Path.of(text);

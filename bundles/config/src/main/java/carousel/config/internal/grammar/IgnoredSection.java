@@ -1,6 +1,6 @@
 package carousel.config.internal.grammar;
 
-/** Swallows a section whose opening line was bad already, so that its closing brace is not taken for another's. */
+/** Skips a section whose opening line was invalid, so that its closing brace does not close another section. */
 record IgnoredSection(String path) implements Section {
     @Override
     public void item(String key, String value) {}

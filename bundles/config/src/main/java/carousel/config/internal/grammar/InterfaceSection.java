@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * {@code totem.interface}: the link number may stand anywhere in the section, so the keys are stored at its end (config
- * reference 4.2).
+ * Parses {@code totem.interface}. The link number may appear anywhere in the section, so the keys are stored when the
+ * section ends (config reference 4.2).
  */
 final class InterfaceSection implements Section {
     private static final String PATH = "totem.interface";
@@ -69,7 +69,7 @@ final class InterfaceSection implements Section {
         }
     }
 
-    /** The members of udpu, older than the nodelist. */
+    /** Parses the legacy member list of udpu, which predates the nodelist. */
     private final class MemberSection implements Section {
         private final String path;
 

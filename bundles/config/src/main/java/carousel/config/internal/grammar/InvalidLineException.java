@@ -1,6 +1,6 @@
 package carousel.config.internal.grammar;
 
-/** A line that cannot be used, with Corosync's text for it. The reading goes on behind it. */
+/** Reports an invalid line with Corosync's error message. Parsing continues with the next line. */
 public final class InvalidLineException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -8,7 +8,7 @@ public final class InvalidLineException extends Exception {
         super(text, null, false, false);
     }
 
-    /** Corosync's text. */
+    /** Returns the error message. */
     public String text() {
         return String.valueOf(getMessage());
     }

@@ -4,21 +4,22 @@ import java.lang.module.ModuleDescriptor.Version;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A rule by which Corosync refuses since some release what it took before. It refuses a file that names its release; in any other it is a
- * warning, since nodes have started with such files.
+ * A check that Corosync added in some release, rejecting input that it accepted before. A violation is an error if the
+ * file selects that release or a later one. If the file selects no release it is only a warning, because nodes have
+ * started with such files.
  *
- * @param refusal Corosync's text
- * @param remark what this node makes of it, empty when that is as before
+ * @param refusal Corosync's error message
+ * @param remark how this node interprets the input; empty if that is the same as before
  */
 public record LaterRule(Version first, String refusal, String remark) {
     private static final Version DSCP = Version.parse("3.1.10");
     private static final Version STRICT_SECTIONS = Version.parse("3.1.10");
     private static final Version PING_TIMEOUT = Version.parse("3.1.8");
 
-    /** What libknet's timers can tell apart. */
+    /** The resolution of libknet's timers. */
     private static final int LEAST_PING_TIMEOUT_MILLIS = 200;
 
-    /** The rule against a section within another, null when there is none. */
+    /** Returns the rule that forbids subsections in this section, or null if they are allowed. */
     static @Nullable LaterRule ofSection(String parent) {
         String name = parent.startsWith("uidgid") ? "uidgid" : parent;
         boolean isClosed = name.equals("uidgid") || name.startsWith("totem.interface.member");
@@ -27,7 +28,7 @@ public record LaterRule(Version first, String refusal, String remark) {
                 : null;
     }
 
-    /** The rule against a line with a colon, null when there is none. */
+    /** Returns the rule that a "key: value" line violates, or null. */
     static @Nullable LaterRule ofItem(String path, String value, String line) {
         if (line.startsWith(":") && !line.startsWith(": ")) {
             return new LaterRule(STRICT_SECTIONS, "Key name can't be empty", "");
@@ -42,7 +43,7 @@ public record LaterRule(Version first, String refusal, String remark) {
                 : null;
     }
 
-    /** The rule against timeouts that are too short, null when it is long enough. */
+    /** Returns the rule that a ping timeout violates, or null if it is long enough. */
     public static @Nullable LaterRule ofPingTimeout(int link, long millis, boolean isSet) {
         return millis < LEAST_PING_TIMEOUT_MILLIS
                 ? new LaterRule(
@@ -54,7 +55,7 @@ public record LaterRule(Version first, String refusal, String remark) {
                 : null;
     }
 
-    /** Warns who breaks the rule and is not refused for it. */
+    /** Returns the warning for a violation that is tolerated. */
     String warning() {
         return "Corosync refuses this since " + first + ": " + refusal + (remark.isEmpty() ? "" : "; " + remark);
     }

@@ -10,14 +10,14 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The characters of a line, whatever it was written with: UTF-8, and bytes that are none in the code page of Western Windows, which
- * contains Latin-1. So the no-break space of an editor without UTF-8 is one, and an umlaut in a name stays readable.
+ * Decodes and inspects the characters of a line. Lines are read as UTF-8, and invalid bytes as windows-1252, which
+ * includes Latin-1. A no-break space or an umlaut from an editor without UTF-8 is therefore decoded correctly.
  */
 final class LineText {
     private static final Charset WESTERN = Charset.forName("windows-1252");
     private static final char NO_BREAK_SPACE = '\u00a0';
 
-    /** What UTF-8 has in place of bytes that are none. */
+    /** The character that the UTF-8 decoder substitutes for invalid bytes. */
     private static final char REPLACEMENT = '\ufffd';
 
     private LineText() {}
@@ -27,7 +27,7 @@ final class LineText {
         return text.indexOf(REPLACEMENT) < 0 ? text : decodeMixed(ByteBuffer.wrap(content, start, end - start));
     }
 
-    /** A character for each byte: the ring key in clear is bytes, not text. */
+    /** Maps each byte to one character. This is for the cluster key, which is binary data. */
     static String bytes(byte[] content, int start, int end) {
         return new String(content, start, end - start, StandardCharsets.ISO_8859_1);
     }
@@ -45,7 +45,7 @@ final class LineText {
         return text.flip().toString();
     }
 
-    /** The text without the blanks at its ends. */
+    /** Removes leading and trailing blanks. */
     static String trim(String text) {
         int start = 0;
         int end = text.length();
@@ -58,12 +58,12 @@ final class LineText {
         return text.substring(start, end);
     }
 
-    /** What may stand around names and values. */
+    /** Returns whether the character is whitespace that may surround names and values. */
     static boolean isBlank(char character) {
         return character == ' ' || character == '\t' || character == NO_BREAK_SPACE;
     }
 
-    /** The first character that nobody sees or means to write, with its name; null when there is none. */
+    /** Returns the name and code point of the first invisible character, or null if there is none. */
     static @Nullable String invisibleCharacter(String line) {
         return nameOfFirst(line, character -> switch (Character.getType(character)) {
             case Character.CONTROL -> character != '\t';
@@ -73,7 +73,7 @@ final class LineText {
         });
     }
 
-    /** The first character that no key and no number has, with its name; null when there is none. */
+    /** Returns the name and code point of the first character that is neither printable ASCII nor a tab, or null. */
     static @Nullable String unusualCharacter(String line) {
         return nameOfFirst(line, character -> character != '\t' && (character < ' ' || character > '~'));
     }

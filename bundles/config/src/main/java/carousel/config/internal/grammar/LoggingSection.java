@@ -4,7 +4,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** {@code logging.logger_subsys} and {@code logging.logging_daemon}: stored below names that the section itself tells. */
+/**
+ * Parses {@code logging.logger_subsys} and {@code logging.logging_daemon}. Their keys are stored under the subsystem or
+ * daemon name given inside the section.
+ */
 final class LoggingSection implements Section {
     private final ConfigurationKeys keys;
     private final String path;
@@ -17,12 +20,12 @@ final class LoggingSection implements Section {
         this.daemonKey = daemonKey;
     }
 
-    /** Settings of one subsystem. */
+    /** Creates the section for one subsystem. */
     static LoggingSection ofSubsystem(ConfigurationKeys keys) {
         return new LoggingSection(keys, "logging.logger_subsys", null);
     }
 
-    /** Settings of one daemon, or of one subsystem of it. */
+    /** Creates the section for one daemon, or for one subsystem of a daemon. */
     static LoggingSection ofDaemon(ConfigurationKeys keys) {
         return new LoggingSection(keys, "logging.logging_daemon", "name");
     }
@@ -56,8 +59,8 @@ final class LoggingSection implements Section {
             if (daemon == null) {
                 throw new InvalidLineException("No name key in logging_daemon directive");
             }
-            // The name "corosync" means the cluster engine itself, whose settings stand above those of daemons, without
-            // it.
+            // The name "corosync" means the cluster engine itself. Its settings are stored directly under "logging",
+            // without the name key.
             if (daemon.equals("corosync")) {
                 items.remove(daemonKey);
             }
@@ -73,7 +76,7 @@ final class LoggingSection implements Section {
         }
     }
 
-    /** A section of unknown name within: its keys carry its name. */
+    /** An unknown subsection. Its keys are prefixed with its name. */
     private final class InnerSection implements Section {
         private final String innerPath;
 

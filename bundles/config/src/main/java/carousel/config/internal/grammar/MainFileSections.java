@@ -2,12 +2,12 @@ package carousel.config.internal.grammar;
 
 import carousel.config.internal.host.HostSystem;
 
-/** Chooses for each section of the main file how its keys are stored, by its dotted path. */
+/** Selects the handler for each section of the main file by its dotted path. */
 public final class MainFileSections {
     private final ConfigurationKeys keys;
     private final HostSystem host;
 
-    /** Nodes of the open nodelist. Those of a second list take the places of the first ones, key by key. */
+    /** Nodes seen in the current nodelist. The nodes of a second nodelist overwrite those of the first, key by key. */
     private int nodeCount;
 
     private int applicationCount;
@@ -17,7 +17,7 @@ public final class MainFileSections {
         this.host = host;
     }
 
-    /** The top of the file. */
+    /** Returns the handler for the top level of the file. */
     public Section top() {
         return new KeySection("");
     }
@@ -38,7 +38,7 @@ public final class MainFileSections {
         };
     }
 
-    /** A section whose keys are stored as they stand. */
+    /** A section whose keys are stored under their own paths. */
     private final class KeySection implements Section {
         private final String path;
 

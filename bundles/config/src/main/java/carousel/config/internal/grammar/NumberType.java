@@ -13,7 +13,7 @@ public enum NumberType {
     U16(CmapType.UINT16, "0", "65535"),
     /** Four bytes. */
     U32(CmapType.UINT32, "0", "4294967295"),
-    /** Four bytes with sign. */
+    /** Four bytes, signed. */
     I32(CmapType.INT32, "-2147483648", "2147483647"),
     /** Eight bytes. */
     U64(CmapType.UINT64, "0", "18446744073709551615");
@@ -30,7 +30,7 @@ public enum NumberType {
         this.max = new BigInteger(max);
     }
 
-    /** Reads a value; the key is for the text of the refusal. */
+    /** Parses a value. The key is only used in the error message. */
     public CmapValue.IntegerValue parse(String key, String text) throws InvalidLineException {
         if (INTEGER.matcher(text).matches()) {
             BigInteger value = new BigInteger(text);

@@ -1,8 +1,8 @@
 package carousel.config.internal.grammar;
 
 /**
- * A section of which there may be several, numbered from 0 in the order of the file: {@code nodelist.node} (config reference 4.3) and {@code
- * sam.application}.
+ * A repeatable section whose instances are numbered from 0 in file order: {@code nodelist.node} (config reference 4.3)
+ * and {@code sam.application}.
  */
 final class NumberedSection implements Section {
     private final ConfigurationKeys keys;

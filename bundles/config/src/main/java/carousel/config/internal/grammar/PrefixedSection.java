@@ -1,8 +1,9 @@
 package carousel.config.internal.grammar;
 
 /**
- * A section of unknown name within a numbered one; its keys are texts below the number. (Corosync drops the inner name, and
- * at the inner brace counts on to the next node: not copied.)
+ * An unknown subsection of a numbered section. Its keys are stored as strings under the parent's number. This
+ * deliberately differs from Corosync, which drops the subsection's name and advances to the next node at its closing
+ * brace.
  */
 record PrefixedSection(ConfigurationKeys keys, String path, String storedPath) implements Section {
     @Override

@@ -3,24 +3,24 @@ package carousel.config.internal.grammar;
 import java.lang.module.ModuleDescriptor.Version;
 
 /**
- * The release of Corosync whose rules hold where releases differ (config reference 11).
+ * The Corosync release whose rules apply where releases differ (config reference 11).
  *
- * @param isNamed whether the file says which one it is
+ * @param isNamed whether the file specifies the release
  */
 public record Release(Version version, boolean isNamed) {
-    /** The key that names it; Corosync itself keeps it and does nothing with it. */
+    /** The key that specifies the release. Corosync stores it but ignores it. */
     public static final String KEY = "totem.corosync_release";
 
-    /** The newest one, which counts where none is named. */
+    /** The newest known release, which is the default. */
     public static final Version NEWEST = Version.parse("3.1.10");
 
-    /** Reads which release a file names. */
+    /** Returns the release that a file specifies, or the default. */
     public static Release of(ConfigurationKeys keys) {
         String name = keys.text(KEY);
         return new Release(name == null ? NEWEST : Version.parse(name), name != null);
     }
 
-    /** Refuses what is no release's number. */
+    /** Rejects a value that is not a release number. */
     static void check(String name) throws InvalidLineException {
         if (!name.matches("[0-9]{1,9}(\\.[0-9]{1,9}){0,3}")) {
             throw new InvalidLineException(
@@ -29,12 +29,12 @@ public record Release(Version version, boolean isNamed) {
         }
     }
 
-    /** Whether it has what came with another one. */
+    /** Returns whether this release is {@code first} or later. */
     boolean isFrom(Version first) {
         return version.compareTo(first) >= 0;
     }
 
-    /** Whether packets are always sealed, as in a standard build of the releases behind the newest one. */
+    /** Returns whether encryption is mandatory, as in a standard build of the releases after {@link #NEWEST}. */
     public boolean isAlwaysSealed() {
         return version.compareTo(NEWEST) > 0;
     }

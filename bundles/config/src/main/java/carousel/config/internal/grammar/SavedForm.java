@@ -4,15 +4,15 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Forms in which editors save a file that Corosync cannot read then. */
+/** File encodings and line endings that editors produce and Corosync cannot read. */
 public enum SavedForm {
-    /** UTF-8 of Windows. */
+    /** UTF-8 with a byte-order mark, as saved on Windows. */
     UTF_8_WITH_MARK(StandardCharsets.UTF_8, "begins with a byte-order mark; save it as UTF-8 without one"),
-    /** "Unicode" of Windows. */
+    /** Little-endian UTF-16, which Windows calls "Unicode". */
     UTF_16_LITTLE(StandardCharsets.UTF_16LE, "is saved in UTF-16; save it as UTF-8 without a byte-order mark"),
-    /** The same in network order. */
+    /** Big-endian UTF-16. */
     UTF_16_BIG(StandardCharsets.UTF_16BE, "is saved in UTF-16; save it as UTF-8 without a byte-order mark"),
-    /** One line for everybody else. */
+    /** Lines that end with only a carriage return. Other systems read the file as a single line. */
     OLD_MAC(
             StandardCharsets.ISO_8859_1,
             "has lines that end with a carriage return alone, as on old Macs; save it with line feeds (LF, Unix)");
@@ -28,7 +28,7 @@ public enum SavedForm {
         this.fault = fault;
     }
 
-    /** The form of a file, null when Corosync reads it as it is meant. */
+    /** Detects the form of a file. Returns null if Corosync can read the file as it is. */
     public static @Nullable SavedForm of(byte[] content) {
         if (startsWith(content, 0xef, 0xbb, 0xbf)) {
             return UTF_8_WITH_MARK;
@@ -51,7 +51,7 @@ public enum SavedForm {
         return true;
     }
 
-    /** Whether every second byte is zero, as in UTF-16 for the characters that names and keys are made of. */
+    /** Returns whether every second byte is zero, as it is for ASCII characters in UTF-16. */
     private static boolean isZeroAtEvery(byte[] content, int first) {
         int end = Math.min(content.length, SAMPLE_BYTES);
         for (int i = 0; i < end; i++) {
@@ -73,12 +73,12 @@ public enum SavedForm {
         return hasReturn;
     }
 
-    /** What is wrong with the file and how that is mended, to be put behind its name. */
+    /** Returns the problem and its fix, as a phrase to append to the file name. */
     public String fault() {
         return fault;
     }
 
-    /** The file as it is meant: UTF-8 without a mark, lines that end with a line feed. */
+    /** Converts the content to UTF-8 without a byte-order mark, or its carriage returns to line feeds. */
     public byte[] plain(byte[] content) {
         if (this == OLD_MAC) {
             byte[] plain = content.clone();

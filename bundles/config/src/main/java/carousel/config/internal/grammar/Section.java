@@ -1,16 +1,16 @@
 package carousel.config.internal.grammar;
 
-/** What an open section does with its lines. */
+/** Handles the lines of one open section. */
 public interface Section {
-    /** The dotted path, empty for the top of the file. */
+    /** Returns the dotted path, which is empty for the top level of the file. */
     String path();
 
-    /** A line {@code key: value}. */
+    /** Handles a {@code key: value} line. */
     void item(String key, String value) throws InvalidLineException;
 
-    /** A section opens in this one; {@code path} is its whole dotted path. */
+    /** Returns the handler for a subsection. {@code path} is the subsection's full dotted path. */
     Section child(String path) throws InvalidLineException;
 
-    /** The closing brace. */
+    /** Handles the closing brace. */
     default void end() throws InvalidLineException {}
 }

@@ -2,7 +2,7 @@ package carousel.config.internal.grammar;
 
 import carousel.config.internal.host.HostSystem;
 
-/** The top of a file in {@code uidgid.d}, where nothing but {@code uidgid} sections may stand. */
+/** The top level of a file in {@code uidgid.d}, which may contain only {@code uidgid} sections. */
 public record UidGidFileTop(ConfigurationKeys keys, HostSystem host) implements Section {
     private static final String REFUSAL = "uidgid: Can't add subsection different than uidgid";
 
@@ -24,7 +24,7 @@ public record UidGidFileTop(ConfigurationKeys keys, HostSystem host) implements 
         return new FlatSection(new UidGidSection(keys, host));
     }
 
-    /** A section without sections below it. */
+    /** A section that allows no subsections. */
     private record FlatSection(Section section) implements Section {
         @Override
         public String path() {

@@ -5,7 +5,9 @@ import carousel.api.cmap.CmapValue;
 import carousel.config.internal.host.HostSystem;
 import java.util.OptionalLong;
 
-/** {@code uidgid}: who else may use the node (config reference 4.8). */
+/**
+ * Parses {@code uidgid}, which lists additional users and groups that may connect to the node (config reference 4.8).
+ */
 record UidGidSection(ConfigurationKeys keys, HostSystem host, String path) implements Section {
     UidGidSection(ConfigurationKeys keys, HostSystem host) {
         this(keys, host, "uidgid");
@@ -43,7 +45,7 @@ record UidGidSection(ConfigurationKeys keys, HostSystem host, String path) imple
         return new UidGidSection(keys, host, childPath);
     }
 
-    /** The highest number stands for "none" in the system's calls and is refused like an unknown name. */
+    /** Parses a numeric id. The maximum value means "none" in system calls and is rejected like an unknown name. */
     private static OptionalLong number(String text) {
         try {
             long value = NumberType.U32.parse("", text).number();

@@ -1,4 +1,4 @@
-/** The lines, sections and keys of corosync.conf, and what can be said of each by itself. */
+/** Parses the lines, sections and keys of corosync.conf, and validates each one in isolation. */
 @NullMarked
 package carousel.config.internal.grammar;
 

@@ -5,20 +5,20 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** What the configuration asks of the machine it is read on. */
+/** The information that the configuration reader needs about the local machine. */
 public interface HostSystem {
-    /** The name that {@code uname -n} says. */
+    /** Returns the host name that {@code uname -n} prints. */
     String hostName();
 
-    /** The addresses of all local interfaces. */
+    /** Returns the addresses of all local interfaces. */
     List<InetAddress> localAddresses();
 
-    /** The resolver to ask when no bundle offers a better one. */
+    /** Returns the resolver to use if no bundle provides a better one. */
     HostNames names();
 
-    /** The number of a user. */
+    /** Returns a user's id, or empty if the user is unknown. */
     OptionalLong userId(String name);
 
-    /** The number of a group. */
+    /** Returns a group's id, or empty if the group is unknown. */
     OptionalLong groupId(String name);
 }

@@ -11,10 +11,10 @@ import java.util.List;
 
 /** The JVM's resolver, for a process that cannot call the C library's. */
 final class JvmHostNames implements HostNames {
-    /** Set in the process of a node, which is the node's alone. */
+    /** This system property is set only when the node has a JVM of its own. */
     private static final String HOME = "carousel.home";
 
-    /** What getaddrinfo(3) says when no name server answers. The JDK has nothing but this text for it. */
+    /** The message of getaddrinfo(3) when no name server answers. The JDK offers no other way to detect this case. */
     private static final String UNANSWERED = "Temporary failure in name resolution";
 
     @Override
@@ -33,7 +33,10 @@ final class JvmHostNames implements HostNames {
         }
     }
 
-    /** The JVM would go by an old answer for 30 s, and for 10 s by a name's absence. It asks for these when it resolves its first name. */
+    /**
+     * Disables the JVM's DNS cache, which would keep answers for 30 s and failures for 10 s. The JVM reads these
+     * properties when it resolves its first name.
+     */
     private static void keepNothing() {
         Security.setProperty("networkaddress.cache.ttl", "0");
         Security.setProperty("networkaddress.cache.negative.ttl", "0");
@@ -48,7 +51,10 @@ final class JvmHostNames implements HostNames {
         return name;
     }
 
-    /** Copies an address, so that it asks for its name, or prints as a number only. */
+    /**
+     * Copies an address without its host name, so that a name lookup queries the resolver and the address prints as a
+     * number.
+     */
     static InetAddress withoutName(InetAddress address) throws UnknownHostException {
         return address instanceof Inet6Address six && six.getScopeId() != 0
                 ? Inet6Address.getByAddress(null, six.getAddress(), six.getScopeId())

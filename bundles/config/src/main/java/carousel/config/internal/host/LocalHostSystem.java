@@ -12,9 +12,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** This machine. */
+/** Implements {@link HostSystem} for the machine that this JVM runs on. */
 public final class LocalHostSystem implements HostSystem {
-    /** What uname reports, also within a namespace of its own. */
+    /** Holds the name that uname reports, even inside a UTS namespace. */
     private static final Path KERNEL_HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
     private final HostNames jvm = new JvmHostNames();

@@ -1,4 +1,4 @@
-/** What is asked of the machine that a file is read on. */
+/** Provides information about the machine on which a file is read. */
 @NullMarked
 package carousel.config.internal.host;
 

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Keys that wait for their host names. */
+/** A parsed configuration whose host names may still need to be resolved. */
 public final class Draft implements ConfigurationDraft {
-    /** Checks the keys by what the table knows. */
+    /** Validates the keys using the names that the table currently knows. */
     @FunctionalInterface
     public interface Check<T> {
         T run(NameTable names) throws ConfigurationException;
@@ -52,12 +52,15 @@ public final class Draft implements ConfigurationDraft {
         return lookup.complete(names);
     }
 
-    /** Plans on this thread, however long names take. */
+    /** Plans the reload on this thread, blocking while names are resolved. */
     public ReloadPlan await(ClusterConfiguration running) throws ConfigurationException {
         return await(names, lookup, table -> planner.plan(running, table));
     }
 
-    /** Checks on this thread, however long names take: at most three times, for what is asked of them depends on the answers. */
+    /**
+     * Runs the check on this thread, blocking while names are resolved. The check runs up to three times, because the
+     * lookups that it needs depend on earlier results.
+     */
     public static <T> T await(NameTable names, NameLookup lookup, Check<T> check) throws ConfigurationException {
         while (true) {
             Optional<T> result = attempt(names, check);
@@ -68,7 +71,7 @@ public final class Draft implements ConfigurationDraft {
         }
     }
 
-    /** What a check says while names are missing does not count, be it good or bad. */
+    /** Runs the check once. If names were missing, discards its result or exception and returns empty. */
     private static <T> Optional<T> attempt(NameTable names, Check<T> check) throws ConfigurationException {
         try {
             T result = check.run(names);

@@ -6,7 +6,7 @@ import carousel.config.internal.grammar.ConfigurationKeys;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Keys that a reload leaves as they are, in the order in which Corosync looks at them (config reference 4, 9.2). */
+/** The keys that a reload cannot change, in the order in which Corosync checks them (config reference 4, 9.2). */
 public final class ReadOnlyKeys {
     private static final List<String> KEYS = List.of(
             "totem.version",
@@ -32,9 +32,9 @@ public final class ReadOnlyKeys {
     }
 
     /**
-     * Puts the values of the running node back.
+     * Restores the running node's values of these keys.
      *
-     * @return a notice for each that the file has otherwise
+     * @return a notice for each key that has a different value in the file
      */
     public static List<String> restore(ConfigurationKeys keys, ClusterConfiguration running) {
         List<String> notices = new ArrayList<>();

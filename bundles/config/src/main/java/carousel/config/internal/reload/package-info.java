@@ -1,4 +1,4 @@
-/** What a running node changes to follow its file. */
+/** Determines the changes that a running node must make when its configuration is reloaded. */
 @NullMarked
 package carousel.config.internal.reload;
 
