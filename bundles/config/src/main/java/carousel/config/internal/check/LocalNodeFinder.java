@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Finds which node of the list this one is (config reference 6). */
+/** Finds the local node in the nodelist. The rule numbers are those of config reference 6. */
 final class LocalNodeFinder {
     private final List<NodeEntry> nodes;
     private final HostSystem host;
@@ -27,7 +27,7 @@ final class LocalNodeFinder {
         this.names = names;
     }
 
-    /** The local node, null when no rule finds one. */
+    /** Returns the local node, or null if no rule matches. */
     @Nullable
     NodeEntry find(String hostName) {
         NodeEntry found = byNameAndItsDomains(hostName);
@@ -43,7 +43,7 @@ final class LocalNodeFinder {
         return found == null ? byResolvedAddresses() : found;
     }
 
-    /** Rules 1 and 2: the whole name, then without its last label, again and again. */
+    /** Matches the full host name, and then the name with its last label removed, repeatedly (rules 1 and 2). */
     private @Nullable NodeEntry byNameAndItsDomains(String hostName) {
         String name = hostName;
         while (true) {
@@ -56,7 +56,10 @@ final class LocalNodeFinder {
         }
     }
 
-    /** Rule 4. The name of an address is nobody's where the list has addresses alone, and is not asked for. */
+    /**
+     * Matches the names and addresses of the local interfaces (rule 4). Skips the reverse lookups if the nodelist has
+     * no host names.
+     */
     private @Nullable NodeEntry byInterfaceNames() {
         boolean listHasNames =
                 nodes.stream().flatMap(node -> texts(node).stream()).anyMatch(AddressLiteral::isHostName);
@@ -76,7 +79,7 @@ final class LocalNodeFinder {
         return null;
     }
 
-    /** Rule 5. */
+    /** Matches the nodes' resolved addresses against the local addresses (rule 5). */
     private @Nullable NodeEntry byResolvedAddresses() {
         Set<InetAddress> local = new HashSet<>(host.localAddresses());
         return first(node -> texts(node).stream()
@@ -92,7 +95,7 @@ final class LocalNodeFinder {
         return nodes.stream().filter(predicate).findFirst().orElse(null);
     }
 
-    /** What may be compared: the name and the first address, no other. */
+    /** Returns the strings that identify a node: its name and the address of link 0. Other links are not compared. */
     private static List<String> texts(NodeEntry node) {
         List<String> texts = new ArrayList<>(2);
         if (node.name() != null) {

@@ -9,16 +9,16 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Gathers {@code nodelist.node.N.*} into entries. */
+/** Groups the {@code nodelist.node.N.*} keys into one entry per node. */
 final class NodeEntries {
-    /** Corosync reads any number of any length here and refuses the ones above 7 later. */
+    /** Accepts any link number, as Corosync does. Link numbers above 7 are rejected later. */
     private static final Pattern NODE_KEY = Pattern.compile("nodelist\\.node\\.([0-9]{1,9})\\.(.*)");
 
     private static final Pattern RING_ADDRESS = Pattern.compile("ring([0-9]{1,9})_addr");
 
     private NodeEntries() {}
 
-    /** All nodes in the order of the file. */
+    /** Returns all nodes in file order. */
     static List<NodeEntry> of(ConfigurationKeys keys) {
         TreeSet<Integer> positions = new TreeSet<>();
         for (String key : keys.below("nodelist.node.").keySet()) {

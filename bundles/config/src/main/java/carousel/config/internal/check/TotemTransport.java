@@ -3,8 +3,8 @@ package carousel.config.internal.check;
 import carousel.config.internal.grammar.ConfigurationKeys;
 
 /**
- * What carries the ring ({@code totem.transport}, config reference 8). Files for each are checked as Corosync checks them; a node
- * starts with {@link #KNET} only.
+ * The ring's transport ({@code totem.transport}, config reference 8). The file is validated for each transport as
+ * Corosync does it.
  */
 enum TotemTransport {
     /** Up to eight links. */
@@ -18,12 +18,12 @@ enum TotemTransport {
         return this == KNET;
     }
 
-    /** Default of {@code totem.ip_version}. */
+    /** Returns the default of {@code totem.ip_version}. */
     String defaultIpVersion() {
         return this == UDP ? "ipv4" : AddressResolver.DEFAULT_IP_VERSION;
     }
 
-    /** What the file asks for; knet when it asks for none of them. */
+    /** Returns the configured transport, or KNET if the key is absent or has another value. */
     static TotemTransport of(ConfigurationKeys keys) {
         return switch (keys.text("totem.transport", "knet")) {
             case "udp" -> UDP;
