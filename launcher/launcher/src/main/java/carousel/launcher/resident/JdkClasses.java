@@ -73,6 +73,14 @@ final class JdkClasses {
 
     private JdkClasses() {}
 
+    /**
+     * Initialises the classes that load a native library. Call this before bundles start: on Java 17, such an
+     * initialiser can deadlock with another thread that is loading a library, such as Netty's (JDK-8266310).
+     */
+    static void loadNativeLibraries() {
+        NATIVE_CLASSES.forEach(name -> load(name, true));
+    }
+
     /** Loads the classes, and makes the JDK read the settings that it would otherwise read at a reload. */
     static void load() {
         try {
@@ -80,7 +88,6 @@ final class JdkClasses {
             for (String name : ModuleImage.read(file).classes("java.base", JdkClasses::isUsed)) {
                 load(name, false);
             }
-            NATIVE_CLASSES.forEach(name -> load(name, true));
             var unusedRules = ZoneId.systemDefault().getRules(); // tzdb.dat and /etc/localtime
             var unusedCipher = Cipher.getInstance("AES/CBC/NoPadding"); // java.security, the policy and the providers
         } catch (IOException | GeneralSecurityException | RuntimeException | LinkageError e) {

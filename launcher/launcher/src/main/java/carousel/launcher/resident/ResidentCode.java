@@ -31,6 +31,7 @@ public final class ResidentCode {
      * @param classPath one class of each jar on the class path that the node uses
      */
     public static void install(BundleContext context, Class<?>... classPath) {
+        JdkClasses.loadNativeLibraries();
         ResidentCode code = new ResidentCode();
         context.addBundleListener((SynchronousBundleListener) code::bundleChanged);
         context.registerService(
