@@ -100,12 +100,16 @@ final class NodeProcess {
     }
 
     private void awaitShell() throws InterruptedException {
-        Await.until("the node in " + home + " answers in its shell", START, () -> {
-            if (!process.isAlive()) {
-                throw new IllegalStateException("the node ended: " + log());
-            }
-            return !shell("carousel:ring").isEmpty();
-        });
+        try {
+            Await.until("the node in " + home + " answers in its shell", START, () -> {
+                if (!process.isAlive()) {
+                    throw new IllegalStateException("the node ended");
+                }
+                return !shell("carousel:ring").isEmpty();
+            });
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + "\n" + log(), e);
+        }
     }
 
     /** Runs a command that must succeed, in a connection of its own. */
