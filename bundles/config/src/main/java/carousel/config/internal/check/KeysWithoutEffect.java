@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Keys that Corosync supports and this version ignores. They cause a warning, because an operator may rely on them.
- * When you implement a key, remove it here and in docs/configuration.md.
+ * When you implement a key, remove it here and in docs/configuration-keys.md.
  */
 enum KeysWithoutEffect {
     /** The load generator. */

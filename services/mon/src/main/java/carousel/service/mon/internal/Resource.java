@@ -95,7 +95,7 @@ final class Resource {
         }
     }
 
-    /** What is no 64-bit number, as is all that comes from a file, gives way to the default: so it is with a daemon. */
+    /** Replaces a value that is not an unsigned 64-bit number with the default, as a daemon does. */
     private void checkPeriod() {
         if (!(map.get(prefix + "poll_period") instanceof CmapValue.IntegerValue period)
                 || period.type() != CmapType.UINT64) {
