@@ -82,8 +82,8 @@ public final class ControlCommands {
 
     /** Shuts down this node. Clients can veto the shutdown unless {@code --force} is given. */
     @Descriptor(
-            "[--force]: this node leaves the ring and ends (corosync-cfgtool -H); who was asked may refuse, but not with --force")
-    public String shutdown(@Descriptor("--force asks nobody") String[] options)
+            "[--force]: shuts down this node. Clients such as Pacemaker can veto the shutdown; --force skips the vote.")
+    public String shutdown(@Descriptor("--force does not ask the clients") String[] options)
             throws CommandFailure, InterruptedException {
         boolean force = options.length == 1 && options[0].equals("--force");
         if (options.length > 0 && !force) {
