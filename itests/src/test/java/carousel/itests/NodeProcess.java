@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 
 /** A node of a distribution in a process of its own, which ends when this JVM ends. */
 final class NodeProcess {
-    private static final Duration START = Duration.ofSeconds(40);
+    /** A start takes up to 6 s of CPU time, and gets a tenth of a core while other tests and nodes are busy. */
+    private static final Duration START = Duration.ofSeconds(80);
 
     /** Folders that nodes do not share. */
     private static final Set<String> OWN = Set.of("deploy", "etc");
