@@ -53,12 +53,12 @@ final class Mistakes {
                     "context.store.store(ringId.sequence());",
                     "context.store.load();"),
             Mutation.of("two messages change places", "Delivery", """
+                    + window);
+                    }
                     deliver(seq, frame);
-                            }
-                        }
-
-                        /** Delivers the rest
                     """, """
+                    + window);
+                    }
                     Frame after = window.get(seq + 1);
                     if (after != null && seq % 16 == 3 && seq != window.aru()) {
                         deliver(seq + 1, after);
@@ -67,10 +67,6 @@ final class Mistakes {
                     } else {
                         deliver(seq, frame);
                     }
-                            }
-                        }
-
-                        /** Delivers the rest
                     """),
             Mutation.of(
                     "a message is delivered twice",
