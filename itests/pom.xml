@@ -24,6 +24,7 @@
     <!-- tags of the tests that a normal run takes, and of those among them that run alone -->
     <carousel.tests>essential</carousel.tests>
     <carousel.tests.alone>essential &amp; alone</carousel.tests.alone>
+    <carousel.tests.excluded>soak</carousel.tests.excluded>
   </properties>
   <dependencies>
     <!-- only for the build order: the tests run what was assembled -->
@@ -98,10 +99,10 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
         <executions>
           <execution><id>at-once</id><goals><goal>integration-test</goal></goals>
-            <configuration><forkCount>${carousel.forks}</forkCount><groups>${carousel.tests}</groups><excludedGroups>alone</excludedGroups></configuration>
+            <configuration><forkCount>${carousel.forks}</forkCount><groups>${carousel.tests}</groups><excludedGroups>alone,${carousel.tests.excluded}</excludedGroups></configuration>
           </execution>
           <execution><id>alone</id><goals><goal>integration-test</goal></goals>
-            <configuration><groups>${carousel.tests.alone}</groups><reportsDirectory>${project.build.directory}/failsafe-alone-reports</reportsDirectory></configuration>
+            <configuration><groups>${carousel.tests.alone}</groups><excludedGroups>${carousel.tests.excluded}</excludedGroups><reportsDirectory>${project.build.directory}/failsafe-alone-reports</reportsDirectory></configuration>
           </execution>
           <execution><id>verify</id><goals><goal>verify</goal></goals></execution>
         </executions>
@@ -148,10 +149,16 @@
   </build>
   <profiles>
     <profile>
-      <!-- Every test: asked for, or one by its name. -->
+      <!-- Every test except the long ones. A test that is named activates this profile and the next. -->
       <id>all</id>
       <activation><property><name>it.test</name></property></activation>
       <properties><carousel.tests/><carousel.tests.alone>alone</carousel.tests.alone></properties>
+    </profile>
+    <profile>
+      <!-- Adds the long tests. No test has the tag "nothing". -->
+      <id>soak</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties><carousel.tests.excluded>nothing</carousel.tests.excluded></properties>
     </profile>
   </profiles>
 </project>

@@ -3,10 +3,11 @@
 
 help_test() {
     cat << 'END'
-./carousel test [--all]
+./carousel test [--all | --soak]
 Builds everything and runs the unit tests and those integration tests that show whether the product works.
 
-  --all   and all others: every kind of mixed ring, swaps by the hundred, packages on hosts with systemd, and so on
+  --all    also the other integration tests, such as mixed rings and packages on hosts with systemd; CI runs this
+  --soak   as --all, and also the long tests: 1,000 satellites, 100 bundle swaps, and further reloads under load
 
 Tests that need root, real Corosync daemons or a program that is not installed are skipped without it; the last lines say what was
 missing. Exit status: 0 all passed, 1 not, 2 wrong use.
@@ -17,6 +18,7 @@ test_all() {
     case $#,${1:-} in
         0,) set -- ;;
         1,--all) set -- -Pall ;;
+        1,--soak) set -- -Pall,soak ;;
         *) misuse "test does not know \"$*\"" ;;
     esac
     lock_build

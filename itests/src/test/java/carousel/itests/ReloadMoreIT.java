@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A daemon and two Carousel nodes follow their changed files under load (config reference 9.3, 9.4). */
+@Soak
 class ReloadMoreIT {
     @TempDir
     Path folder;

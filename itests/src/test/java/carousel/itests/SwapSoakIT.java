@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * others say meanwhile.
  */
 @Alone
+@Soak
 class SwapSoakIT {
     private static final int SWAPS = Integer.getInteger("carousel.swaps", 100);
     private static final long SEED = Long.getLong("carousel.swap.seed", 1);
