@@ -17,6 +17,9 @@
     <module>bundles/api</module>
     <module>itests/doubles</module>
     <module>itests/recordings</module>
+    <module>bundles/shared/text</module>
+    <module>bundles/shared/tls</module>
+    <module>bundles/shared/logging</module>
     <module>bundles/config</module>
     <module>bundles/loop</module>
     <module>bundles/native</module>
@@ -25,11 +28,8 @@
     <module>itests/simulator</module>
     <module>bundles/engine</module>
     <module>bundles/blocks</module>
-    <module>launcher/logging</module>
     <module>launcher/framework</module>
     <module>bundles/recorder</module>
-    <module>bundles/text</module>
-    <module>bundles/tls</module>
     <module>bundles/shell</module>
     <module>bundles/deployment</module>
     <module>bundles/administration</module>
@@ -59,19 +59,19 @@
     <module>services/maglev</module>
     <module>services/sam-client</module>
     <module>services/sam</module>
-    <module>bundles/satellite-link</module>
-    <module>bundles/satellite</module>
-    <module>services/satellite</module>
+    <module>services/satellite/link</module>
+    <module>services/satellite/node</module>
+    <module>services/satellite/parent</module>
     <module>services/cmap</module>
     <module>bundles/ipc</module>
     <module>services/cpg</module>
     <module>services/maglev-xdp</module>
-    <module>itests/samples/savings</module>
-    <module>itests/samples/transport-tcp</module>
-    <module>itests/samples/map</module>
+    <module>samples/savings</module>
+    <module>samples/transport-tcp</module>
+    <module>samples/map</module>
     <module>launcher/embedded</module>
-    <module>itests/samples/java</module>
-    <module>itests/samples/spring-boot</module>
+    <module>samples/java</module>
+    <module>samples/spring-boot</module>
     <module>launcher/karaf</module>
     <module>launcher/launcher</module>
     <module>launcher/repository</module>
@@ -82,7 +82,7 @@
     <module>launcher/distributions/full</module>
     <module>launcher/distributions/satellite</module>
     <module>itests/support</module>
-    <module>itests/samples/cluster-test</module>
+    <module>samples/cluster-test</module>
     <module>itests/load</module>
     <module>itests/satellites</module>
     <module>itests/benchmarks</module>

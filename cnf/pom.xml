@@ -44,9 +44,9 @@
                   </delete>
                 </sequential>
               </macrodef>
-              <drop-stale of="bundles/text" package="carousel/text"/>
-              <drop-stale of="bundles/tls" package="carousel/tls"/>
-              <drop-stale of="bundles/satellite-link" package="carousel/satellite/link"/>
+              <drop-stale of="bundles/shared/text" package="carousel/text"/>
+              <drop-stale of="bundles/shared/tls" package="carousel/tls"/>
+              <drop-stale of="services/satellite/link" package="carousel/satellite/link"/>
               <drop-stale of="crypto-providers/packet" package="carousel/crypto/packet"/>
               <drop-stale of="compression-providers/message" package="carousel/compression/message"/>
               <drop-stale of="services/sam-client" package="carousel/sam/protocol"/>

@@ -127,11 +127,11 @@
             <packaging.dir>${distributions}/debian</packaging.dir>
             <distributor.dir>${project.basedir}/../launcher/distributor/target</distributor.dir>
             <load.jar>${project.basedir}/load/target/carousel.itest.load-${project.version}.jar</load.jar>
-            <tcp.jar>${project.basedir}/samples/transport-tcp/target/carousel.sample.transport.tcp-${project.version}.jar</tcp.jar>
+            <tcp.jar>${project.basedir}/../samples/transport-tcp/target/carousel.sample.transport.tcp-${project.version}.jar</tcp.jar>
             <notify.jar>${project.basedir}/../services/notify/target/carousel.service.notify-${project.version}.jar</notify.jar>
-            <map.jar>${project.basedir}/samples/map/target/carousel.sample.map-${project.version}.jar</map.jar>
-            <samples.jar>${project.basedir}/samples/java/target/samples.jar</samples.jar>
-            <boot.jar>${project.basedir}/samples/spring-boot/target/greeter.jar</boot.jar>
+            <map.jar>${project.basedir}/../samples/map/target/carousel.sample.map-${project.version}.jar</map.jar>
+            <samples.jar>${project.basedir}/../samples/java/target/samples.jar</samples.jar>
+            <boot.jar>${project.basedir}/../samples/spring-boot/target/greeter.jar</boot.jar>
             <karaf.dir>${project.basedir}/../launcher/karaf/target</karaf.dir>
             <karaf.features>mvn:carousel/carousel.karaf/${project.version}/xml/features</karaf.features>
             <docs.dir>${project.basedir}/../docs</docs.dir>

@@ -4,7 +4,7 @@
 MINIMUM_MAVEN=3.8.7
 
 # Folders of what goes into a distribution.
-SOURCES='crypto-providers compression-providers transports services launcher itests/samples'
+SOURCES='crypto-providers compression-providers transports services launcher samples'
 
 # Whether the first version is at least the second.
 at_least() {
@@ -125,7 +125,7 @@ run_tool() {
     module=$1
     main=$2
     shift 2
-    build_module "$module" "$root/$module/target/built" crypto-providers compression-providers transports services itests
+    build_module "$module" "$root/$module/target/built" crypto-providers compression-providers transports services samples itests
     find_java java
     exec "$JAVA" -cp "$root/$module/target/classes:$(cat "$root/$module/target/class-path")" "$main" "$@"
 }

@@ -26,7 +26,7 @@ class EmbeddedIT {
     private static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin/java").toString();
 
-    /** Of {@code itests/samples/java}, merged by maven-shade. */
+    /** Of {@code samples/java}, merged by maven-shade. */
     private static final Path SAMPLES = Path.of(System.getProperty("samples.jar"));
 
     private static final int MESSAGES = 300;

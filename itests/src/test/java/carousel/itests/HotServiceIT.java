@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A third party's cluster service ({@code itests/samples/map}) comes into running nodes, which have one map from then on. */
+/** A third party's cluster service ({@code samples/map}) comes into running nodes, which have one map from then on. */
 class HotServiceIT {
     private static final Path MAP = Path.of(System.getProperty("map.jar"));
     private static final int NODES = 3;

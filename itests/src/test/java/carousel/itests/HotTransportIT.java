@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A third party's transport ({@code itests/samples/transport-tcp}) comes into running nodes and carries everything. */
+/** A third party's transport ({@code samples/transport-tcp}) comes into running nodes and carries everything. */
 class HotTransportIT {
     private static final Path TCP = Path.of(System.getProperty("tcp.jar"));
     private static final int NODES = 3;

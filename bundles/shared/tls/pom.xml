@@ -3,9 +3,11 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>carousel</groupId><artifactId>carousel.cnf</artifactId><version>0.3.0</version><relativePath>../../../cnf</relativePath></parent>
-  <!-- In the samples folder of each distribution; "carousel demo" installs it into its nodes. -->
-  <artifactId>carousel.sample.savings</artifactId>
+  <!-- TLS by the cluster's key, for links and satellites; each takes a private copy, so that none needs another. -->
+  <artifactId>carousel.tls</artifactId>
+  <name>Carousel TLS</name>
   <dependencies>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
   </dependencies>
 </project>

@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>carousel</groupId><artifactId>carousel</artifactId><version>0.3.0</version><relativePath>../../..</relativePath></parent>
+  <parent><groupId>carousel</groupId><artifactId>carousel</artifactId><version>0.3.0</version><relativePath>../..</relativePath></parent>
   <!-- Examples of tests with carousel.itest.support: JUnit 5 alone, and pax-exam. docs/testing.md explains them. -->
   <artifactId>carousel.sample.cluster-test</artifactId>
   <properties>
@@ -42,7 +42,7 @@
           <!-- most of a short test is the start of its nodes: the optimising compiler would only be in the way -->
           <argLine>@{argLine} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
           <systemPropertyVariables>
-            <carousel.distribution>${project.basedir}/../../../launcher/distributions/standard/target/node</carousel.distribution>
+            <carousel.distribution>${project.basedir}/../../launcher/distributions/standard/target/node</carousel.distribution>
             <savings.jar>${project.basedir}/../savings/target/carousel.sample.savings-${project.version}.jar</savings.jar>
             <pax.exam.logging>none</pax.exam.logging>
           </systemPropertyVariables>

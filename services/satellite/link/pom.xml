@@ -2,16 +2,15 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>carousel</groupId><artifactId>carousel.cnf</artifactId><version>0.3.0</version><relativePath>../../cnf</relativePath></parent>
-  <artifactId>carousel.service.satellite</artifactId>
-  <name>Carousel Service Satellite</name>
+  <parent><groupId>carousel</groupId><artifactId>carousel.cnf</artifactId><version>0.3.0</version><relativePath>../../../cnf</relativePath></parent>
+  <!-- What a satellite and its parent say to each other; each takes a private copy into its bundle, so that none needs the other. -->
+  <artifactId>carousel.satellite.link</artifactId>
+  <name>Carousel Satellite Link</name>
   <dependencies>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.loop</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.satellite.link</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.tls</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
-    <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.framework</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.itest.doubles</artifactId><version>${project.version}</version><scope>test</scope></dependency>
   </dependencies>
 </project>
