@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  * machine. Do not block in their callbacks: that can delay all other results, including {@link Holding#lost}.
  */
 public final class ClusterLock implements AutoCloseable {
-    private static final long NOBODY = -1;
+    private static final long NO_TICKET = -1;
 
-    private final Executor answers;
+    private final Executor completionExecutor;
     private final LockTable table;
     private final ReplicatedState state;
 
@@ -43,9 +43,9 @@ public final class ClusterLock implements AutoCloseable {
     private final Map<Long, CompletableFuture<Holding>> waiting = new HashMap<>();
 
     /** Tickets whose DRAW command is in flight. */
-    private final Set<Long> drawing = new HashSet<>();
+    private final Set<Long> enqueuing = new HashSet<>();
 
-    private final Set<Long> returning = new HashSet<>();
+    private final Set<Long> releasing = new HashSet<>();
     private @Nullable Holding holding;
     private long lastTicket;
     private boolean isAvailable;
@@ -93,7 +93,7 @@ public final class ClusterLock implements AutoCloseable {
                 }
                 holding = null;
             }
-            giveBack(ticket);
+            release(ticket);
         }
     }
 
@@ -107,14 +107,14 @@ public final class ClusterLock implements AutoCloseable {
         return new ClusterLock(table -> ReplicatedState.join(cpg, name, size, table), ForkJoinPool.commonPool());
     }
 
-    /** @param answers the executor that completes the returned futures */
-    ClusterLock(Function<StateMachine, ReplicatedState> joined, Executor answers) {
-        this.answers = answers;
+    /** @param completionExecutor the executor that completes the returned futures */
+    ClusterLock(Function<StateMachine, ReplicatedState> stateFactory, Executor completionExecutor) {
+        this.completionExecutor = completionExecutor;
         table = new LockTable(new Watcher());
         synchronized (this) { // The watcher may be called before state is assigned.
-            state = joined.apply(table);
+            state = stateFactory.apply(table);
         }
-        watchEnd();
+        failRequestsOnClose();
     }
 
     /**
@@ -130,18 +130,18 @@ public final class ClusterLock implements AutoCloseable {
         synchronized (this) {
             ticket = ++lastTicket;
             waiting.put(ticket, result);
-            drawing.add(ticket);
+            enqueuing.add(ticket);
         }
         var unused = result.whenComplete((held, problem) -> {
-            if (problem != null && forget(ticket)) {
-                giveBack(ticket);
+            if (problem != null && removeRequest(ticket)) {
+                release(ticket);
             }
         });
-        draw(ticket);
+        enqueue(ticket);
         return result;
     }
 
-    private synchronized boolean forget(long ticket) {
+    private synchronized boolean removeRequest(long ticket) {
         return waiting.remove(ticket) != null;
     }
 
@@ -150,43 +150,44 @@ public final class ClusterLock implements AutoCloseable {
     }
 
     /** Submits the ticket as soon as there is a majority. */
-    private void draw(long ticket) {
+    private void enqueue(long ticket) {
         var unused = state.ready()
-                .thenCompose(ready -> state.submit(LockTable.command(LockTable.DRAW, ticket)))
-                .whenComplete((answer, problem) -> drawn(ticket, problem));
+                .thenCompose(ready -> state.submit(LockTable.command(LockTable.ENQUEUE, ticket)))
+                .whenComplete((response, problem) -> enqueueCompleted(ticket, problem));
     }
 
-    private void drawn(long ticket, @Nullable Throwable problem) {
+    private void enqueueCompleted(long ticket, @Nullable Throwable problem) {
         if (problem != null) {
             Throwable cause = cause(problem);
             CompletableFuture<Holding> result = waiting(ticket);
-            boolean isAnotherTry = cause instanceof CorosyncException refusal
-                    && (refusal.status() == CorosyncStatus.TRY_AGAIN || refusal.status() == CorosyncStatus.INTERRUPT);
-            if (result != null && !isAnotherTry) {
+            boolean isRetryable = cause instanceof CorosyncException rejection
+                    && (rejection.status() == CorosyncStatus.TRY_AGAIN
+                            || rejection.status() == CorosyncStatus.INTERRUPT);
+            if (result != null && !isRetryable) {
                 result.completeExceptionally(cause);
             }
         }
         synchronized (state) {
             synchronized (this) {
-                drawing.remove(ticket);
-                look();
+                enqueuing.remove(ticket);
+                reconcile();
             }
         }
     }
 
     /** Returns a ticket and retries until that succeeds, because an abandoned ticket would block the other members. */
-    private void giveBack(long ticket) {
+    private void release(long ticket) {
         synchronized (this) {
-            if (!returning.add(ticket)) {
+            if (!releasing.add(ticket)) {
                 return;
             }
         }
-        var unused = state.submit(LockTable.command(LockTable.RETURN, ticket)).whenComplete((answer, problem) -> {
+        var unused = state.submit(LockTable.command(LockTable.RELEASE, ticket)).whenComplete((response, problem) -> {
             synchronized (this) {
-                returning.remove(ticket);
+                releasing.remove(ticket);
             }
             if (problem != null) {
-                var unusedNext = state.ready().thenRun(() -> giveBack(ticket));
+                var unusedNext = state.ready().thenRun(() -> release(ticket));
             }
         });
     }
@@ -198,21 +199,21 @@ public final class ClusterLock implements AutoCloseable {
     }
 
     /** Arranges for pending requests to fail if the state is closed while it is unavailable. */
-    private void watchEnd() {
+    private void failRequestsOnClose() {
         var unused = state.ready().whenComplete((ready, problem) -> {
             if (problem != null) {
-                end(cause(problem));
+                failPendingRequests(cause(problem));
             }
         });
     }
 
-    private void end(Throwable why) {
+    private void failPendingRequests(Throwable failure) {
         List<CompletableFuture<Holding>> left;
         synchronized (this) {
             left = List.copyOf(waiting.values());
             waiting.clear();
         }
-        left.forEach(result -> answers.execute(() -> result.completeExceptionally(why)));
+        left.forEach(result -> completionExecutor.execute(() -> result.completeExceptionally(failure)));
     }
 
     private static Throwable cause(Throwable problem) {
@@ -224,7 +225,7 @@ public final class ClusterLock implements AutoCloseable {
         @Override
         public void changed() {
             synchronized (ClusterLock.this) {
-                look();
+                reconcile();
             }
         }
 
@@ -233,25 +234,25 @@ public final class ClusterLock implements AutoCloseable {
             synchronized (ClusterLock.this) {
                 isAvailable = available;
                 if (!available) {
-                    lose();
-                    watchEnd();
+                    revokeHolding();
+                    failRequestsOnClose();
                 }
             }
         }
     }
 
-    private void look() {
+    private void reconcile() {
         LockTable.Ticket holder = table.holder();
-        long first = holder != null && holder.member().equals(state.self()) ? holder.number() : NOBODY;
+        long first = holder != null && holder.member().equals(state.self()) ? holder.number() : NO_TICKET;
         Holding held = holding;
         if (held != null && (held.ticket != first || held.token != table.token())) {
-            lose();
+            revokeHolding();
         }
         CompletableFuture<Holding> result = isAvailable ? waiting.remove(first) : null;
         if (result != null) {
             Holding granted = new Holding(first, table.token());
             holding = granted;
-            answers.execute(() -> {
+            completionExecutor.execute(() -> {
                 if (!result.complete(granted)) { // The request was cancelled in the meantime.
                     granted.close();
                 }
@@ -265,22 +266,22 @@ public final class ClusterLock implements AutoCloseable {
         }
         for (long number : own) { // Return the tickets that no caller waits for any more.
             if (!waiting.containsKey(number) && (holding == null || holding.ticket != number)) {
-                giveBack(number);
+                release(number);
             }
         }
         // Resubmit the tickets that were removed while this member was partitioned.
         for (long number : List.copyOf(waiting.keySet())) {
-            if (!own.contains(number) && drawing.add(number)) {
-                draw(number);
+            if (!own.contains(number) && enqueuing.add(number)) {
+                enqueue(number);
             }
         }
     }
 
-    private void lose() {
+    private void revokeHolding() {
         Holding held = holding;
         holding = null;
         if (held != null) {
-            answers.execute(() -> held.lost.complete(null));
+            completionExecutor.execute(() -> held.lost.complete(null));
         }
     }
 }

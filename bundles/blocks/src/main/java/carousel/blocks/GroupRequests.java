@@ -29,18 +29,18 @@ import org.slf4j.LoggerFactory;
  * the request is delivered, including the sender. During a partition, these are the members on the sender's side;
  * quorum is not required.
  *
- * <p>All members of the group must be instances of this class. Thread-safe; {@link #ask} does not wait for other
+ * <p>All members of the group must be instances of this class. Thread-safe; {@link #request} does not wait for other
  * members. Futures complete on {@link ForkJoinPool#commonPool()}, so do not block in their callbacks.
  */
 public final class GroupRequests implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupRequests.class);
 
-    private static final byte QUESTION = 0;
-    private static final byte ANSWER = 1;
-    private static final byte NO_ANSWER = 2;
+    private static final byte REQUEST = 0;
+    private static final byte RESPONSE = 1;
+    private static final byte NO_RESPONSE = 2;
 
     /** The maximum number of messages in flight, which is enough to saturate the ring. */
-    private static final int SENT_AT_ONCE = 64;
+    private static final int MAX_IN_FLIGHT = 64;
 
     /** Computes this member's response to a request. */
     @FunctionalInterface
@@ -52,18 +52,18 @@ public final class GroupRequests implements AutoCloseable {
          * @param question the request, read-only
          * @return the response. If the method throws a runtime exception, it is logged and the result omits this member
          */
-        byte[] answer(GroupMember asker, ByteBuffer question);
+        byte[] answer(GroupMember requester, ByteBuffer question);
     }
 
     /** A pending request of this member. */
-    private static final class Asked {
+    private static final class PendingRequest {
         final CompletableFuture<Map<GroupMember, byte[]>> result = new CompletableFuture<>();
-        final Map<GroupMember, byte[]> answers = new TreeMap<>();
+        final Map<GroupMember, byte[]> responses = new TreeMap<>();
 
         /** The members that have not responded yet. Filled when the request is delivered to this member. */
         final Set<GroupMember> missing = new HashSet<>();
 
-        boolean isPlaced;
+        boolean isDelivered;
     }
 
     private final Responder responder;
@@ -71,11 +71,11 @@ public final class GroupRequests implements AutoCloseable {
 
     // All guarded by this.
     private final CpgSession session;
-    private final Map<Long, Asked> asked = new HashMap<>();
+    private final Map<Long, PendingRequest> pending = new HashMap<>();
     private final Deque<ByteBuffer> unsent = new ArrayDeque<>();
     private List<GroupMember> members = List.of();
-    private int underWay;
-    private long last;
+    private int inFlight;
+    private long lastNumber;
     private boolean closed;
 
     /** Joins a group and starts responding to its requests. */
@@ -100,15 +100,15 @@ public final class GroupRequests implements AutoCloseable {
      *     omits members that left without responding or whose responder threw. It fails with a {@link
      *     CorosyncException} with status BAD_HANDLE if this object is closed
      */
-    public synchronized CompletableFuture<Map<GroupMember, byte[]>> ask(ByteBuffer question) {
+    public synchronized CompletableFuture<Map<GroupMember, byte[]>> request(ByteBuffer question) {
         if (closed) {
             return CompletableFuture.failedFuture(closed());
         }
-        Asked next = new Asked();
-        asked.put(++last, next);
+        PendingRequest next = new PendingRequest();
+        pending.put(++lastNumber, next);
         send(ByteBuffer.allocate(1 + Long.BYTES + question.remaining())
-                .put(QUESTION)
-                .putLong(last)
+                .put(REQUEST)
+                .putLong(lastNumber)
                 .put(question.duplicate())
                 .flip());
         return next.result;
@@ -122,13 +122,13 @@ public final class GroupRequests implements AutoCloseable {
     @Override
     public void close() {
         session.close();
-        end();
+        failPendingRequests();
     }
 
-    private synchronized void end() {
+    private synchronized void failPendingRequests() {
         closed = true;
-        Collection<Asked> left = List.copyOf(asked.values());
-        asked.clear();
+        Collection<PendingRequest> left = List.copyOf(pending.values());
+        pending.clear();
         left.forEach(one -> answers.execute(() -> one.result.completeExceptionally(closed())));
     }
 
@@ -142,14 +142,14 @@ public final class GroupRequests implements AutoCloseable {
     }
 
     private void sendNext() {
-        while (underWay < SENT_AT_ONCE && !unsent.isEmpty()) {
-            underWay++;
+        while (inFlight < MAX_IN_FLIGHT && !unsent.isEmpty()) {
+            inFlight++;
             var unused = session.multicast(unsent.remove()).whenComplete((done, problem) -> sent());
         }
     }
 
     private synchronized void sent() {
-        underWay--;
+        inFlight--;
         sendNext();
     }
 
@@ -158,11 +158,11 @@ public final class GroupRequests implements AutoCloseable {
         public void membershipChanged(GroupChange change) {
             synchronized (GroupRequests.this) {
                 members = change.members();
-                List.copyOf(asked.keySet()).forEach(number -> {
-                    Asked question = asked.get(number);
-                    if (question != null && question.isPlaced) {
+                List.copyOf(pending.keySet()).forEach(number -> {
+                    PendingRequest question = pending.get(number);
+                    if (question != null && question.isDelivered) {
                         question.missing.retainAll(members);
-                        finish(number, question);
+                        completeIfDone(number, question);
                     }
                 });
             }
@@ -173,10 +173,10 @@ public final class GroupRequests implements AutoCloseable {
             ByteBuffer bytes = message.slice();
             try {
                 byte kind = bytes.get();
-                if (kind == QUESTION) {
-                    question(sender, bytes.getLong(), bytes.slice().asReadOnlyBuffer());
+                if (kind == REQUEST) {
+                    requestDelivered(sender, bytes.getLong(), bytes.slice().asReadOnlyBuffer());
                 } else if (new GroupMember(bytes.getInt(), bytes.getInt()).equals(session.self())) {
-                    answered(sender, bytes.getLong(), kind == ANSWER, bytes);
+                    responseDelivered(sender, bytes.getLong(), kind == RESPONSE, bytes);
                 }
             } catch (BufferUnderflowException e) {
                 LOG.warn("{} has sent what is neither question nor answer", sender);
@@ -184,55 +184,56 @@ public final class GroupRequests implements AutoCloseable {
         }
 
         @Override
-        public void ended(String reason) {
-            end();
+        public void sessionEnded(String reason) {
+            failPendingRequests();
         }
     }
 
-    private void question(GroupMember asker, long number, ByteBuffer question) {
-        if (asker.equals(session.self())) {
+    private void requestDelivered(GroupMember requester, long number, ByteBuffer question) {
+        if (requester.equals(session.self())) {
             synchronized (this) {
-                Asked own = asked.get(number);
+                PendingRequest own = pending.get(number);
                 if (own != null) {
-                    own.isPlaced = true;
+                    own.isDelivered = true;
                     own.missing.addAll(members);
                 }
             }
         }
-        byte kind = ANSWER;
+        byte kind = RESPONSE;
         byte[] answer;
         try {
-            answer = responder.answer(asker, question);
+            answer = responder.answer(requester, question);
         } catch (RuntimeException e) {
-            LOG.error("A question of {} has no answer", asker, e);
-            kind = NO_ANSWER;
+            LOG.error("A question of {} has no answer", requester, e);
+            kind = NO_RESPONSE;
             answer = new byte[0];
         }
         send(ByteBuffer.allocate(1 + 2 * Integer.BYTES + Long.BYTES + answer.length)
                 .put(kind)
-                .putInt(asker.nodeId())
-                .putInt(asker.processId())
+                .putInt(requester.nodeId())
+                .putInt(requester.processId())
                 .putLong(number)
                 .put(answer)
                 .flip());
     }
 
-    private synchronized void answered(GroupMember sender, long number, boolean isAnswer, ByteBuffer answer) {
-        Asked question = asked.get(number);
+    private synchronized void responseDelivered(
+            GroupMember sender, long number, boolean hasResponse, ByteBuffer answer) {
+        PendingRequest question = pending.get(number);
         if (question != null && question.missing.remove(sender)) {
-            if (isAnswer) {
+            if (hasResponse) {
                 byte[] bytes = new byte[answer.remaining()];
                 answer.get(bytes);
-                question.answers.put(sender, bytes);
+                question.responses.put(sender, bytes);
             }
-            finish(number, question);
+            completeIfDone(number, question);
         }
     }
 
-    private void finish(long number, Asked question) {
+    private void completeIfDone(long number, PendingRequest question) {
         if (question.missing.isEmpty()) {
-            asked.remove(number);
-            answers.execute(() -> question.result.complete(question.answers));
+            pending.remove(number);
+            answers.execute(() -> question.result.complete(question.responses));
         }
     }
 }

@@ -16,10 +16,10 @@ final class LockTable implements StateMachine {
     record Ticket(GroupMember member, long number) {}
 
     /** The command that appends the sender's ticket to the queue, unless it is already queued. */
-    static final byte DRAW = 0;
+    static final byte ENQUEUE = 0;
 
     /** The command that removes the sender's ticket, whether it holds the lock or is waiting. */
-    static final byte RETURN = 1;
+    static final byte RELEASE = 1;
 
     /** Receives changes on this member. */
     interface Watcher {
@@ -62,22 +62,22 @@ final class LockTable implements StateMachine {
     public byte[] apply(GroupMember sender, long stamp, ByteBuffer command) {
         byte kind = command.get();
         Ticket ticket = new Ticket(sender, command.getLong());
-        if (kind == DRAW) {
+        if (kind == ENQUEUE) {
             tickets.add(ticket);
         } else {
             tickets.remove(ticket);
         }
-        next(stamp);
+        updateHolder(stamp);
         return new byte[0];
     }
 
     @Override
     public void membersChanged(List<GroupMember> members, long stamp) {
         tickets.removeIf(ticket -> !members.contains(ticket.member()));
-        next(stamp);
+        updateHolder(stamp);
     }
 
-    private void next(long stamp) {
+    private void updateHolder(long stamp) {
         Ticket next = tickets.isEmpty() ? null : tickets.iterator().next();
         if (next != null && !next.equals(first)) {
             token = stamp;

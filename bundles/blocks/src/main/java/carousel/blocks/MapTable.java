@@ -70,7 +70,7 @@ final class MapTable implements StateMachine {
     }
 
     /** Reads the next string, which may be null. */
-    static @Nullable String text(ByteBuffer source) {
+    static @Nullable String readString(ByteBuffer source) {
         int length = source.getInt();
         if (length < 0) {
             return null;
@@ -80,16 +80,16 @@ final class MapTable implements StateMachine {
         return new String(bytes, UTF_8);
     }
 
-    static boolean isRefusal(byte[] answer) {
-        return ByteBuffer.wrap(answer).getInt() == FULL;
+    static boolean isMapFull(byte[] response) {
+        return ByteBuffer.wrap(response).getInt() == FULL;
     }
 
     @Override
     public byte[] apply(GroupMember sender, long stamp, ByteBuffer command) {
         byte kind = command.get();
-        String key = Objects.requireNonNull(text(command), "of every command");
-        String expected = text(command);
-        String value = text(command);
+        String key = Objects.requireNonNull(readString(command), "of every command");
+        String expected = readString(command);
+        String value = readString(command);
         String before;
         synchronized (this) {
             before = values.get(key);
@@ -107,9 +107,9 @@ final class MapTable implements StateMachine {
         if (!Objects.equals(before, value)) {
             listener.changed(key, Optional.ofNullable(value));
         }
-        ByteArrayOutputStream answer = new ByteArrayOutputStream();
-        put(answer, before);
-        return answer.toByteArray();
+        ByteArrayOutputStream response = new ByteArrayOutputStream();
+        put(response, before);
+        return response.toByteArray();
     }
 
     private void set(String key, @Nullable String value) {
@@ -139,8 +139,8 @@ final class MapTable implements StateMachine {
         TreeMap<String, String> loaded = new TreeMap<>();
         long loadedBytes = 0;
         for (ByteBuffer source = ByteBuffer.wrap(saved); source.hasRemaining(); ) {
-            String key = Objects.requireNonNull(text(source), "of every entry");
-            String value = Objects.requireNonNull(text(source), "of every entry");
+            String key = Objects.requireNonNull(readString(source), "of every entry");
+            String value = Objects.requireNonNull(readString(source), "of every entry");
             loaded.put(key, value);
             loadedBytes += size(key, value);
         }

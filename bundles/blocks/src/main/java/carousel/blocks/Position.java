@@ -11,7 +11,7 @@ import java.util.Comparator;
  * @param stamp the stamp of the last change
  */
 record Position(long epoch, long stamp) implements Comparable<Position> {
-    static final Position NOTHING = new Position(0, 0);
+    static final Position NONE = new Position(0, 0);
 
     private static final Comparator<Position> ORDER =
             Comparator.comparingLong(Position::epoch).thenComparing(Position::stamp);
@@ -21,11 +21,11 @@ record Position(long epoch, long stamp) implements Comparable<Position> {
 
     /**
      * The low bits of a stamp, which count changes within a ring. The count can start at the clock's milliseconds since
-     * {@link #FIRST_MILLIS}; 41 bits last for 69 years.
+     * {@link #CLOCK_ORIGIN_MILLIS}; 41 bits last for 69 years.
      */
     private static final int STAMP_BITS = 41;
 
-    private static final long FIRST_MILLIS = 1_735_689_600_000L; // 2025-01-01T00:00:00Z
+    private static final long CLOCK_ORIGIN_MILLIS = 1_735_689_600_000L; // 2025-01-01T00:00:00Z
 
     /** Orders positions by epoch and then by stamp, so the newest state is the greatest. */
     @Override
@@ -33,12 +33,12 @@ record Position(long epoch, long stamp) implements Comparable<Position> {
         return ORDER.compare(this, other);
     }
 
-    boolean isNothing() {
+    boolean isNone() {
         return epoch == 0;
     }
 
     /** Returns the position after a majority has agreed in the given ring. Later stamps exceed all earlier ones. */
-    Position in(long ring) {
+    Position agreedIn(long ring) {
         return new Position(ring, Math.max(stamp, base(ring)));
     }
 
@@ -46,8 +46,8 @@ record Position(long epoch, long stamp) implements Comparable<Position> {
      * Returns the first position when no member has any state. Earlier members may have issued stamps in this same
      * ring, so the count starts at the clock. This assumes that they issued at most one stamp per millisecond.
      */
-    static Position begin(long ring, long clockMillis) {
-        return new Position(ring, base(ring) + Math.max(0, clockMillis - FIRST_MILLIS));
+    static Position initial(long ring, long clockMillis) {
+        return new Position(ring, base(ring) + Math.max(0, clockMillis - CLOCK_ORIGIN_MILLIS));
     }
 
     private static long base(long ring) {

@@ -11,12 +11,12 @@ import java.util.Map;
  * node that received it.
  */
 final class Receipts {
-    private final int needed;
+    private final int majority;
     private final Map<Integer, Long> stamps = new HashMap<>();
 
-    /** @param needed the number of nodes that form a majority */
-    Receipts(int needed) {
-        this.needed = needed;
+    /** @param majority the number of nodes that form a majority */
+    Receipts(int majority) {
+        this.majority = majority;
     }
 
     void clear() {
@@ -28,12 +28,12 @@ final class Receipts {
     }
 
     /** Returns the highest stamp that a majority has received, or 0 if there is none yet. */
-    long ofMost() {
-        if (stamps.size() < needed) {
+    long majorityStamp() {
+        if (stamps.size() < majority) {
             return 0;
         }
         List<Long> descending = new ArrayList<>(stamps.values());
         descending.sort(Collections.reverseOrder());
-        return descending.get(needed - 1);
+        return descending.get(majority - 1);
     }
 }

@@ -50,7 +50,7 @@ public final class ReplicatedCounter implements AutoCloseable {
      */
     public CompletableFuture<Long> add(long delta) {
         return state.submit(ByteBuffer.allocate(Long.BYTES).putLong(delta).flip())
-                .thenApply(answer -> ByteBuffer.wrap(answer).getLong());
+                .thenApply(response -> ByteBuffer.wrap(response).getLong());
     }
 
     /** Leaves the group. */

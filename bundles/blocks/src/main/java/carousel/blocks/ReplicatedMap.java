@@ -116,13 +116,13 @@ public final class ReplicatedMap implements AutoCloseable {
 
     private CompletableFuture<Optional<String>> change(
             byte kind, String key, @Nullable String expected, @Nullable String value) {
-        return state.submit(MapTable.command(kind, key, expected, value)).thenApply(answer -> {
-            if (MapTable.isRefusal(answer)) {
+        return state.submit(MapTable.command(kind, key, expected, value)).thenApply(response -> {
+            if (MapTable.isMapFull(response)) {
                 throw new CorosyncException(
                         CorosyncStatus.BUSY,
                         "The map is full: keys and values have " + MAX_BYTES + " bytes together at most.");
             }
-            return Optional.ofNullable(MapTable.text(ByteBuffer.wrap(answer)));
+            return Optional.ofNullable(MapTable.readString(ByteBuffer.wrap(response)));
         });
     }
 

@@ -60,19 +60,19 @@ public final class ReplicatedState implements AutoCloseable {
     private record Entry(Author author, long number, ByteBuffer bytes) {}
 
     private final StateMachine machine;
-    private final Executor answers;
+    private final Executor completionExecutor;
     private final LongSupplier clockMillis;
-    private final int needed;
+    private final int majority;
 
     // All guarded by this.
     private long sinceMillis;
     private final CpgSession session;
-    private final Wishes wishes;
+    private final PendingCommands pendingCommands;
     private final Receipts receipts;
     private final Deque<Entry> log = new ArrayDeque<>();
     private List<GroupMember> members = List.of();
     private long ring;
-    private Position position = Position.NOTHING;
+    private Position position = Position.NONE;
 
     /**
      * The number of each author's last applied command; part of the replicated state. Entries are never removed,
@@ -81,7 +81,7 @@ public final class ReplicatedState implements AutoCloseable {
     private Map<Author, Long> applied = new HashMap<>();
 
     /** The current exchange, or null while all members agree on the state. */
-    private @Nullable Exchange exchange = Exchange.awaited();
+    private @Nullable StateExchange exchange = StateExchange.notStarted();
 
     private boolean available;
     private CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -91,7 +91,7 @@ public final class ReplicatedState implements AutoCloseable {
      */
     private long ownReceipt;
 
-    private boolean receiptUnderWay;
+    private boolean receiptInFlight;
     private long lastExchange;
     private @Nullable CorosyncException end;
 
@@ -107,19 +107,25 @@ public final class ReplicatedState implements AutoCloseable {
         return new ReplicatedState(cpg, group, size, machine, ForkJoinPool.commonPool(), System::currentTimeMillis);
     }
 
-    /** @param answers the executor that completes the returned futures */
-    ReplicatedState(Cpg cpg, String group, int size, StateMachine machine, Executor answers, LongSupplier clockMillis) {
+    /** @param completionExecutor the executor that completes the returned futures */
+    ReplicatedState(
+            Cpg cpg,
+            String group,
+            int size,
+            StateMachine machine,
+            Executor completionExecutor,
+            LongSupplier clockMillis) {
         if (size < 1) {
             throw new CorosyncException(
                     CorosyncStatus.INVALID_PARAM, "The group has members on " + size + " nodes, expected 1 or more.");
         }
         this.machine = machine;
-        this.answers = answers;
+        this.completionExecutor = completionExecutor;
         this.clockMillis = clockMillis;
         sinceMillis = clockMillis.getAsLong();
-        needed = size / 2 + 1;
-        receipts = new Receipts(needed);
-        wishes = new Wishes(answers);
+        majority = size / 2 + 1;
+        receipts = new Receipts(majority);
+        pendingCommands = new PendingCommands(completionExecutor);
         synchronized (this) { // The listener may be called before session is assigned.
             session = cpg.join(JoinRequest.of(group).withCurrentRing(), new Listener());
         }
@@ -151,29 +157,29 @@ public final class ReplicatedState implements AutoCloseable {
             return CompletableFuture.failedFuture(end);
         }
         if (command.remaining() > MAX_COMMAND_BYTES) {
-            return refusal(
+            return rejection(
                     CorosyncStatus.TOO_BIG,
                     "The command has " + command.remaining() + " bytes, expected at most " + MAX_COMMAND_BYTES + ".");
         }
-        if (wishes.count() >= MAX_WAITING) {
-            return refusal(CorosyncStatus.BUSY, MAX_WAITING + " commands wait already: wait for their answers.");
+        if (pendingCommands.count() >= MAX_WAITING) {
+            return rejection(CorosyncStatus.BUSY, MAX_WAITING + " commands wait already: wait for their answers.");
         }
         if (exchange == null && !available) {
             return CompletableFuture.failedFuture(tryAgain());
         }
-        CompletableFuture<byte[]> answer = wishes.add(command);
-        sendWishes();
-        return answer;
+        CompletableFuture<byte[]> response = pendingCommands.add(command);
+        sendPendingCommands();
+        return response;
     }
 
-    private static CompletableFuture<byte[]> refusal(CorosyncStatus status, String why) {
-        return CompletableFuture.failedFuture(new CorosyncException(status, why));
+    private static CompletableFuture<byte[]> rejection(CorosyncStatus status, String reason) {
+        return CompletableFuture.failedFuture(new CorosyncException(status, reason));
     }
 
     private CorosyncException tryAgain() {
         return new CorosyncException(
                 CorosyncStatus.TRY_AGAIN,
-                "Members are on " + nodes() + " nodes, expected " + needed + " or more for a change.");
+                "Members are on " + nodes() + " nodes, expected " + majority + " or more for a change.");
     }
 
     /**
@@ -193,16 +199,16 @@ public final class ReplicatedState implements AutoCloseable {
     @Override
     public void close() {
         session.close();
-        end(new CorosyncException(CorosyncStatus.BAD_HANDLE, "This member has left its group."));
+        terminate(new CorosyncException(CorosyncStatus.BAD_HANDLE, "This member has left its group."));
     }
 
-    private synchronized void end(CorosyncException why) {
+    private synchronized void terminate(CorosyncException reason) {
         if (end == null) {
-            end = why;
+            end = reason;
             makeAvailable(false);
-            CompletableFuture<Void> never = ready;
-            answers.execute(() -> never.completeExceptionally(why));
-            wishes.end(why);
+            CompletableFuture<Void> pendingReady = ready;
+            completionExecutor.execute(() -> pendingReady.completeExceptionally(reason));
+            pendingCommands.failAll(reason);
         }
     }
 
@@ -215,9 +221,9 @@ public final class ReplicatedState implements AutoCloseable {
         send(new StateMessage.Command(sinceMillis, number, command));
     }
 
-    private void sendWishes() {
+    private void sendPendingCommands() {
         if (available && exchange == null) {
-            wishes.send(this::send);
+            pendingCommands.send(this::send);
         }
     }
 
@@ -231,10 +237,10 @@ public final class ReplicatedState implements AutoCloseable {
             machine.availabilityChanged(now);
             if (now) {
                 CompletableFuture<Void> done = ready;
-                answers.execute(() -> done.complete(null));
+                completionExecutor.execute(() -> done.complete(null));
             } else {
                 ready = new CompletableFuture<>();
-                wishes.refuse(tryAgain());
+                pendingCommands.failUnsent(tryAgain());
             }
         }
     }
@@ -243,7 +249,7 @@ public final class ReplicatedState implements AutoCloseable {
 
     private synchronized void membershipChanged(GroupChange change) {
         members = change.members();
-        if (nodes() < needed) {
+        if (nodes() < majority) {
             makeAvailable(false);
         }
         beginExchange();
@@ -255,10 +261,10 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     private void beginExchange() {
-        endLog();
-        exchange = Exchange.awaited();
+        closeLog();
+        exchange = StateExchange.notStarted();
         if (!members.contains(session.self())) {
-            receiptUnderWay = false; // The node has stopped. The member starts over when the node is running again.
+            receiptInFlight = false; // The node has stopped. The member starts over when the node is running again.
         } else if (members.get(0).equals(session.self())) {
             send(new StateMessage.Begin(++lastExchange));
         }
@@ -269,7 +275,7 @@ public final class ReplicatedState implements AutoCloseable {
      * resend. After this member's last receipt the log may have a gap, because the last messages of a failed ring are
      * delivered even if some messages between them were lost.
      */
-    private void endLog() {
+    private void closeLog() {
         applyUpTo(ownReceipt);
         log.clear();
         receipts.clear();
@@ -278,26 +284,26 @@ public final class ReplicatedState implements AutoCloseable {
 
     private synchronized void delivered(GroupMember sender, ByteBuffer bytes) {
         StateMessage message = StateMessage.decode(bytes);
-        Exchange running = exchange;
+        StateExchange running = exchange;
         if (message instanceof StateMessage.Command command && running == null && available) {
             log.add(new Entry(new Author(sender, command.sinceMillis()), command.number(), command.bytes()));
-            tellReceipt();
+            sendReceipt();
         } else if (message instanceof StateMessage.Received received) {
             received(sender, received.stamp());
         } else if (message instanceof StateMessage.Begin begin) {
-            endLog();
-            exchange = Exchange.begun(sender, begin.number());
-            send(new StateMessage.Have(sender, begin.number(), position, clockMillis.getAsLong()));
-        } else if (message instanceof StateMessage.Have have
+            closeLog();
+            exchange = StateExchange.started(sender, begin.number());
+            send(new StateMessage.PositionReport(sender, begin.number(), position, clockMillis.getAsLong()));
+        } else if (message instanceof StateMessage.PositionReport report
                 && running != null
-                && running.isMeant(have.beginner(), have.number())) {
-            running.told().put(sender, have);
-            if (running.isWhole(members)) {
-                compare(running, have);
+                && running.matches(report.initiator(), report.number())) {
+            running.reports().put(sender, report);
+            if (running.isComplete(members)) {
+                compare(running, report);
             }
         } else if (message instanceof StateMessage.State state
                 && running != null
-                && running.isMeant(state.beginner(), state.number())) {
+                && running.matches(state.initiator(), state.number())) {
             if (!position.equals(state.position())) {
                 machine.load(state.bytes());
                 position = state.position();
@@ -307,32 +313,33 @@ public final class ReplicatedState implements AutoCloseable {
         }
     }
 
-    private void compare(Exchange whole, StateMessage.Have last) {
-        if (whole.isUnanimous()) {
-            agree(whole);
-        } else if (whole.isTeller(session.self(), members)) {
-            send(new StateMessage.State(last.beginner(), last.number(), position, applied, machine.save()));
+    private void compare(StateExchange complete, StateMessage.PositionReport last) {
+        if (complete.isUnanimous()) {
+            agree(complete);
+        } else if (complete.isStateSender(session.self(), members)) {
+            send(new StateMessage.State(last.initiator(), last.number(), position, applied, machine.save()));
         }
     }
 
-    private void agree(Exchange agreed) {
+    private void agree(StateExchange agreed) {
         exchange = null;
-        if (nodes() < needed) {
-            wishes.refuse(tryAgain());
+        if (nodes() < majority) {
+            pendingCommands.failUnsent(tryAgain());
             return;
         }
-        position = (position.isNothing() ? Position.begin(ring, agreed.latestClockMillis()) : position.in(ring)).next();
+        position = (position.isNone() ? Position.initial(ring, agreed.latestClockMillis()) : position.agreedIn(ring))
+                .next();
         makeAvailable(true);
         machine.membersChanged(members, position.stamp());
         // Every member that had this member's last commands is gone, and the others would wait for those numbers
         // forever. Continue as a new author.
-        if (ownApplied() < wishes.lastDone()) {
+        if (ownApplied() < pendingCommands.lastCompleted()) {
             sinceMillis = Math.max(sinceMillis + 1, clockMillis.getAsLong());
-            wishes.numberAnew();
+            pendingCommands.renumber();
         }
-        wishes.done(ownApplied());
-        wishes.sendAgain(this::send);
-        sendWishes();
+        pendingCommands.completeUpTo(ownApplied());
+        pendingCommands.resend(this::send);
+        sendPendingCommands();
     }
 
     private long ownApplied() {
@@ -342,7 +349,7 @@ public final class ReplicatedState implements AutoCloseable {
     private void received(GroupMember sender, long stamp) {
         boolean isOwn = sender.equals(session.self());
         if (isOwn) {
-            receiptUnderWay = false;
+            receiptInFlight = false;
         }
         if (exchange != null || !available) {
             return; // The receipt refers to a discarded log.
@@ -350,19 +357,19 @@ public final class ReplicatedState implements AutoCloseable {
         if (isOwn) {
             ownReceipt = stamp;
             if (stamp < position.stamp() + log.size()) {
-                tellReceipt();
+                sendReceipt();
             }
         }
         receipts.received(sender.nodeId(), stamp);
-        applyUpTo(receipts.ofMost());
-        wishes.done(ownApplied());
-        sendWishes();
+        applyUpTo(receipts.majorityStamp());
+        pendingCommands.completeUpTo(ownApplied());
+        sendPendingCommands();
     }
 
     /** Acknowledges all commands delivered so far. At most one receipt is in flight. */
-    private void tellReceipt() {
-        if (!receiptUnderWay) {
-            receiptUnderWay = true;
+    private void sendReceipt() {
+        if (!receiptInFlight) {
+            receiptInFlight = true;
             send(new StateMessage.Received(position.stamp() + log.size()));
         }
     }
@@ -383,14 +390,14 @@ public final class ReplicatedState implements AutoCloseable {
         boolean isOwn =
                 entry.author().member().equals(session.self()) && entry.author().sinceMillis() == sinceMillis;
         try {
-            byte[] answer = machine.apply(entry.author().member(), position.stamp(), entry.bytes());
+            byte[] response = machine.apply(entry.author().member(), position.stamp(), entry.bytes());
             if (isOwn) {
-                wishes.applied(entry.number(), answer);
+                pendingCommands.applied(entry.number(), response);
             }
         } catch (RuntimeException e) { // The state machine is deterministic, so all members get the same exception.
             LOG.error("A command of {} is not applied", entry.author().member(), e);
             if (isOwn) {
-                wishes.failed(entry.number(), e);
+                pendingCommands.failed(entry.number(), e);
             }
         }
     }
@@ -412,8 +419,8 @@ public final class ReplicatedState implements AutoCloseable {
         }
 
         @Override
-        public void ended(String reason) {
-            end(new CorosyncException(CorosyncStatus.LIBRARY, reason));
+        public void sessionEnded(String reason) {
+            terminate(new CorosyncException(CorosyncStatus.LIBRARY, reason));
         }
     }
 }

@@ -31,10 +31,11 @@ sealed interface StateMessage {
     /**
      * Reports the sender's position.
      *
-     * @param beginner the member that started the exchange
+     * @param initiator the member that started the exchange
      * @param clockMillis the sender's clock, used for the first stamp if no member has any state
      */
-    record Have(GroupMember beginner, long number, Position position, long clockMillis) implements StateMessage {}
+    record PositionReport(GroupMember initiator, long number, Position position, long clockMillis)
+            implements StateMessage {}
 
     /**
      * Transfers the newest state.
@@ -42,7 +43,7 @@ sealed interface StateMessage {
      * @param applied the number of each author's last applied command
      */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-    record State(GroupMember beginner, long number, Position position, Map<Author, Long> applied, byte[] bytes)
+    record State(GroupMember initiator, long number, Position position, Map<Author, Long> applied, byte[] bytes)
             implements StateMessage {}
 
     /**
@@ -60,10 +61,10 @@ sealed interface StateMessage {
         return ByteBuffer.allocate(1 + length).put((byte) kind);
     }
 
-    private static ByteBuffer exchange(int kind, int length, GroupMember beginner, long number, Position position) {
+    private static ByteBuffer exchange(int kind, int length, GroupMember initiator, long number, Position position) {
         return buffer(kind, 2 * Integer.BYTES + 3 * Long.BYTES + length)
-                .putInt(beginner.nodeId())
-                .putInt(beginner.processId())
+                .putInt(initiator.nodeId())
+                .putInt(initiator.processId())
                 .putLong(number)
                 .putLong(position.epoch())
                 .putLong(position.stamp());
@@ -74,14 +75,14 @@ sealed interface StateMessage {
         if (this instanceof Begin begin) {
             return buffer(0, Long.BYTES).putLong(begin.number()).flip();
         }
-        if (this instanceof Have have) {
-            return exchange(1, Long.BYTES, have.beginner(), have.number(), have.position())
-                    .putLong(have.clockMillis())
+        if (this instanceof PositionReport report) {
+            return exchange(1, Long.BYTES, report.initiator(), report.number(), report.position())
+                    .putLong(report.clockMillis())
                     .flip();
         }
         if (this instanceof State state) {
             int length = Integer.BYTES + state.applied().size() * (Author.BYTES + Long.BYTES) + state.bytes().length;
-            ByteBuffer message = exchange(2, length, state.beginner(), state.number(), state.position())
+            ByteBuffer message = exchange(2, length, state.initiator(), state.number(), state.position())
                     .putInt(state.applied().size());
             state.applied().forEach((author, number) -> {
                 author.put(message);
@@ -105,7 +106,7 @@ sealed interface StateMessage {
         try {
             return switch (bytes.get()) {
                 case 0 -> new Begin(bytes.getLong());
-                case 1 -> new Have(member(bytes), bytes.getLong(), position(bytes), bytes.getLong());
+                case 1 -> new PositionReport(member(bytes), bytes.getLong(), position(bytes), bytes.getLong());
                 case 2 -> new State(member(bytes), bytes.getLong(), position(bytes), applied(bytes), rest(bytes));
                 case 3 ->
                     new Command(bytes.getLong(), bytes.getLong(), bytes.slice().asReadOnlyBuffer());

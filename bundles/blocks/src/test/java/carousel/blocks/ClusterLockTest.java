@@ -30,10 +30,10 @@ class ClusterLockTest {
         final List<Grant> grants = new ArrayList<>();
 
         /** Of processes that live, by their nodes. */
-        final Map<CompletableFuture<?>, Integer> wishes = new HashMap<>();
+        final Map<CompletableFuture<?>, Integer> requests = new HashMap<>();
 
         final Set<Long> tokens = new TreeSet<>();
-        final Set<Long> givenTwice = new TreeSet<>();
+        final Set<Long> duplicateTokens = new TreeSet<>();
 
         Run(long seed) {
             random = new Random(seed);
@@ -50,16 +50,16 @@ class ClusterLockTest {
         void kill(int node) {
             group.kill(node);
             grants.removeIf(grant -> grant.node() == node);
-            wishes.values().removeIf(asker -> asker == node);
+            requests.values().removeIf(requester -> requester == node);
         }
 
         void acquire(int node) {
             ClusterLock lock = locks[node];
-            CompletableFuture<ClusterLock.Holding> wish = lock.acquire();
-            wishes.put(wish, node);
-            var unused = wish.thenAccept(held -> {
+            CompletableFuture<ClusterLock.Holding> request = lock.acquire();
+            requests.put(request, node);
+            var unused = request.thenAccept(held -> {
                 if (!tokens.add(held.token())) {
-                    givenTwice.add(held.token());
+                    duplicateTokens.add(held.token());
                 }
                 if (lock == locks[node]) {
                     grants.add(new Grant(node, held));
@@ -71,8 +71,8 @@ class ClusterLockTest {
             List.copyOf(grants).forEach(grant -> grant.holding().close());
         }
 
-        void steps(int most) {
-            for (int i = random.nextInt(most); i > 0; i--) {
+        void steps(int maxSteps) {
+            for (int i = random.nextInt(maxSteps); i > 0; i--) {
                 group.step();
             }
         }
@@ -83,7 +83,7 @@ class ClusterLockTest {
     }
 
     @Test
-    void noTwoHoldersHaveTheSameTokenAndNobodyWaitsForEver() {
+    void grantsUniqueTokensAndServesEveryRequest() {
         int granted = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
             Run run = new Run(seed);
@@ -94,12 +94,13 @@ class ClusterLockTest {
                 run.acquire(1 + run.random.nextInt(NODES));
                 run.steps(40);
                 if (run.random.nextInt(3) == 0) {
-                    Map<Integer, Set<Integer>> parts = new TreeMap<>();
+                    Map<Integer, Set<Integer>> partitions = new TreeMap<>();
                     for (int node = 1; node <= NODES; node++) {
-                        parts.computeIfAbsent(run.random.nextInt(2), side -> new TreeSet<>())
+                        partitions
+                                .computeIfAbsent(run.random.nextInt(2), side -> new TreeSet<>())
                                 .add(node);
                     }
-                    run.group.change(parts.values());
+                    run.group.change(partitions.values());
                 }
                 if (run.random.nextInt(8) == 0) {
                     int node = 1 + run.random.nextInt(NODES);
@@ -120,7 +121,7 @@ class ClusterLockTest {
             run.group.settle();
             assertEquals(0, run.held(), "seed " + seed);
             assertTrue(
-                    run.wishes.keySet().stream().allMatch(CompletableFuture::isDone),
+                    run.requests.keySet().stream().allMatch(CompletableFuture::isDone),
                     "seed " + seed + ": all had the lock in turn");
             int before = run.tokens.size();
             run.acquire(2);
@@ -131,14 +132,14 @@ class ClusterLockTest {
             assertTrue(
                     run.tokens.stream().allMatch(token -> token <= newest),
                     "seed " + seed + ": the newest holder has the highest token");
-            assertEquals(Set.of(), run.givenTwice, "seed " + seed);
+            assertEquals(Set.of(), run.duplicateTokens, "seed " + seed);
             granted += run.tokens.size();
         }
         assertTrue(granted > 5 * SEEDS, granted + " granted");
     }
 
     @Test
-    void theLockGoesRoundInTheOrderOfTheWishes() {
+    void grantsLockInRequestOrder() {
         Run run = new Run(1);
         for (int node = 1; node <= NODES; node++) {
             run.join(node);

@@ -21,61 +21,61 @@ class GroupRequestsTest {
         return new GroupRequests(
                 group.cpg(node),
                 "questions",
-                (asker, question) -> {
-                    byte asked = question.get();
-                    if (asked == node) {
+                (requester, request) -> {
+                    byte failingNode = request.get();
+                    if (failingNode == node) {
                         throw new IllegalStateException("node " + node + " does not want to answer");
                     }
-                    return new byte[] {(byte) (10 * node + asked)};
+                    return new byte[] {(byte) (10 * node + failingNode)};
                 },
                 group.executor());
     }
 
-    private static ByteBuffer question(int asked) {
-        return ByteBuffer.wrap(new byte[] {(byte) asked});
+    private static ByteBuffer request(int failingNode) {
+        return ByteBuffer.wrap(new byte[] {(byte) failingNode});
     }
 
     private static List<String> text(CompletableFuture<Map<GroupMember, byte[]>> result) {
         assertTrue(result.isDone(), "all have answered or left");
         List<String> text = new ArrayList<>();
-        result.join().forEach((member, answer) -> text.add(member.nodeId() + ":" + answer[0]));
+        result.join().forEach((member, response) -> text.add(member.nodeId() + ":" + response[0]));
         return text;
     }
 
     @Test
-    void eachMemberAnswersOrIsMissing() {
+    void omitsMembersThatFailOrLeave() {
         SimulatedGroup group = new SimulatedGroup(1, NODES);
         GroupRequests first = join(group, 1);
         join(group, 2);
         join(group, 3);
         group.settle();
-        var all = first.ask(question(0));
-        var withoutTwo = first.ask(question(2));
+        var all = first.request(request(0));
+        var withoutTwo = first.request(request(2));
         group.settle();
         assertEquals(List.of("1:10", "2:20", "3:30"), text(all));
         assertEquals(List.of("1:12", "3:32"), text(withoutTwo));
         group.kill(3);
-        var withoutThree = first.ask(question(0));
+        var withoutThree = first.request(request(0));
         group.settle();
         assertEquals(List.of("1:10", "2:20"), text(withoutThree));
         first.close();
-        assertTrue(first.ask(question(0)).isCompletedExceptionally());
+        assertTrue(first.request(request(0)).isCompletedExceptionally());
     }
 
     /** Whatever becomes of the rings, the asker hears of it: its own answer is always there. */
     @Test
-    void noQuestionIsOpenForEver() {
+    void completesEveryRequestDespitePartitions() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             SimulatedGroup group = new SimulatedGroup(seed, NODES);
             Random random = new Random(seed);
             List<GroupRequests> members = List.of(join(group, 1), join(group, 2), join(group, 3));
             group.settle();
-            List<CompletableFuture<Map<GroupMember, byte[]>>> questions = new ArrayList<>();
-            List<Integer> askers = new ArrayList<>();
+            List<CompletableFuture<Map<GroupMember, byte[]>>> requests = new ArrayList<>();
+            List<Integer> requesters = new ArrayList<>();
             for (int i = 0; i < 10; i++) {
-                int asker = random.nextInt(NODES);
-                askers.add(asker + 1);
-                questions.add(members.get(asker).ask(question(0)));
+                int requester = random.nextInt(NODES);
+                requesters.add(requester + 1);
+                requests.add(members.get(requester).request(request(0)));
                 for (int steps = random.nextInt(20); steps > 0; steps--) {
                     group.step();
                 }
@@ -87,10 +87,10 @@ class GroupRequestsTest {
                 }
             }
             group.settle();
-            for (int i = 0; i < questions.size(); i++) {
-                int asker = askers.get(i);
-                List<String> answers = text(questions.get(i));
-                assertTrue(answers.contains(asker + ":" + 10 * asker), "seed " + seed + ": " + answers);
+            for (int i = 0; i < requests.size(); i++) {
+                int requester = requesters.get(i);
+                List<String> responses = text(requests.get(i));
+                assertTrue(responses.contains(requester + ":" + 10 * requester), "seed " + seed + ": " + responses);
             }
         }
     }

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 
 class ReplicatedCounterTest {
     private static final int SEEDS = 200;
-    private static final int PATIENCE_SECONDS = 30;
-    private static final List<Set<Integer>> WHOLE = List.of(Set.of(1, 2, 3));
+    private static final int TIMEOUT_SECONDS = 30;
+    private static final List<Set<Integer>> ALL_NODES = List.of(Set.of(1, 2, 3));
 
     private static List<ReplicatedCounter> joinAll(SimulatedGroup group) {
         List<ReplicatedCounter> counters = Stream.of(1, 2, 3)
@@ -36,47 +36,47 @@ class ReplicatedCounterTest {
     }
 
     @Test
-    void aMemberThatIsCutOffDoesNotCountAndCatchesUp() throws Exception {
+    void partitionedMemberRejectsChangesAndCatchesUp() throws Exception {
         SimulatedGroup group = new SimulatedGroup(1, 3);
         List<ReplicatedCounter> counters = joinAll(group);
         group.change(List.of(Set.of(1), Set.of(2, 3)));
         group.settle();
-        var refused = counters.get(0).add(100);
+        var rejected = counters.get(0).add(100);
         var raised = counters.get(1).add(7);
         var lowered = counters.get(1).add(-2);
         group.settle();
         assertEquals(
                 CorosyncStatus.TRY_AGAIN,
-                status(assertThrows(ExecutionException.class, () -> refused.get(PATIENCE_SECONDS, SECONDS))));
-        assertEquals(7, raised.get(PATIENCE_SECONDS, SECONDS));
-        assertEquals(5, lowered.get(PATIENCE_SECONDS, SECONDS));
+                status(assertThrows(ExecutionException.class, () -> rejected.get(TIMEOUT_SECONDS, SECONDS))));
+        assertEquals(7, raised.get(TIMEOUT_SECONDS, SECONDS));
+        assertEquals(5, lowered.get(TIMEOUT_SECONDS, SECONDS));
         assertEquals(0, counters.get(0).get());
-        group.change(WHOLE);
+        group.change(ALL_NODES);
         group.settle();
         assertEquals(5, counters.get(0).get());
     }
 
     @Test
-    void noPartitionGivesANumberTwice() throws Exception {
-        int given = 0;
+    void neverIssuesNumberTwiceAcrossPartitions() throws Exception {
+        int issued = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
             SimulatedGroup group = new SimulatedGroup(seed, 3);
             List<ReplicatedCounter> counters = joinAll(group);
             Set<Long> numbers = new HashSet<>();
-            int unanswered = 0;
+            int resultsLost = 0;
             for (CompletableFuture<Long> result : countWhileRingsChange(group, counters, new Random(seed))) {
                 try {
-                    assertTrue(numbers.add(result.get(PATIENCE_SECONDS, SECONDS)), "seed " + seed);
+                    assertTrue(numbers.add(result.get(TIMEOUT_SECONDS, SECONDS)), "seed " + seed);
                 } catch (ExecutionException e) {
-                    unanswered += status(e) == CorosyncStatus.INTERRUPT ? 1 : 0;
+                    resultsLost += status(e) == CorosyncStatus.INTERRUPT ? 1 : 0;
                 }
             }
             for (ReplicatedCounter counter : counters) {
-                assertEquals(numbers.size() + unanswered, counter.get(), "seed " + seed);
+                assertEquals(numbers.size() + resultsLost, counter.get(), "seed " + seed);
             }
-            given += numbers.size();
+            issued += numbers.size();
         }
-        assertTrue(given > SEEDS, "numbers that were given: " + given);
+        assertTrue(issued > SEEDS, "numbers that were given: " + issued);
     }
 
     private static List<CompletableFuture<Long>> countWhileRingsChange(
@@ -84,9 +84,9 @@ class ReplicatedCounterTest {
         List<CompletableFuture<Long>> results = new ArrayList<>();
         while (results.size() < 20) {
             results.add(counters.get(random.nextInt(3)).add(1));
-            group.stir(random);
+            group.stepWithRandomPartitions(random);
         }
-        group.change(WHOLE);
+        group.change(ALL_NODES);
         group.settle();
         return results;
     }

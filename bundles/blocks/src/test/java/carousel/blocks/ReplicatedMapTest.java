@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class ReplicatedMapTest {
     private SimulatedGroup group = new SimulatedGroup(1, 3);
     private final List<ReplicatedMap> maps = new ArrayList<>();
-    private final List<String> told = new ArrayList<>();
+    private final List<String> notifications = new ArrayList<>();
 
     @BeforeEach
     void join() {
@@ -28,7 +28,7 @@ class ReplicatedMapTest {
             MapTable table = new MapTable(
                     (key, value) -> {
                         if (isLast) {
-                            told.add(key + "=" + value.orElse("-"));
+                            notifications.add(key + "=" + value.orElse("-"));
                         }
                     },
                     20);
@@ -39,57 +39,57 @@ class ReplicatedMapTest {
         group.settle();
     }
 
-    private <T> T done(CompletableFuture<T> result) {
+    private <T> T await(CompletableFuture<T> result) {
         group.settle();
         assertTrue(result.isDone());
         return result.join();
     }
 
     @Test
-    void allSeeWhatOneChanges() {
-        assertEquals(Optional.empty(), done(maps.get(0).put("a", "1")));
-        assertEquals(Optional.of("1"), done(maps.get(1).put("a", "2")));
-        assertEquals(true, done(maps.get(2).replace("a", Optional.of("2"), Optional.of("3"))));
-        assertEquals(false, done(maps.get(0).replace("a", Optional.of("2"), Optional.of("4"))));
-        assertEquals(true, done(maps.get(0).replace("b", Optional.empty(), Optional.of("ü"))));
-        assertEquals(Optional.of("3"), done(maps.get(0).remove("a")));
+    void replicatesChangesToAllMembers() {
+        assertEquals(Optional.empty(), await(maps.get(0).put("a", "1")));
+        assertEquals(Optional.of("1"), await(maps.get(1).put("a", "2")));
+        assertEquals(true, await(maps.get(2).replace("a", Optional.of("2"), Optional.of("3"))));
+        assertEquals(false, await(maps.get(0).replace("a", Optional.of("2"), Optional.of("4"))));
+        assertEquals(true, await(maps.get(0).replace("b", Optional.empty(), Optional.of("ü"))));
+        assertEquals(Optional.of("3"), await(maps.get(0).remove("a")));
         maps.forEach(map -> assertEquals(Map.of("b", "ü"), map.snapshot()));
-        assertEquals(List.of("a=1", "a=2", "a=3", "b=ü", "a=-"), told);
+        assertEquals(List.of("a=1", "a=2", "a=3", "b=ü", "a=-"), notifications);
     }
 
     @Test
-    void whoWasAwayIsToldWhatIsOtherNow() {
-        done(maps.get(0).put("a", "1"));
-        done(maps.get(0).put("b", "1"));
+    void notifiesListenerOfDifferencesAfterPartition() {
+        await(maps.get(0).put("a", "1"));
+        await(maps.get(0).put("b", "1"));
         group.change(List.of(Set.of(1, 2), Set.of(3)));
-        done(maps.get(0).put("a", "2"));
-        done(maps.get(0).remove("b"));
+        await(maps.get(0).put("a", "2"));
+        await(maps.get(0).remove("b"));
         assertEquals(Optional.of("1"), maps.get(2).get("a"));
-        assertThrows(CompletionException.class, () -> done(maps.get(2).put("c", "1")));
-        told.clear();
+        assertThrows(CompletionException.class, () -> await(maps.get(2).put("c", "1")));
+        notifications.clear();
         group.change(List.of(Set.of(1, 2, 3)));
         group.settle();
-        assertEquals(List.of("a=2", "b=-"), told);
+        assertEquals(List.of("a=2", "b=-"), notifications);
         assertEquals(Map.of("a", "2"), maps.get(2).snapshot());
     }
 
     @Test
-    void membersAndListenersAgreeBehindAnyPartitions() {
+    void membersAndListenersConvergeAfterRandomPartitions() {
         int changes = 0;
         for (long seed = 1; seed <= 200; seed++) {
             group = new SimulatedGroup(seed, 3);
             maps.clear();
-            told.clear();
+            notifications.clear();
             join();
             changeWhileRingsChange(new Random(seed));
 
-            Map<String, String> heard = new HashMap<>();
-            told.forEach(line -> heard.put(line.substring(0, 1), line.substring(2)));
-            heard.values().removeIf("-"::equals);
+            Map<String, String> observed = new HashMap<>();
+            notifications.forEach(line -> observed.put(line.substring(0, 1), line.substring(2)));
+            observed.values().removeIf("-"::equals);
             for (ReplicatedMap map : maps) {
-                assertEquals(heard, map.snapshot(), "seed " + seed);
+                assertEquals(observed, map.snapshot(), "seed " + seed);
             }
-            changes += told.size();
+            changes += notifications.size();
         }
         assertTrue(changes > 1000, "changes that were told: " + changes);
     }
@@ -99,21 +99,21 @@ class ReplicatedMapTest {
             ReplicatedMap map = maps.get(random.nextInt(3));
             String key = Character.toString('a' + random.nextInt(4));
             var unused = random.nextInt(4) == 0 ? map.remove(key) : map.put(key, Integer.toString(i));
-            group.stir(random);
+            group.stepWithRandomPartitions(random);
         }
         group.change(List.of(Set.of(1, 2, 3)));
         group.settle();
     }
 
     @Test
-    void aFullMapTakesNoMore() {
-        done(maps.get(0).put("key", "0123456789"));
+    void rejectsWritesWhenFull() {
+        await(maps.get(0).put("key", "0123456789"));
         CompletableFuture<Optional<String>> tooMuch = maps.get(1).put("other", "0123456789");
-        CompletionException refusal = assertThrows(CompletionException.class, () -> done(tooMuch));
-        assertTrue(String.valueOf(refusal.getMessage()).contains("full"), refusal.getMessage());
-        done(maps.get(1).put("key", "0123456789abcdefg"));
-        done(maps.get(1).remove("key"));
-        done(maps.get(1).put("other", "0123456789"));
+        CompletionException rejection = assertThrows(CompletionException.class, () -> await(tooMuch));
+        assertTrue(String.valueOf(rejection.getMessage()).contains("full"), rejection.getMessage());
+        await(maps.get(1).put("key", "0123456789abcdefg"));
+        await(maps.get(1).remove("key"));
+        await(maps.get(1).put("other", "0123456789"));
         assertEquals(Map.of("other", "0123456789"), maps.get(2).snapshot());
     }
 }

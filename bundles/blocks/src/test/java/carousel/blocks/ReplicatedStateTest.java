@@ -63,8 +63,8 @@ class ReplicatedStateTest {
         final Journal[] journals = new Journal[NODES + 1];
         final ReplicatedState[] states = new ReplicatedState[NODES + 1];
         final Set<Long> done = new HashSet<>();
-        final Set<Long> refused = new HashSet<>();
-        final Set<Long> unanswered = new HashSet<>();
+        final Set<Long> rejected = new HashSet<>();
+        final Set<Long> resultsLost = new HashSet<>();
         final List<Integer> authors = new ArrayList<>(List.of(0));
         long last;
 
@@ -85,30 +85,31 @@ class ReplicatedStateTest {
             authors.add(node);
             var unused = states[node]
                     .submit(ByteBuffer.allocate(Long.BYTES).putLong(command).flip())
-                    .whenComplete((answer, problem) -> {
+                    .whenComplete((response, problem) -> {
                         if (problem == null) {
                             done.add(command);
                         } else {
                             boolean isApplied = ((CorosyncException) problem).status() == CorosyncStatus.INTERRUPT;
-                            (isApplied ? unanswered : refused).add(command);
+                            (isApplied ? resultsLost : rejected).add(command);
                         }
                     });
         }
 
-        void steps(int most) {
-            for (int i = random.nextInt(most); i > 0; i--) {
+        void steps(int maxSteps) {
+            for (int i = random.nextInt(maxSteps); i > 0; i--) {
                 group.step();
             }
         }
 
         /** Any parts of three nodes. */
-        void part() {
-            Map<Integer, Set<Integer>> parts = new TreeMap<>();
+        void partitionRandomly() {
+            Map<Integer, Set<Integer>> partitions = new TreeMap<>();
             for (int node = 1; node <= NODES; node++) {
-                parts.computeIfAbsent(random.nextInt(NODES), side -> new TreeSet<>())
+                partitions
+                        .computeIfAbsent(random.nextInt(NODES), side -> new TreeSet<>())
                         .add(node);
             }
-            group.change(parts.values());
+            group.change(partitions.values());
         }
 
         void heal() {
@@ -119,9 +120,9 @@ class ReplicatedStateTest {
 
     /** What was answered is there, once, on all; what was refused is nowhere; stamps ascend. */
     @Test
-    void noPartitionUndoesWhatWasDone() {
+    void partitionsNeverUndoAppliedCommands() {
         int done = 0;
-        int refused = 0;
+        int rejected = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
             Run run = new Run(seed);
             for (int node = 1; node <= NODES; node++) {
@@ -134,7 +135,7 @@ class ReplicatedStateTest {
                     run.steps(10);
                 }
                 if (run.random.nextInt(3) == 0) {
-                    run.part();
+                    run.partitionRandomly();
                 }
                 run.steps(40);
             }
@@ -148,12 +149,12 @@ class ReplicatedStateTest {
                 assertEquals(first.commands, run.journals[node].commands, "seed " + seed);
                 assertEquals(first.stamps, run.journals[node].stamps, "seed " + seed);
             }
-            Set<Long> there = new HashSet<>(first.commands);
-            assertEquals(first.commands.size(), there.size(), "seed " + seed + ": each once");
+            Set<Long> applied = new HashSet<>(first.commands);
+            assertEquals(first.commands.size(), applied.size(), "seed " + seed + ": each once");
             Set<Long> expected = new HashSet<>(run.done);
-            expected.addAll(run.unanswered);
-            assertEquals(expected, there, "seed " + seed);
-            assertEquals(run.last, expected.size() + run.refused.size(), "seed " + seed + ": nobody waits for ever");
+            expected.addAll(run.resultsLost);
+            assertEquals(expected, applied, "seed " + seed);
+            assertEquals(run.last, expected.size() + run.rejected.size(), "seed " + seed + ": nobody waits for ever");
             for (int node = 1; node <= NODES; node++) {
                 int author = node;
                 List<Long> own = first.commands.stream()
@@ -165,20 +166,20 @@ class ReplicatedStateTest {
                 assertTrue(first.stamps.get(i - 1) < first.stamps.get(i), "seed " + seed);
             }
             done += run.done.size();
-            refused += run.refused.size();
+            rejected += run.rejected.size();
         }
-        assertTrue(done > 5 * SEEDS && refused > SEEDS / 2, done + " done, " + refused + " refused");
+        assertTrue(done > 5 * SEEDS && rejected > SEEDS / 2, done + " done, " + rejected + " refused");
     }
 
     /** One member at a time starts anew, and is given the state; the others go on. */
     @Test
-    void aMemberThatComesLateKnowsAll() {
+    void lateJoinerReceivesFullState() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             Run run = new Run(seed);
             run.join(1);
             run.join(2);
             run.group.settle();
-            for (int life = 0; life < 4; life++) {
+            for (int restart = 0; restart < 4; restart++) {
                 run.join(3);
                 for (int i = 0; i < 5; i++) {
                     run.submit(1 + run.random.nextInt(NODES));
@@ -196,12 +197,12 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void withoutMostMembersACommandIsRefusedAndNotApplied() {
+    void rejectsCommandsWithoutMajority() {
         Run run = new Run(1);
         run.join(1);
         run.submit(1);
         run.group.settle();
-        assertEquals(Set.of(1L), run.refused);
+        assertEquals(Set.of(1L), run.rejected);
         CompletableFuture<Void> ready = run.states[1].ready();
         assertFalse(ready.isDone());
         run.join(2);
@@ -213,7 +214,7 @@ class ReplicatedStateTest {
         run.states[2].close();
         run.group.settle();
         run.submit(1);
-        assertEquals(Set.of(1L, 3L), run.refused);
+        assertEquals(Set.of(1L, 3L), run.rejected);
         assertEquals(Set.of(2L), run.done);
     }
 }

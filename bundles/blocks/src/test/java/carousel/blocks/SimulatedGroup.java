@@ -109,8 +109,8 @@ final class SimulatedGroup {
             if (!session.unsent.isEmpty()) {
                 possible.add(() -> ring.order.add(session.unsent.remove()));
             }
-            if (session.heard < ring.order.size()) {
-                possible.add(() -> session.hear(ring.order.get(session.heard++)));
+            if (session.deliveredCount < ring.order.size()) {
+                possible.add(() -> session.deliver(ring.order.get(session.deliveredCount++)));
             }
             if (!session.calls.isEmpty()) {
                 possible.add(() -> session.calls.remove().run());
@@ -136,24 +136,24 @@ final class SimulatedGroup {
     }
 
     /** The nodes' rings break or meet, all at once. */
-    void change(Collection<Set<Integer>> parts) {
+    void change(Collection<Set<Integer>> partitions) {
         List<Ring> before = rings;
         List<Ring> after = new ArrayList<>();
-        for (Set<Integer> part : parts) {
+        for (Set<Integer> partition : partitions) {
             long highest = 0;
             for (Ring old : before) {
                 Set<Integer> together = new TreeSet<>(old.nodes);
-                together.retainAll(part);
+                together.retainAll(partition);
                 if (!together.isEmpty()) {
                     highest = Math.max(highest, old.sequence);
                     finish(old, together);
                 }
             }
-            after.add(new Ring(highest + RING_STEP, new TreeSet<>(part)));
+            after.add(new Ring(highest + RING_STEP, new TreeSet<>(partition)));
         }
         rings = after;
         for (Session session : sessions) {
-            session.heard = 0;
+            session.deliveredCount = 0;
             if (session.joined) {
                 ring(session.node).joinedAtStart.add(session.self);
             }
@@ -162,17 +162,17 @@ final class SimulatedGroup {
     }
 
     /** Takes some steps, and now and then parts or heals a group of three nodes. */
-    void stir(Random chance) {
-        List<List<Set<Integer>>> partings = List.of(
+    void stepWithRandomPartitions(Random source) {
+        List<List<Set<Integer>>> layouts = List.of(
                 List.of(Set.of(1, 2, 3)),
                 List.of(Set.of(1), Set.of(2, 3)),
                 List.of(Set.of(2), Set.of(1, 3)),
                 List.of(Set.of(1), Set.of(2), Set.of(3)));
-        for (int steps = chance.nextInt(40); steps > 0; steps--) {
+        for (int steps = source.nextInt(40); steps > 0; steps--) {
             step();
         }
-        if (chance.nextInt(4) == 0) {
-            change(partings.get(chance.nextInt(partings.size())));
+        if (source.nextInt(4) == 0) {
+            change(layouts.get(source.nextInt(layouts.size())));
         }
     }
 
@@ -181,13 +181,16 @@ final class SimulatedGroup {
         List<Session> staying = sessions.stream()
                 .filter(session -> together.contains(session.node))
                 .toList();
-        int most = staying.stream().mapToInt(session -> session.heard).max().orElse(0);
-        int gap = most + random.nextInt(old.order.size() - most + 1);
+        int furthest = staying.stream()
+                .mapToInt(session -> session.deliveredCount)
+                .max()
+                .orElse(0);
+        int gap = furthest + random.nextInt(old.order.size() - furthest + 1);
         for (Session session : staying) {
-            for (int i = session.heard; i < old.order.size(); i++) {
+            for (int i = session.deliveredCount; i < old.order.size(); i++) {
                 Event event = old.order.get(i);
                 if (i < gap || together.contains(event.sender().node)) {
-                    session.hear(event);
+                    session.deliver(event);
                 }
             }
         }
@@ -214,13 +217,13 @@ final class SimulatedGroup {
         public CpgSession join(JoinRequest request, GroupListener listener) {
             Session session = new Session(node, ++lastProcess, listener);
             sessions.add(session);
-            session.heard = ring(node).order.size();
+            session.deliveredCount = ring(node).order.size();
             session.unsent.add(new Event(session, Kind.JOIN, ByteBuffer.allocate(0)));
             return session;
         }
 
         @Override
-        public AutoCloseable follow(Executor executor, RingListener listener) {
+        public AutoCloseable trackRing(Executor executor, RingListener listener) {
             throw new UnsupportedOperationException();
         }
 
@@ -244,7 +247,7 @@ final class SimulatedGroup {
         final TreeSet<GroupMember> members = new TreeSet<>();
 
         /** How much of its ring's order has come here. */
-        int heard;
+        int deliveredCount;
 
         boolean joined;
 
@@ -254,7 +257,7 @@ final class SimulatedGroup {
             this.listener = listener;
         }
 
-        void hear(Event event) {
+        void deliver(Event event) {
             GroupMember sender = event.sender().self;
             if (event.kind() == Kind.JOIN && event.sender() == this) {
                 joined = true;
@@ -266,7 +269,7 @@ final class SimulatedGroup {
             switch (event.kind()) {
                 case JOIN -> {
                     if (members.add(sender)) {
-                        tell(List.of(), List.of(new Changed(sender, Reason.JOIN)));
+                        notifyMembership(List.of(), List.of(new Changed(sender, Reason.JOIN)));
                     }
                     if (event.sender() == this) {
                         Ring ring = ring(node);
@@ -275,7 +278,7 @@ final class SimulatedGroup {
                 }
                 case LEAVE -> {
                     if (members.remove(sender)) {
-                        tell(List.of(new Changed(sender, Reason.LEAVE)), List.of());
+                        notifyMembership(List.of(new Changed(sender, Reason.LEAVE)), List.of());
                     }
                     joined = event.sender() != this;
                 }
@@ -301,8 +304,8 @@ final class SimulatedGroup {
             return before;
         }
 
-        private void tell(List<Changed> left, List<Changed> came) {
-            GroupChange change = new GroupChange("group", List.copyOf(members), left, came);
+        private void notifyMembership(List<Changed> left, List<Changed> arrived) {
+            GroupChange change = new GroupChange("group", List.copyOf(members), left, arrived);
             calls.add(() -> listener.membershipChanged(change));
         }
 
@@ -311,21 +314,21 @@ final class SimulatedGroup {
             if (!joined) {
                 return;
             }
-            Set<GroupMember> there = ring.joinedAtStart;
+            Set<GroupMember> ringMembers = ring.joinedAtStart;
             List<Changed> left = members.stream()
-                    .filter(member -> !there.contains(member))
+                    .filter(member -> !ringMembers.contains(member))
                     .map(member -> new Changed(member, Reason.NODEDOWN))
                     .toList();
-            members.retainAll(there);
+            members.retainAll(ringMembers);
             if (!left.isEmpty()) {
-                tell(left, List.of());
+                notifyMembership(left, List.of());
             }
-            List<Changed> came = there.stream()
+            List<Changed> arrived = ringMembers.stream()
                     .filter(members::add)
                     .map(member -> new Changed(member, Reason.NODEUP))
                     .toList();
-            if (!came.isEmpty()) {
-                tell(List.of(), came);
+            if (!arrived.isEmpty()) {
+                notifyMembership(List.of(), arrived);
             }
             calls.add(() -> listener.ringChanged(ring.id(), List.copyOf(ring.nodes)));
         }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * itself. The reader fills a batch, and the loop processes and returns it. While the loop holds all batches, the reader
  * blocks, so senders either wait or lose packets.
  *
- * <p>Only one reader thread may call {@link #room}, {@link #add} and {@link #handOver}.
+ * <p>Only one reader thread may call {@link #nextBuffer}, {@link #add} and {@link #submit}.
  *
  * @param <S> the type that identifies the source of a packet
  */
@@ -29,9 +29,9 @@ public final class PacketBatches<S> {
     }
 
     private final EventLoop loop;
-    private final int longestBytes;
+    private final int maxPacketBytes;
     private final Receiver<S> receiver;
-    private final BlockingQueue<Batch> spare = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Batch> freeBatches = new LinkedBlockingQueue<>();
     private volatile boolean isClosed;
 
     /** The batch being filled. Used only by the reader thread. */
@@ -40,14 +40,14 @@ public final class PacketBatches<S> {
     /**
      * Allocates four direct buffers of 256 KiB each.
      *
-     * @param longestBytes the maximum packet size, at most 128 KiB
+     * @param maxPacketBytes the maximum packet size, at most 128 KiB
      */
-    public PacketBatches(EventLoop loop, int longestBytes, Receiver<S> receiver) {
+    public PacketBatches(EventLoop loop, int maxPacketBytes, Receiver<S> receiver) {
         this.loop = loop;
-        this.longestBytes = longestBytes;
+        this.maxPacketBytes = maxPacketBytes;
         this.receiver = receiver;
         for (int i = 0; i < BATCHES; i++) {
-            spare.add(new Batch());
+            freeBatches.add(new Batch());
         }
     }
 
@@ -57,14 +57,14 @@ public final class PacketBatches<S> {
      *
      * @return the buffer, or null if a new batch is needed after {@link #close} was called or the loop has stopped
      */
-    public @Nullable ByteBuffer room() throws InterruptedException {
+    public @Nullable ByteBuffer nextBuffer() throws InterruptedException {
         Batch batch = current;
-        if (batch != null && !batch.hasRoom()) {
-            handOver();
+        if (batch != null && !batch.hasCapacity()) {
+            submit();
             batch = null;
         }
         while (batch == null && !isClosed && loop.isAlive()) {
-            batch = spare.poll(1, TimeUnit.SECONDS);
+            batch = freeBatches.poll(1, TimeUnit.SECONDS);
         }
         current = batch;
         return batch == null ? null : batch.bytes;
@@ -79,15 +79,15 @@ public final class PacketBatches<S> {
     }
 
     /** Submits the current batch to the loop without blocking. The packets are dropped if the loop has stopped. */
-    public void handOver() {
+    public void submit() {
         Batch batch = current;
         current = null;
         if (batch != null && (batch.count == 0 || !loop.tryExecute(batch))) {
-            batch.giveBack();
+            batch.recycle();
         }
     }
 
-    /** Makes a blocked {@link #room} return within about a second. Can be called from any thread. */
+    /** Makes a blocked {@link #nextBuffer} return within about a second. Can be called from any thread. */
     public void close() {
         isClosed = true;
     }
@@ -100,8 +100,8 @@ public final class PacketBatches<S> {
         private int count;
         private int next;
 
-        boolean hasRoom() {
-            return count < BATCH_PACKETS && bytes.remaining() >= longestBytes;
+        boolean hasCapacity() {
+            return count < BATCH_PACKETS && bytes.remaining() >= maxPacketBytes;
         }
 
         void add(S source) {
@@ -122,16 +122,16 @@ public final class PacketBatches<S> {
             } finally {
                 // If the receiver threw, the loop logs the exception. Reschedule to deliver the other packets.
                 if (next == count || !loop.tryExecute(this)) {
-                    giveBack();
+                    recycle();
                 }
             }
         }
 
-        private void giveBack() {
+        private void recycle() {
             count = 0;
             next = 0;
             bytes.clear();
-            spare.add(this);
+            freeBatches.add(this);
         }
     }
 }

@@ -12,11 +12,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PacketBatchesTest {
-    private static final int LONGEST = 65_536;
+    private static final int MAX_PACKET_BYTES = 65_536;
 
     private final ManualLoop loop = new ManualLoop();
     private final List<String> received = new ArrayList<>();
-    private final PacketBatches<String> batches = new PacketBatches<>(loop, LONGEST, this::received);
+    private final PacketBatches<String> batches = new PacketBatches<>(loop, MAX_PACKET_BYTES, this::received);
 
     private void received(String source, ByteBuffer packet) {
         received.add(source + " " + packet.getInt(packet.position()) + " " + packet.remaining());
@@ -26,7 +26,7 @@ class PacketBatchesTest {
     }
 
     private void put(String source, int number, int length) throws InterruptedException {
-        ByteBuffer room = batches.room();
+        ByteBuffer room = batches.nextBuffer();
         assertNotNull(room);
         int start = room.position();
         room.putInt(number).position(start + length);
@@ -34,35 +34,35 @@ class PacketBatchesTest {
     }
 
     @Test
-    void packetsComeInTheirOrderWithTheirSources() throws InterruptedException {
+    void deliversPacketsInOrderWithSources() throws InterruptedException {
         put("a", 1, 4);
-        put("b", 2, LONGEST);
+        put("b", 2, MAX_PACKET_BYTES);
         loop.run();
         assertEquals(List.of(), received, "nobody has handed them over");
-        batches.handOver();
+        batches.submit();
         put("a", 3, 1_000);
-        batches.handOver();
+        batches.submit();
         loop.run();
         assertEquals(List.of("a 1 4", "b 2 65536", "a 3 1000"), received);
     }
 
     @Test
-    void moreThanABatchHoldsGoesOnInTheNext() throws InterruptedException {
+    void overflowsIntoNextBatch() throws InterruptedException {
         for (int i = 0; i < 12; i++) {
-            put("a", i, LONGEST);
+            put("a", i, MAX_PACKET_BYTES);
         }
-        batches.handOver();
+        batches.submit();
         loop.run();
         assertEquals(12, received.size());
         assertEquals("a 11 65536", received.get(11));
     }
 
     @Test
-    void onePacketsFailureIsNoneOfTheOthers() throws InterruptedException {
+    void failureOfOnePacketDoesNotAffectOthers() throws InterruptedException {
         put("a", 1, 4);
         put("bad", 2, 4);
         put("a", 3, 4);
-        batches.handOver();
+        batches.submit();
         assertThrows(IllegalStateException.class, loop::run);
         loop.run();
         assertEquals(List.of("a 1 4", "bad 2 4", "a 3 4"), received);
@@ -70,11 +70,11 @@ class PacketBatchesTest {
 
     /** While the loop has them all. */
     @Test
-    void whoWaitsForRoomIsToldOfTheEnd() throws InterruptedException {
+    void closeReleasesBlockedReader() throws InterruptedException {
         for (int i = 0; i < 16; i++) {
-            put("a", i, LONGEST);
+            put("a", i, MAX_PACKET_BYTES);
         }
         batches.close();
-        assertNull(batches.room());
+        assertNull(batches.nextBuffer());
     }
 }

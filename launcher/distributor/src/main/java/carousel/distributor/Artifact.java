@@ -10,18 +10,18 @@ import java.util.List;
  */
 record Artifact(String group, String name, String version, String classifier) {
     /** The number of fields without a classifier: group, name, type, version and scope. */
-    private static final int WORDS = 5;
+    private static final int FIELD_COUNT = 5;
 
     /** Parses the output of {@code dependency:list}: lines of {@code group:name:type[:classifier]:version:scope}. */
     static List<Artifact> parseList(List<String> lines) {
         List<Artifact> artifacts = new ArrayList<>();
         for (String line : lines) {
             int comment = line.indexOf(" -- ");
-            String[] words =
+            String[] fields =
                     (comment < 0 ? line : line.substring(0, comment)).strip().split(":", -1);
-            if (words.length >= WORDS && words[2].equals("jar")) {
-                String classifier = words.length == WORDS ? "" : words[3];
-                artifacts.add(new Artifact(words[0], words[1], words[words.length - 2], classifier));
+            if (fields.length >= FIELD_COUNT && fields[2].equals("jar")) {
+                String classifier = fields.length == FIELD_COUNT ? "" : fields[3];
+                artifacts.add(new Artifact(fields[0], fields[1], fields[fields.length - 2], classifier));
             }
         }
         return artifacts;

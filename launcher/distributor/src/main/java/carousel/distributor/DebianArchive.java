@@ -26,11 +26,11 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
  * reproducible.
  */
 final class DebianArchive {
-    static final int PLAIN = 0644;
-    static final int PROGRAM = 0755;
+    static final int FILE_MODE = 0644;
+    static final int EXECUTABLE_MODE = 0755;
 
-    private static final int FOLDER = 0755;
-    private static final int LINK = 0777;
+    private static final int DIRECTORY_MODE = 0755;
+    private static final int LINK_MODE = 0777;
     private static final int FILE_TYPE = 0100000;
     private static final int KIBIBYTE = 1024;
 
@@ -54,14 +54,14 @@ final class DebianArchive {
 
     private record Link(String target) implements Item {}
 
-    private record Folder() implements Item {}
+    private record Directory() implements Item {}
 
     void file(String path, byte[] content, int mode) {
         add(path, new File(content, mode));
     }
 
     void file(String path, String text) {
-        file(path, text.getBytes(StandardCharsets.UTF_8), PLAIN);
+        file(path, text.getBytes(StandardCharsets.UTF_8), FILE_MODE);
     }
 
     void link(String path, String target) {
@@ -71,7 +71,7 @@ final class DebianArchive {
     private void add(String path, Item item) {
         data.put(path, item);
         for (int slash = path.lastIndexOf('/'); slash > 0; slash = path.lastIndexOf('/', slash - 1)) {
-            data.put(path.substring(0, slash), new Folder());
+            data.put(path.substring(0, slash), new Directory());
         }
     }
 
@@ -93,8 +93,8 @@ final class DebianArchive {
      * @param time the modification time of all entries
      */
     void write(Path target, Instant time) throws IOException {
-        control("md5sums", sums(), PLAIN);
-        control("conffiles", conffiles(), PLAIN);
+        control("md5sums", sums(), FILE_MODE);
+        control("conffiles", conffiles(), FILE_MODE);
         try (OutputStream file = Files.newOutputStream(target);
                 ArArchiveOutputStream parts = new ArArchiveOutputStream(file)) {
             part(parts, "debian-binary", "2.0\n".getBytes(StandardCharsets.US_ASCII), time);
@@ -105,7 +105,8 @@ final class DebianArchive {
 
     private static void part(ArArchiveOutputStream parts, String name, byte[] content, Instant time)
             throws IOException {
-        parts.putArchiveEntry(new ArArchiveEntry(name, content.length, 0, 0, FILE_TYPE | PLAIN, time.getEpochSecond()));
+        parts.putArchiveEntry(
+                new ArArchiveEntry(name, content.length, 0, 0, FILE_TYPE | FILE_MODE, time.getEpochSecond()));
         parts.write(content);
         parts.closeArchiveEntry();
     }
@@ -115,7 +116,7 @@ final class DebianArchive {
         try (TarArchiveOutputStream tar =
                 new TarArchiveOutputStream(new GZIPOutputStream(result), StandardCharsets.UTF_8.name())) {
             tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_GNU); // dpkg supports GNU long names.
-            put(tar, new TarArchiveEntry("./"), FOLDER, new byte[0], time);
+            put(tar, new TarArchiveEntry("./"), DIRECTORY_MODE, new byte[0], time);
             for (Map.Entry<String, Item> item : items.entrySet()) {
                 String name = "./" + item.getKey();
                 if (item.getValue() instanceof File file) {
@@ -123,9 +124,9 @@ final class DebianArchive {
                 } else if (item.getValue() instanceof Link link) {
                     TarArchiveEntry entry = new TarArchiveEntry(name, TarConstants.LF_SYMLINK);
                     entry.setLinkName(link.target);
-                    put(tar, entry, LINK, new byte[0], time);
+                    put(tar, entry, LINK_MODE, new byte[0], time);
                 } else {
-                    put(tar, new TarArchiveEntry(name + "/"), FOLDER, new byte[0], time);
+                    put(tar, new TarArchiveEntry(name + "/"), DIRECTORY_MODE, new byte[0], time);
                 }
             }
         }

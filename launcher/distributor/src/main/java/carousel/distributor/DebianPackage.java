@@ -67,10 +67,10 @@ final class DebianPackage {
                         + ", which a node in the place of the daemon needs");
             }
         }
-        for (String folder : List.of("bundles", "lib", "defaults", "samples")) {
-            copy(distribution.resolve(folder), HOME + "/" + folder);
+        for (String directory : List.of("bundles", "lib", "defaults", "samples")) {
+            copy(distribution.resolve(directory), HOME + "/" + directory);
         }
-        addPrograms();
+        addScripts();
         addSettings();
         addService();
         addDocuments();
@@ -81,7 +81,9 @@ final class DebianPackage {
                     .replace("@VERSION@", debianVersion(name, version))
                     .replace("@SIZE@", Long.toString(archive.installedKibibytes()));
             archive.control(
-                    fileName(script), text, text.startsWith("#!") ? DebianArchive.PROGRAM : DebianArchive.PLAIN);
+                    fileName(script),
+                    text,
+                    text.startsWith("#!") ? DebianArchive.EXECUTABLE_MODE : DebianArchive.FILE_MODE);
         }
         archive.write(target, time);
     }
@@ -91,15 +93,15 @@ final class DebianPackage {
         return version.replace('-', '~') + (name.equals("standard") ? "" : "+" + name.replace('-', '.'));
     }
 
-    private void addPrograms() throws IOException {
-        for (Path program : list(distribution.resolve("bin"))) {
-            String file = fileName(program);
-            boolean isPart = file.endsWith(".sh"); // Sourced by the other scripts.
+    private void addScripts() throws IOException {
+        for (Path script : list(distribution.resolve("bin"))) {
+            String file = fileName(script);
+            boolean isSourced = file.endsWith(".sh"); // Sourced by the other scripts.
             archive.file(
                     HOME + "/bin/" + file,
-                    Files.readAllBytes(program),
-                    isPart ? DebianArchive.PLAIN : DebianArchive.PROGRAM);
-            if (!isPart) {
+                    Files.readAllBytes(script),
+                    isSourced ? DebianArchive.FILE_MODE : DebianArchive.EXECUTABLE_MODE);
+            if (!isSourced) {
                 archive.link("usr/bin/" + file, "../share/carousel/bin/" + file);
                 archive.link(MANUAL + "/" + file + ".8.gz", "carousel.8.gz");
             }
@@ -107,7 +109,7 @@ final class DebianPackage {
         archive.file(
                 MANUAL + "/carousel.8.gz",
                 compressed(Files.readAllBytes(packaging.resolve("carousel.8"))),
-                DebianArchive.PLAIN);
+                DebianArchive.FILE_MODE);
     }
 
     private void addSettings() throws IOException {
@@ -152,7 +154,9 @@ final class DebianPackage {
                 .replace("@VERSION@", version)
                 .replace("@DATE@", CHANGELOG_DATE.format(time.atOffset(ZoneOffset.UTC)));
         archive.file(
-                DOCUMENTS + "/changelog.gz", compressed(text.getBytes(StandardCharsets.UTF_8)), DebianArchive.PLAIN);
+                DOCUMENTS + "/changelog.gz",
+                compressed(text.getBytes(StandardCharsets.UTF_8)),
+                DebianArchive.FILE_MODE);
     }
 
     private void copy(Path from, String to) throws IOException {
@@ -161,7 +165,7 @@ final class DebianPackage {
             if (Files.isDirectory(path)) {
                 copy(path, target);
             } else {
-                archive.file(target, Files.readAllBytes(path), DebianArchive.PLAIN);
+                archive.file(target, Files.readAllBytes(path), DebianArchive.FILE_MODE);
             }
         }
     }
@@ -180,8 +184,8 @@ final class DebianPackage {
         return String.valueOf(path.getFileName());
     }
 
-    private static List<Path> list(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    private static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.sorted().toList();
         }
     }

@@ -14,14 +14,14 @@ public final class DebianPackageCommand {
      * Builds the package. The arguments are the distribution directory, the packaging directory, the name, the version,
      * the timestamp for all files, and the output file.
      */
-    public static void main(String[] words) {
-        if (words.length != ARGUMENTS) {
+    public static void main(String[] arguments) {
+        if (arguments.length != ARGUMENTS) {
             System.err.println("Debian package: FOLDER PACKAGING NAME VERSION TIME FILE");
             System.exit(2);
         }
         try {
-            new DebianPackage(Path.of(words[0]), Path.of(words[1]))
-                    .write(words[2], words[3], Instant.parse(words[4]), Path.of(words[5]));
+            new DebianPackage(Path.of(arguments[0]), Path.of(arguments[1]))
+                    .write(arguments[2], arguments[3], Instant.parse(arguments[4]), Path.of(arguments[5]));
         } catch (IOException | IllegalArgumentException e) {
             System.err.println("carousel: the Debian package cannot be made: " + e.getMessage());
             System.exit(1);

@@ -20,17 +20,17 @@ public final class ExplainCommand {
      * Prints the unsatisfied requirements and exits with status 1 if there are any. The arguments are the {@code
      * node.bndrun} file and the repository index.
      */
-    public static void main(String[] words) {
-        if (words.length != 2) {
+    public static void main(String[] arguments) {
+        if (arguments.length != 2) {
             System.err.println("explain: BNDRUN INDEX");
             System.exit(2);
         }
         try {
-            List<String> sentences = explain(Path.of(words[0]), Path.of(words[1]));
-            for (String sentence : sentences) {
-                System.err.println("carousel: " + sentence);
+            List<String> messages = explain(Path.of(arguments[0]), Path.of(arguments[1]));
+            for (String message : messages) {
+                System.err.println("carousel: " + message);
             }
-            System.exit(sentences.isEmpty() ? 0 : 1);
+            System.exit(messages.isEmpty() ? 0 : 1);
         } catch (IOException e) {
             System.err.println("carousel: " + e.getMessage());
             System.exit(1);
@@ -49,16 +49,17 @@ public final class ExplainCommand {
                                 Processor.removeDuplicateMarker(exported.getKey()), exported.getValue(), null, null)
                         .buildSyntheticCapability());
             }
-            Offers offers = new Offers(XMLResourceParser.getResources(index.toFile()), given);
-            List<String> sentences = new ArrayList<>();
+            RequirementExplainer offers =
+                    new RequirementExplainer(XMLResourceParser.getResources(index.toFile()), given);
+            List<String> messages = new ArrayList<>();
             for (Requirement requirement :
                     CapReqBuilder.getRequirementsFrom(new Parameters(processor.mergeProperties("-runrequires")))) {
                 String missing = offers.missing(requirement);
                 if (missing != null) {
-                    sentences.add(missing);
+                    messages.add(missing);
                 }
             }
-            return sentences;
+            return messages;
         } catch (IOException e) {
             throw e;
         } catch (Exception e) { // bndlib declares Exception.

@@ -15,15 +15,15 @@ public final class PartsListCommand {
      * Writes the SBOM. The arguments are the distribution directory, Maven's dependency list, the name, the version,
      * the timestamp and the output file.
      */
-    public static void main(String[] words) {
-        if (words.length != ARGUMENTS) {
+    public static void main(String[] arguments) {
+        if (arguments.length != ARGUMENTS) {
             System.err.println("parts list: FOLDER DEPENDENCIES NAME VERSION TIME FILE");
             System.exit(2);
         }
         try {
-            PartsList list =
-                    new PartsList(Path.of(words[0]), Artifact.parseList(Files.readAllLines(Path.of(words[1]))));
-            Files.writeString(Path.of(words[5]), list.json(words[2], words[3], Instant.parse(words[4])));
+            Sbom sbom = new Sbom(Path.of(arguments[0]), Artifact.parseList(Files.readAllLines(Path.of(arguments[1]))));
+            Files.writeString(
+                    Path.of(arguments[5]), sbom.json(arguments[2], arguments[3], Instant.parse(arguments[4])));
         } catch (IOException | IllegalArgumentException e) {
             System.err.println("carousel: the list of parts cannot be made: " + e.getMessage());
             System.exit(1);

@@ -95,7 +95,7 @@ class DebianPackageTest {
     }
 
     @Test
-    void whatIsTheAdministratorsIsNotWithThePrograms() throws Exception {
+    void separatesSettingsAndStateFromBinaries() throws Exception {
         Map<String, String> content = read(pack("standard"));
         assertEquals("2.0\n", content.get("debian-binary"));
         assertEquals("755 #!/bin/sh\n", content.get("data/usr/share/carousel/bin/carousel-node"));
@@ -115,14 +115,14 @@ class DebianPackageTest {
     }
 
     @Test
-    void theChangelogIsInDebiansForm() throws Exception {
+    void writesChangelogInDebianFormat() throws Exception {
         String changelog = read(pack("standard")).getOrDefault("data/usr/share/doc/carousel/changelog.gz", "");
         assertTrue(changelog.startsWith("644 carousel (1.2.0~SNAPSHOT) stable; "), changelog);
         assertTrue(changelog.endsWith("  Wed, 01 Jan 2025 00:00:00 +0000\n"), changelog);
     }
 
     @Test
-    void theUnitsOfTheDaemonAreChangedAndNotReplaced() throws Exception {
+    void overridesCorosyncUnitWithDropIn() throws Exception {
         String unit =
                 read(pack("standard")).getOrDefault("data/usr/lib/systemd/system/corosync.service.d/carousel.conf", "");
         assertTrue(
@@ -133,19 +133,19 @@ class DebianPackageTest {
     }
 
     @Test
-    void theSameContentGivesTheSameBytes() throws Exception {
+    void outputIsReproducible() throws Exception {
         byte[] first = Files.readAllBytes(pack("standard"));
         assertArrayEquals(first, Files.readAllBytes(pack("standard")));
     }
 
     @Test
-    void distributionsTakeEachOthersPlaceByTheirVersions() {
+    void versionIncludesDistributionName() {
         assertEquals("1.2.0", DebianPackage.debianVersion("standard", "1.2.0"));
         assertEquals("1.2.0~SNAPSHOT+full", DebianPackage.debianVersion("full", "1.2.0-SNAPSHOT"));
     }
 
     @Test
-    void aDistributionWithoutSocketsForProgramsIsRefused() throws Exception {
+    void rejectsDistributionWithoutIpc() throws Exception {
         Files.delete(distribution.resolve("bundles/carousel.ipc-1.0.jar"));
         IllegalArgumentException refusal = assertThrows(IllegalArgumentException.class, () -> pack("minimal"));
         assertEquals(

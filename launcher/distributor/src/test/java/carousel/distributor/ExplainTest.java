@@ -25,7 +25,7 @@ class ExplainTest {
     Path folder;
 
     @Test
-    void saysWhatIsOfferedInsteadOfWhatNobodyHas() throws IOException {
+    void listsAlternativesForMissingCapability() throws IOException {
         List<String> sentences = explain("-runrequires: carousel.transport;filter:='(name=quic)'");
 
         assertEquals(1, sentences.size(), sentences.toString());
@@ -39,7 +39,7 @@ class ExplainTest {
     }
 
     @Test
-    void saysWhichNamespacesThereAre() throws IOException {
+    void listsKnownNamespaces() throws IOException {
         List<String> sentences = explain("-runrequires: carousel.trasport;filter:='(name=udp)'");
 
         assertEquals(1, sentences.size(), sentences.toString());
@@ -59,7 +59,7 @@ class ExplainTest {
     }
 
     @Test
-    void followsABundleToWhatItLacksItself() throws IOException {
+    void explainsTransitiveRequirement() throws IOException {
         // the JDK's web server is not given in the base
         List<String> sentences = explain("-runrequires: bnd.identity;id='needy'", """
                 <resource><capability namespace='osgi.identity'><attribute name='osgi.identity' value='needy'/>
@@ -75,12 +75,12 @@ class ExplainTest {
     }
 
     @Test
-    void hasNothingToSayOfTheTemplate() throws IOException {
+    void templateResolves() throws IOException {
         assertEquals(List.of(), explain(Files.readString(TEMPLATE).replaceAll("(?m)^#(-run)", "$1")));
     }
 
     @Test
-    void theTemplateNamesEverythingThereIs() throws Exception {
+    void templateListsAllCapabilities() throws Exception {
         String template = Files.readString(TEMPLATE);
         for (Resource bundle : XMLResourceParser.getResources(INDEX.toFile())) {
             List<String> offered = bundle.getCapabilities(null).stream()

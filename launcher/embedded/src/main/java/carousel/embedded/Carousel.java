@@ -24,7 +24,7 @@ import java.time.Duration;
  * JVM exits leaves its cluster in a shutdown hook. Nodes log to the application's SLF4J provider.
  */
 public final class Carousel {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
 
     private Carousel() {}
 
@@ -56,7 +56,7 @@ public final class Carousel {
      * @throws IllegalStateException if the node cannot start; the message gives the reason
      */
     public static ClusterNode join(Path configuration) {
-        return ClusterNode.start(null, readable(configuration), new NodeHome(null), PATIENCE, true);
+        return ClusterNode.start(null, readable(configuration), new NodeHome(null), DEFAULT_TIMEOUT, true);
     }
 
     /**
@@ -68,7 +68,7 @@ public final class Carousel {
      * @throws IllegalStateException if the node cannot start; the message gives the reason
      */
     public static ClusterNode join(Path configuration, String node) {
-        return ClusterNode.start(node, readable(configuration), new NodeHome(null), PATIENCE, true);
+        return ClusterNode.start(node, readable(configuration), new NodeHome(null), DEFAULT_TIMEOUT, true);
     }
 
     private static Path readable(Path configuration) {

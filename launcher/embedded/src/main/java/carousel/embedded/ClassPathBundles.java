@@ -38,11 +38,11 @@ final class ClassPathBundles implements ModuleConnector {
         }
     }
 
-    List<NodeFramework.Part> parts() {
+    List<NodeFramework.BundleSpec> parts() {
         return bundles.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
-                .map(entry ->
-                        new NodeFramework.Part(entry.getKey(), entry.getValue().startLevel(), false))
+                .map(entry -> new NodeFramework.BundleSpec(
+                        entry.getKey(), entry.getValue().startLevel(), false))
                 .toList();
     }
 

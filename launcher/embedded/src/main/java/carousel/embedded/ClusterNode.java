@@ -37,25 +37,25 @@ public final class ClusterNode implements AutoCloseable {
     private final NodeFramework framework;
     private final NodeServices services;
     private final NodeHome home;
-    private final Duration patience;
+    private final Duration timeout;
     private final Thread exitHook = new Thread(this::closeAtExit, "carousel-close");
     private boolean closed;
 
-    private ClusterNode(NodeFramework framework, NodeHome home, Duration patience) {
+    private ClusterNode(NodeFramework framework, NodeHome home, Duration timeout) {
         this.framework = framework;
         this.home = home;
-        this.patience = patience;
+        this.timeout = timeout;
         services = new NodeServices(framework::context);
     }
 
     /** Starts a node and blocks until it is in a ring. Closes {@code home} when the node closes or fails to start. */
     static ClusterNode start(
-            @Nullable String name, Path configuration, NodeHome home, Duration patience, boolean closeAtExit) {
+            @Nullable String name, Path configuration, NodeHome home, Duration timeout, boolean closeAtExit) {
         CountDownLatch inRing = new CountDownLatch(1);
-        ClusterNode node = new ClusterNode(run(name, configuration, home, inRing), home, patience);
+        ClusterNode node = new ClusterNode(run(name, configuration, home, inRing), home, timeout);
         boolean ready = false;
         try {
-            node.framework.await(inRing, patience.toMillis(), "The node did not come into a ring");
+            node.framework.await(inRing, timeout.toMillis(), "The node did not come into a ring");
             node.checkAddresses();
             if (closeAtExit) {
                 Runtime.getRuntime().addShutdownHook(node.exitHook);
@@ -72,12 +72,12 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private static NodeFramework run(@Nullable String name, Path configuration, NodeHome home, CountDownLatch inRing) {
-        boolean runs = false;
+        boolean started = false;
         try {
             NettyPreload preload = new NettyPreload();
             ClassPathBundles bundles = new ClassPathBundles(Carousel.class.getClassLoader());
             NodeFramework framework = NodeFramework.start(
-                    new NodeFramework.Identity(name, configuration, home.folder(), NodeFramework.PACKAGES),
+                    new NodeFramework.Identity(name, configuration, home.directory(), NodeFramework.PACKAGES),
                     bundles.parts(),
                     bundles,
                     context -> {
@@ -86,12 +86,12 @@ public final class ClusterNode implements AutoCloseable {
                         new JdkCrypto(context).open();
                         awaitReady(context, inRing);
                     });
-            runs = true;
+            started = true;
             return framework;
         } catch (InterruptedException e) {
             throw interrupted(e);
         } finally {
-            if (!runs) {
+            if (!started) {
                 home.close();
             }
         }
@@ -176,7 +176,7 @@ public final class ClusterNode implements AutoCloseable {
         try {
             NodeStatus status = services.status();
             if (status == null) {
-                throw ended("has no status");
+                throw unavailable("has no status");
             }
             return status;
         } catch (InterruptedException e) {
@@ -192,31 +192,32 @@ public final class ClusterNode implements AutoCloseable {
     public <T> T service(Class<T> type) {
         T found = services.find(type);
         if (found == null) {
-            throw ended("has no service " + type.getName());
+            throw unavailable("has no service " + type.getName());
         }
         return found;
     }
 
-    private IllegalStateException ended(String lack) {
+    private IllegalStateException unavailable(String problem) {
         if (framework.exitStatus().isPresent()) {
             return new IllegalStateException("The node ended by itself with status "
                     + framework.exitStatus().getAsInt() + ": its log, by SLF4J, says why.");
         }
-        return new IllegalStateException("The node " + lack + (framework.context() == null ? ": it was closed." : "."));
+        return new IllegalStateException(
+                "The node " + problem + (framework.context() == null ? ": it was closed." : "."));
     }
 
     /**
      * Blocks until the ring has at least {@code count} nodes, including this one, and its services have synchronised.
      *
-     * @throws IllegalStateException if the node stops or the timeout ({@link NodeBuilder#patience}, 60 seconds by
+     * @throws IllegalStateException if the node stops or the timeout ({@link NodeBuilder#timeout}, 60 seconds by
      *     default) expires; after a timeout the message describes the current state
      */
     public void awaitMembers(int count) {
-        long deadlineNanos = System.nanoTime() + patience.toNanos();
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
         try {
             while (!hasMembers(count)) {
                 if (System.nanoTime() - deadlineNanos > 0) {
-                    throw new IllegalStateException("Within " + patience.toMillis() + " ms there were not " + count
+                    throw new IllegalStateException("Within " + timeout.toMillis() + " ms there were not " + count
                             + " members in a ring. The node is " + services.describe() + ".");
                 }
                 Thread.sleep(POLL_MILLIS);
@@ -270,7 +271,7 @@ public final class ClusterNode implements AutoCloseable {
     public BundleContext context() {
         BundleContext context = framework.context();
         if (context == null) {
-            throw ended("does not run");
+            throw unavailable("does not run");
         }
         return context;
     }

@@ -15,8 +15,8 @@ import org.osgi.util.tracker.ServiceTracker;
  * classes that could conflict with the application's own copy.
  */
 final class JdkCrypto extends ServiceTracker<CryptoProvider, ServiceRegistration<CryptoProvider>> {
-    private static final String DONE = "openssl";
-    private static final String OFFERED = "nss";
+    private static final String DELEGATE_MODEL = "openssl";
+    private static final String ALIAS_MODEL = "nss";
 
     JdkCrypto(BundleContext context) {
         super(context, CryptoProvider.class, null);
@@ -25,9 +25,9 @@ final class JdkCrypto extends ServiceTracker<CryptoProvider, ServiceRegistration
     @Override
     public @Nullable ServiceRegistration<CryptoProvider> addingService(ServiceReference<CryptoProvider> reference) {
         CryptoProvider provider = context.getService(reference);
-        return provider == null || !provider.model().equals(DONE)
+        return provider == null || !provider.model().equals(DELEGATE_MODEL)
                 ? null
-                : context.registerService(CryptoProvider.class, new Offer(provider), null);
+                : context.registerService(CryptoProvider.class, new AliasProvider(provider), null);
     }
 
     @Override
@@ -40,10 +40,10 @@ final class JdkCrypto extends ServiceTracker<CryptoProvider, ServiceRegistration
         }
     }
 
-    private record Offer(CryptoProvider provider) implements CryptoProvider {
+    private record AliasProvider(CryptoProvider provider) implements CryptoProvider {
         @Override
         public String model() {
-            return OFFERED;
+            return ALIAS_MODEL;
         }
 
         @Override

@@ -43,27 +43,27 @@ final class LocalMember {
                     .orElseThrow(() -> new IllegalStateException(
                             "No member has the first address " + wanted + ", expected one of " + all + "."));
         }
-        List<Member> here =
-                members.stream().filter(member -> isHere(member.name())).toList();
-        if (here.isEmpty()) {
+        List<Member> localMembers =
+                members.stream().filter(member -> isLocal(member.name())).toList();
+        if (localMembers.isEmpty()) {
             throw new IllegalStateException("This machine has none of the addresses " + all
                     + ", expected the address of this program among them.");
         }
-        if (here.size() == 1) {
-            return new LocalMember(here.get(0), null);
+        if (localMembers.size() == 1) {
+            return new LocalMember(localMembers.get(0), null);
         }
-        for (Member member : here) {
+        for (Member member : localMembers) {
             Socket claim = claim(member.name(), port);
             if (claim != null) {
                 return new LocalMember(member, claim);
             }
         }
         throw new IllegalStateException("Port " + port + " is in use at each of this machine's addresses "
-                + here.stream().map(Member::name).collect(Collectors.joining(", "))
+                + localMembers.stream().map(Member::name).collect(Collectors.joining(", "))
                 + ", expected one without a node.");
     }
 
-    private static boolean isHere(String address) {
+    private static boolean isLocal(String address) {
         try {
             InetAddress resolved = InetAddress.getByName(address);
             return resolved.isLoopbackAddress() || NetworkInterface.getByInetAddress(resolved) != null;

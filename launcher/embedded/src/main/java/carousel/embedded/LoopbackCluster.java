@@ -30,14 +30,14 @@ public final class LoopbackCluster implements AutoCloseable {
         } catch (IOException e) {
             throw new IllegalStateException(e.getMessage(), e);
         }
-        boolean whole = false;
+        boolean started = false;
         try {
             cluster.startAll(size);
             cluster.nodes.forEach(node -> node.awaitMembers(size));
-            whole = true;
+            started = true;
             return cluster;
         } finally {
-            if (!whole) {
+            if (!started) {
                 cluster.close();
             }
         }

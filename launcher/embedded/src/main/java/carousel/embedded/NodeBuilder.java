@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Configures and starts an embedded node. Created by {@link Carousel#cluster}. Not thread-safe.
  *
- * <p>All members must use the same settings, except for {@link #local}, {@link #state}, {@link #patience} and {@link
+ * <p>All members must use the same settings, except for {@link #local}, {@link #state}, {@link #timeout} and {@link
  * #closeAtExit}. By default, traffic is unencrypted and votequorum gives each member one vote. Other settings have
  * Corosync's defaults.
  *
@@ -43,7 +43,7 @@ public final class NodeBuilder {
     private @Nullable String local;
     private byte @Nullable [] key;
     private @Nullable Path state;
-    private Duration patience = Carousel.PATIENCE;
+    private Duration timeout = Carousel.DEFAULT_TIMEOUT;
     private boolean closeAtExit = true;
 
     NodeBuilder(String cluster) {
@@ -171,14 +171,14 @@ public final class NodeBuilder {
      * Sets the directory for the files that outlive the node: its last ring number, its configuration and its key. The
      * default is a temporary directory that is deleted when the node closes.
      */
-    public NodeBuilder state(Path folder) {
-        state = folder;
+    public NodeBuilder state(Path directory) {
+        state = directory;
         return this;
     }
 
     /** Sets the timeout for {@link #join} and {@link ClusterNode#awaitMembers}. The default is 60 seconds. */
-    public NodeBuilder patience(Duration time) {
-        patience = time;
+    public NodeBuilder timeout(Duration duration) {
+        timeout = duration;
         return this;
     }
 
@@ -213,21 +213,21 @@ public final class NodeBuilder {
             self.release();
             throw e;
         }
-        home.keep(self::release);
+        home.holdClaim(self::release);
         Path configuration;
         try {
-            configuration = write(home.folder());
+            configuration = write(home.directory());
         } catch (IOException e) {
             home.close();
-            throw new IllegalStateException("The node's folder " + home.folder() + " cannot be used: " + e + ".", e);
+            throw new IllegalStateException("The node's folder " + home.directory() + " cannot be used: " + e + ".", e);
         }
-        return ClusterNode.start(self.member().name(), configuration, home, patience, closeAtExit);
+        return ClusterNode.start(self.member().name(), configuration, home, timeout, closeAtExit);
     }
 
-    private Path write(Path folder) throws IOException {
+    private Path write(Path directory) throws IOException {
         ConfigurationText file = new ConfigurationText(text);
         if (key != null) {
-            Path secret = folder.resolve("authkey");
+            Path secret = directory.resolve("authkey");
             Files.deleteIfExists(secret);
             Files.createFile(
                     secret, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
@@ -236,6 +236,6 @@ public final class NodeBuilder {
         }
         Map<String, String> keys = new LinkedHashMap<>(links);
         keys.put("mcastport", Integer.toString(port));
-        return Files.writeString(folder.resolve("corosync.conf"), file.text(List.copyOf(members.values()), keys));
+        return Files.writeString(directory.resolve("corosync.conf"), file.text(List.copyOf(members.values()), keys));
     }
 }

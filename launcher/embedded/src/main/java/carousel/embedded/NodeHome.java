@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 final class NodeHome implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Carousel.class);
 
-    private final Path folder;
+    private final Path directory;
     private final boolean temporary;
     private @Nullable Closeable address;
 
@@ -29,7 +29,7 @@ final class NodeHome implements AutoCloseable {
         temporary = chosen == null;
         try {
             // A temporary directory is accessible only to its owner, which matters because it may hold the key.
-            folder = chosen == null
+            directory = chosen == null
                     ? Files.createTempDirectory("carousel")
                     : Files.createDirectories(chosen).toAbsolutePath();
         } catch (IOException e) {
@@ -38,12 +38,12 @@ final class NodeHome implements AutoCloseable {
         }
     }
 
-    Path folder() {
-        return folder;
+    Path directory() {
+        return directory;
     }
 
     /** Holds the claim on the node's address until this object is closed. */
-    void keep(Closeable claim) {
+    void holdClaim(Closeable claim) {
         address = claim;
     }
 
@@ -54,15 +54,15 @@ final class NodeHome implements AutoCloseable {
                 address.close();
             }
             if (temporary) {
-                remove(folder);
+                deleteRecursively(directory);
             }
         } catch (IOException e) {
-            LOG.warn("The folder {} is not removed: {}", folder, e.toString());
+            LOG.warn("The folder {} is not removed: {}", directory, e.toString());
         }
     }
 
-    private static void remove(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static void deleteRecursively(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(file);
             }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ClusterNodeTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private LoopbackNetwork network;
     private String one;
@@ -47,34 +47,34 @@ class ClusterNodeTest {
 
     /** What a member hears, in its order. */
     private static BlockingQueue<String> join(ClusterNode node, String text) {
-        BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+        BlockingQueue<String> received = new LinkedBlockingQueue<>();
         CpgSession session = node.cpg()
                 .join(
                         "chat",
-                        (sender, message) -> heard.add(UTF_8.decode(message).toString()));
+                        (sender, message) -> received.add(UTF_8.decode(message).toString()));
         session.joined().join();
         session.multicast(ByteBuffer.wrap(text.getBytes(UTF_8))).join();
-        return heard;
+        return received;
     }
 
-    private static String take(BlockingQueue<String> heard) throws InterruptedException {
-        return String.valueOf(heard.poll(30, TimeUnit.SECONDS));
+    private static String take(BlockingQueue<String> received) throws InterruptedException {
+        return String.valueOf(received.poll(30, TimeUnit.SECONDS));
     }
 
     /** One after the other, so that each has the same story behind its join. */
     @Test
-    void threeNodesInOneJvmHearTheSameMessagesInTheSameOrder() throws InterruptedException {
+    void deliversMessagesInSameOrderOnAllNodes() throws InterruptedException {
         try (LoopbackCluster cluster = Carousel.loopback(3)) {
             List<BlockingQueue<String>> all = cluster.nodes().stream()
                     .map(node -> {
-                        BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+                        BlockingQueue<String> received = new LinkedBlockingQueue<>();
                         CpgSession session = node.cpg()
                                 .join(
                                         "chat",
-                                        (sender, message) ->
-                                                heard.add(UTF_8.decode(message).toString()));
+                                        (sender, message) -> received.add(
+                                                UTF_8.decode(message).toString()));
                         session.joined().join();
-                        return heard;
+                        return received;
                     })
                     .toList();
             for (ClusterNode node : cluster.nodes()) {
@@ -97,31 +97,31 @@ class ClusterNodeTest {
 
     /** As a program does that is started several times on one machine. */
     @Test
-    void programsOnOneMachineTakeTheirAddressesInTurn() {
+    void applicationsOnOneMachineTakeNextFreeAddress() {
         String[] addresses = {two, one};
         try (ClusterNode first = Carousel.join("turns", addresses);
                 ClusterNode second = Carousel.join("turns", addresses)) {
             second.awaitMembers(2);
             assertEquals(List.of(one, two), List.of(first.name(), second.name()));
             assertEquals(List.of(1, 2), List.of(first.id(), second.id()));
-            IllegalStateException refusal =
+            IllegalStateException error =
                     assertThrows(IllegalStateException.class, () -> Carousel.join("turns", addresses));
-            assertTrue(String.valueOf(refusal.getMessage()).contains(one + ", " + two), refusal.getMessage());
+            assertTrue(String.valueOf(error.getMessage()).contains(one + ", " + two), error.getMessage());
         }
     }
 
     @Test
-    void membersWithAKeyHearEachOtherOnly() throws InterruptedException {
+    void onlyMembersWithSameKeyFormRing() throws InterruptedException {
         NodeBuilder builder = Carousel.cluster("sealed").members(one, two);
         byte[] key = new byte[128];
         key[7] = 1;
         try (ClusterNode first = builder.key(key).local(one).join()) {
-            NodeBuilder stranger = Carousel.cluster("sealed")
+            NodeBuilder wrongKey = Carousel.cluster("sealed")
                     .members(one, two)
                     .key(new byte[128])
                     .local(two)
-                    .patience(Duration.ofSeconds(3));
-            try (ClusterNode other = stranger.join()) {
+                    .timeout(Duration.ofSeconds(3));
+            try (ClusterNode other = wrongKey.join()) {
                 assertThrows(IllegalStateException.class, () -> other.awaitMembers(2));
             }
             try (ClusterNode second = builder.local(two).join()) {
@@ -135,9 +135,9 @@ class ClusterNodeTest {
 
     /** With the crypto model that the file does not name. */
     @Test
-    void aFileOfCorosyncIsEnough() throws IOException, InterruptedException {
-        Path key = Files.write(folder.resolve("authkey"), new byte[256]);
-        Path file = Files.writeString(folder.resolve("corosync.conf"), """
+    void startsFromCorosyncConf() throws IOException, InterruptedException {
+        Path key = Files.write(directory.resolve("authkey"), new byte[256]);
+        Path file = Files.writeString(directory.resolve("corosync.conf"), """
                 totem {
                     version: 2
                     cluster_name: filed
@@ -166,32 +166,32 @@ class ClusterNodeTest {
     }
 
     @Test
-    void aWrongFileIsRefusedWithItsProblem() throws IOException {
-        Path file = Files.writeString(folder.resolve("corosync.conf"), "totem {\n    version: 3\n}\n");
-        String refusal = String.valueOf(assertThrows(IllegalStateException.class, () -> Carousel.join(file, "a"))
+    void rejectsInvalidFileAndStatesProblem() throws IOException {
+        Path file = Files.writeString(directory.resolve("corosync.conf"), "totem {\n    version: 3\n}\n");
+        String error = String.valueOf(assertThrows(IllegalStateException.class, () -> Carousel.join(file, "a"))
                 .getMessage());
-        assertTrue(refusal.contains("status 8") && refusal.contains("version"), refusal);
+        assertTrue(error.contains("status 8") && error.contains("version"), error);
     }
 
     /** Else the node would be alone and look well. */
     @Test
-    void anAddressThatIsInUseIsNamed() throws IOException {
+    void errorNamesAddressInUse() throws IOException {
         InetSocketAddress address = new InetSocketAddress(network.address(1, 0), 5405);
         try (DatagramSocket other = new DatagramSocket(address)) {
             assertEquals(address, other.getLocalSocketAddress());
             NodeBuilder builder = Carousel.cluster("taken").members(one, two).local(one);
-            String refusal = String.valueOf(
+            String error = String.valueOf(
                     assertThrows(IllegalStateException.class, builder::join).getMessage());
-            assertTrue(refusal.contains(one + ":5405: Address already in use"), refusal);
+            assertTrue(error.contains(one + ":5405: Address already in use"), error);
         }
     }
 
     @Test
-    void addressesOfOthersAloneAreRefused() {
-        String refusal = String.valueOf(assertThrows(
+    void rejectsForeignOrInvalidAddresses() {
+        String error = String.valueOf(assertThrows(
                         IllegalStateException.class, () -> Carousel.join("elsewhere", "203.0.113.7", "203.0.113.8"))
                 .getMessage());
-        assertTrue(refusal.contains("203.0.113.7, 203.0.113.8"), refusal);
+        assertTrue(error.contains("203.0.113.7, 203.0.113.8"), error);
         assertThrows(IllegalArgumentException.class, () -> Carousel.join("none"));
         assertThrows(IllegalArgumentException.class, () -> Carousel.join("broken", "10.0.0.1\n}"));
         assertThrows(IllegalArgumentException.class, () -> Carousel.cluster("a\nb: c"));
@@ -200,21 +200,21 @@ class ClusterNodeTest {
 
     /** Threads that only wait for more work end by themselves: of the common pool and of child processes. */
     @Test
-    void nothingIsLeftOfAClosedNode() throws IOException, InterruptedException {
-        Path state = folder.resolve("state");
+    void closeStopsAllThreadsAndKeepsStateDirectory() throws IOException, InterruptedException {
+        Path state = directory.resolve("state");
         try (ClusterNode node =
                 Carousel.cluster("closed").members(one).state(state).join()) {
             assertEquals(1, node.id());
         }
         assertTrue(Files.exists(state.resolve("corosync.conf")));
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-        while (!left().isEmpty() && System.nanoTime() - deadlineNanos < 0) {
+        while (!remainingThreads().isEmpty() && System.nanoTime() - deadlineNanos < 0) {
             Thread.onSpinWait();
         }
-        assertEquals(Map.of(), left());
+        assertEquals(Map.of(), remainingThreads());
     }
 
-    private static Map<String, String> left() {
+    private static Map<String, String> remainingThreads() {
         Map<String, String> left = new TreeMap<>();
         Thread.getAllStackTraces().forEach((thread, stack) -> {
             String name = thread.getName();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class NaturalOrderTest {
     @Test
-    void numbersInAddressesCountByTheirValues() {
+    void comparesEmbeddedNumbersByValue() {
         assertEquals(
                 List.of("10.0.0.2", "10.0.0.10", "10.0.1.1", "node2", "node2.example", "node10"),
                 Stream.of("node10", "10.0.1.1", "node2.example", "10.0.0.10", "node2", "10.0.0.2")
@@ -19,7 +19,7 @@ class NaturalOrderTest {
 
     /** Else two programs could order the same list differently. */
     @Test
-    void differentTextsAreNeverEqual() {
+    void differentStringsAreNeverEqual() {
         assertNotEquals(0, NaturalOrder.INSTANCE.compare("10.0.0.1", "10.0.0.01"));
         assertNotEquals(0, NaturalOrder.INSTANCE.compare("a", "a1"));
     }

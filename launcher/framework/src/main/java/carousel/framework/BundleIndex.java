@@ -29,7 +29,7 @@ public final class BundleIndex {
     public static final String RESOURCE = "META-INF/carousel-bundles.MF";
 
     private static final String START_LEVEL = "Carousel-Start-Level";
-    private static final String SIGN = "Carousel-Sign";
+    private static final String MARKER = "Carousel-Sign";
     private static final String SERVICE_COMPONENT = "Service-Component";
 
     /** Matches {@code uses} directives. They make up most of a header and only constrain imports, which are omitted. */
@@ -50,17 +50,17 @@ public final class BundleIndex {
             SERVICE_COMPONENT);
 
     /** The framework itself, and the jars that are used directly from the class path. */
-    private static final Set<String> LEFT_OUT =
+    private static final Set<String> EXCLUDED =
             Set.of("org.apache.felix.framework", "slf4j.api", "carousel.framework", "carousel.logging");
 
     /**
      * One bundle in the index.
      *
      * @param startLevel the OSGi start level, 1 or higher
-     * @param sign a resource whose presence shows that the bundle's classes are on the class path
+     * @param marker a resource whose presence shows that the bundle's classes are on the class path
      * @param headers the bundle's manifest headers
      */
-    public record Entry(String symbolicName, int startLevel, String sign, Map<String, String> headers) {
+    public record Entry(String symbolicName, int startLevel, String marker, Map<String, String> headers) {
         /** Returns the paths of the bundle's component descriptors. */
         public List<String> components() {
             String names = headers.getOrDefault(SERVICE_COMPONENT, "");
@@ -95,9 +95,9 @@ public final class BundleIndex {
                     headers.put(header, value);
                 }
             }
-            String sign = attributes.getValue(SIGN);
-            if (classPath.getResource(sign) != null) {
-                entries.add(new Entry(name, Integer.parseInt(attributes.getValue(START_LEVEL)), sign, headers));
+            String marker = attributes.getValue(MARKER);
+            if (classPath.getResource(marker) != null) {
+                entries.add(new Entry(name, Integer.parseInt(attributes.getValue(START_LEVEL)), marker, headers));
             }
         });
         return entries;
@@ -106,23 +106,23 @@ public final class BundleIndex {
     /**
      * Writes an index. Called by the build.
      *
-     * @param words the output file, a properties file with start levels by symbolic name, and a class path
+     * @param arguments the output file, a properties file with start levels by symbolic name, and a class path
      */
-    public static void main(String[] words) throws IOException {
+    public static void main(String[] arguments) throws IOException {
         Properties levels = new Properties();
-        try (Reader reader = Files.newBufferedReader(Path.of(words[1]))) {
+        try (Reader reader = Files.newBufferedReader(Path.of(arguments[1]))) {
             levels.load(reader);
         }
         Manifest index = new Manifest();
         index.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
-        for (String place : words[2].split(File.pathSeparator, -1)) {
-            if (place.endsWith(".jar")) {
-                try (JarFile jar = new JarFile(place)) {
+        for (String element : arguments[2].split(File.pathSeparator, -1)) {
+            if (element.endsWith(".jar")) {
+                try (JarFile jar = new JarFile(element)) {
                     add(index, jar, levels);
                 }
             }
         }
-        Path file = Path.of(words[0]);
+        Path file = Path.of(arguments[0]);
         Files.createDirectories(file.toAbsolutePath().getParent());
         try (OutputStream out = Files.newOutputStream(file)) {
             index.write(out);
@@ -137,7 +137,7 @@ public final class BundleIndex {
             return;
         }
         String symbolicName = name.split(";", 2)[0].strip();
-        if (LEFT_OUT.contains(symbolicName)) {
+        if (EXCLUDED.contains(symbolicName)) {
             return;
         }
         Attributes kept = new Attributes();
@@ -148,7 +148,7 @@ public final class BundleIndex {
             }
         }
         kept.putValue(START_LEVEL, levels.getProperty(symbolicName, levels.getProperty("default")));
-        kept.putValue(SIGN, sign(jar));
+        kept.putValue(MARKER, marker(jar));
         index.getEntries().put(symbolicName, kept);
     }
 
@@ -156,7 +156,7 @@ public final class BundleIndex {
      * Returns the bundle's first class as its marker. Skips descriptors such as module-info, which other jars also
      * have.
      */
-    private static String sign(JarFile jar) throws IOException {
+    private static String marker(JarFile jar) throws IOException {
         return jar.stream()
                 .map(JarEntry::getName)
                 .filter(name ->

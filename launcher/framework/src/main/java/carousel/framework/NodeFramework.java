@@ -39,8 +39,8 @@ public final class NodeFramework {
             + "org.slf4j.event;version=\"2.0.20\",org.slf4j.helpers;version=\"1.7.36\",org.slf4j.helpers;version=\"2.0.20\","
             + "org.slf4j.spi;version=\"1.7.36\",org.slf4j.spi;version=\"2.0.20\"";
 
-    private static final long START_MILLIS = 30_000;
-    private static final long STOP_MILLIS = 15_000;
+    private static final long START_TIMEOUT_MILLIS = 30_000;
+    private static final long STOP_TIMEOUT_MILLIS = 15_000;
     private static final long POLL_MILLIS = 20;
     private static final int NO_STATUS = -1;
 
@@ -66,13 +66,13 @@ public final class NodeFramework {
      * @param startLevel the OSGi start level, 1 or higher
      * @param fragment whether the bundle is a fragment, which cannot be started
      */
-    public record Part(String location, int startLevel, boolean fragment) {}
+    public record BundleSpec(String location, int startLevel, boolean fragment) {}
 
     private final Framework framework;
     private final Identity identity;
     private final AtomicInteger exitStatus = new AtomicInteger(NO_STATUS);
-    private final ConcurrentLinkedQueue<String> complaints = new ConcurrentLinkedQueue<>();
-    private volatile String refusal = "its log, by SLF4J, says why";
+    private final ConcurrentLinkedQueue<String> errors = new ConcurrentLinkedQueue<>();
+    private volatile String failureReason = "its log, by SLF4J, says why";
 
     private NodeFramework(Identity identity, Framework framework) {
         this.identity = identity;
@@ -88,7 +88,7 @@ public final class NodeFramework {
      */
     public static NodeFramework start(
             Identity identity,
-            List<Part> parts,
+            List<BundleSpec> bundles,
             @Nullable ModuleConnector connector,
             Consumer<BundleContext> preparation)
             throws InterruptedException {
@@ -114,7 +114,7 @@ public final class NodeFramework {
         NodeFramework node = new NodeFramework(identity, factory().newFramework(properties, connector));
         boolean started = false;
         try {
-            node.run(parts, preparation);
+            node.run(bundles, preparation);
             started = true;
         } catch (BundleException e) {
             throw new IllegalStateException("The framework of " + identity + " does not start: " + e.getMessage(), e);
@@ -134,7 +134,7 @@ public final class NodeFramework {
                         "No OSGi framework is on the class path, expected org.apache.felix.framework 7."));
     }
 
-    private void run(List<Part> parts, Consumer<BundleContext> preparation)
+    private void run(List<BundleSpec> bundles, Consumer<BundleContext> preparation)
             throws BundleException, InterruptedException {
         framework.init(this::frameworkEvent);
         BundleContext context = framework.getBundleContext();
@@ -143,16 +143,16 @@ public final class NodeFramework {
                 IntConsumer.class, this::exit, FrameworkUtil.asDictionary(Map.of("carousel.exit", true)));
         preparation.accept(context);
         int top = 1;
-        Map<Bundle, Part> installed = new HashMap<>();
-        for (Part part : parts) {
-            Bundle bundle = context.installBundle(part.location());
-            bundle.adapt(BundleStartLevel.class).setStartLevel(part.startLevel());
-            installed.put(bundle, part);
-            top = Math.max(top, part.startLevel());
+        Map<Bundle, BundleSpec> installed = new HashMap<>();
+        for (BundleSpec spec : bundles) {
+            Bundle bundle = context.installBundle(spec.location());
+            bundle.adapt(BundleStartLevel.class).setStartLevel(spec.startLevel());
+            installed.put(bundle, spec);
+            top = Math.max(top, spec.startLevel());
         }
         // Resolving all bundles together is faster than resolving each when it starts.
         framework.adapt(FrameworkWiring.class).resolveBundles(installed.keySet());
-        for (Map.Entry<Bundle, Part> entry : installed.entrySet()) {
+        for (Map.Entry<Bundle, BundleSpec> entry : installed.entrySet()) {
             if (!entry.getValue().fragment()) {
                 entry.getKey().start(Bundle.START_ACTIVATION_POLICY);
             }
@@ -160,46 +160,46 @@ public final class NodeFramework {
         framework.start();
         CountDownLatch up = new CountDownLatch(1);
         framework.adapt(FrameworkStartLevel.class).setStartLevel(top, event -> up.countDown());
-        await(up, START_MILLIS, "The bundles of " + identity + " did not start");
-        if (!complaints.isEmpty()) {
-            throw new IllegalStateException("Not all bundles of " + identity + " start: " + complaints);
+        await(up, START_TIMEOUT_MILLIS, "The bundles of " + identity + " did not start");
+        if (!errors.isEmpty()) {
+            throw new IllegalStateException("Not all bundles of " + identity + " start: " + errors);
         }
     }
 
     /**
      * Waits for a step of the node's startup.
      *
-     * @param late the beginning of the exception message for a timeout
+     * @param timeoutMessage the beginning of the exception message for a timeout
      * @throws IllegalStateException on timeout, or if the node has exited by itself
      */
-    public void await(CountDownLatch event, long patienceMillis, String late) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMillis);
+    public void await(CountDownLatch event, long timeoutMillis, String timeoutMessage) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         while (!event.await(POLL_MILLIS, TimeUnit.MILLISECONDS) && exitStatus().isEmpty()) {
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw new IllegalStateException(
-                        late + " within " + patienceMillis + " ms." + (complaints.isEmpty() ? "" : " " + complaints));
+                        timeoutMessage + " within " + timeoutMillis + " ms." + (errors.isEmpty() ? "" : " " + errors));
             }
         }
         if (exitStatus().isPresent()) {
             throw new IllegalStateException("Node " + identity + " ended while it started, with status "
-                    + exitStatus().getAsInt() + ": " + refusal + ".");
+                    + exitStatus().getAsInt() + ": " + failureReason + ".");
         }
     }
 
     private void exit(int status) {
         if (status == ExitStatus.CONFIGURATION) {
-            findRefusal();
+            findFailureReason();
         }
         exitStatus.compareAndSet(NO_STATUS, status);
         try {
             framework.stop(); // Does not block.
         } catch (BundleException e) {
-            complaints.add("The framework does not stop: " + e.getMessage());
+            errors.add("The framework does not stop: " + e.getMessage());
         }
     }
 
     /** Rereads the configuration to get the error for the caller's exception. The node itself has only logged it. */
-    private void findRefusal() {
+    private void findFailureReason() {
         ConfigurationReader reader = new NodeServices(this::context).find(ConfigurationReader.class);
         if (reader == null) {
             return;
@@ -207,14 +207,14 @@ public final class NodeFramework {
         try {
             reader.read(identity.configuration(), identity.name());
         } catch (ConfigurationException e) {
-            refusal = String.valueOf(e.getMessage()).strip().replaceAll("\\.$", "");
+            failureReason = String.valueOf(e.getMessage()).strip().replaceAll("\\.$", "");
         }
     }
 
     private void frameworkEvent(FrameworkEvent event) {
         Throwable cause = event.getThrowable();
         if (event.getType() == FrameworkEvent.ERROR && cause != null) {
-            complaints.add(event.getBundle().getSymbolicName() + ": " + cause.getMessage());
+            errors.add(event.getBundle().getSymbolicName() + ": " + cause.getMessage());
         }
     }
 
@@ -232,8 +232,8 @@ public final class NodeFramework {
     }
 
     /** Returns the errors that the framework reported for bundles. */
-    public List<String> complaints() {
-        return List.copyOf(complaints);
+    public List<String> errors() {
+        return List.copyOf(errors);
     }
 
     /**
@@ -247,9 +247,9 @@ public final class NodeFramework {
         } catch (BundleException e) {
             throw new IllegalStateException("The framework of " + identity + " does not stop: " + e.getMessage(), e);
         }
-        if (framework.waitForStop(STOP_MILLIS).getType() == FrameworkEvent.WAIT_TIMEDOUT) {
+        if (framework.waitForStop(STOP_TIMEOUT_MILLIS).getType() == FrameworkEvent.WAIT_TIMEDOUT) {
             throw new IllegalStateException(
-                    "The bundles of " + identity + " did not stop within " + STOP_MILLIS + " ms.");
+                    "The bundles of " + identity + " did not stop within " + STOP_TIMEOUT_MILLIS + " ms.");
         }
     }
 }

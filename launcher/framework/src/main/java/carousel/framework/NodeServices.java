@@ -14,7 +14,7 @@ import org.osgi.framework.ServiceReference;
 
 /** Queries the services of a node through a bundle context, regardless of which code started its framework. */
 public final class NodeServices {
-    private static final long ANSWER_MILLIS = 2_000;
+    private static final long STATUS_TIMEOUT_MILLIS = 2_000;
 
     private final Supplier<@Nullable BundleContext> context;
 
@@ -44,7 +44,7 @@ public final class NodeServices {
             return null;
         }
         try {
-            return node.status().get(ANSWER_MILLIS, TimeUnit.MILLISECONDS);
+            return node.status().get(STATUS_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             return null; // The node has just stopped, or its event loop is stuck.
         }

@@ -41,8 +41,8 @@ final class LoadedClasses {
         }
     }
 
-    private static String fileName(String place) {
-        return place.substring(place.lastIndexOf('/') + 1);
+    private static String fileName(String location) {
+        return location.substring(location.lastIndexOf('/') + 1);
     }
 
     /** Links a class by requesting its methods, which forces the JVM to link it. */

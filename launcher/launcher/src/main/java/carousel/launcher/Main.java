@@ -17,7 +17,7 @@ public final class Main {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
     /** By which all bounds go: a busy machine takes longer. */
-    private static final OwnTime OWN_TIME = OwnTime.ofThisProcess();
+    private static final LoadAwareClock CLOCK = LoadAwareClock.ofThisProcess();
 
     /** Bundles have this long to stop; the promise to the user is 10 s with everything around them. */
     private static final long STOP_TIMEOUT_MILLIS = 9_000;
@@ -25,7 +25,7 @@ public final class Main {
     /** The last lines have this long to reach their targets. */
     private static final long LOG_TIMEOUT_MILLIS = 500;
 
-    private static final long LOG_LOOK_MILLIS = 100;
+    private static final long LOG_POLL_MILLIS = 100;
 
     private static final long LOG_FILE_BYTES = 1 << 20;
     private static final int OLDER_LOG_FILES = 3;
@@ -33,7 +33,7 @@ public final class Main {
     private Main() {}
 
     /** Runs a node; the process ends with the node's status. */
-    public static void main(String[] words) throws InterruptedException {
+    public static void main(String[] commandLine) throws InterruptedException {
         String home = System.getProperty("carousel.home");
         if (home == null) {
             System.err.println("carousel-node: the system property carousel.home must name the distribution's folder");
@@ -42,17 +42,17 @@ public final class Main {
         }
         int status;
         try {
-            NodeArguments arguments = NodeArguments.parse(words);
+            NodeArguments arguments = NodeArguments.parse(commandLine);
             status = switch (arguments.request()) {
                 case HELP -> print(NodeArguments.USAGE);
                 case VERSION -> print("Carousel " + Version.text() + "\n");
                 case RUN -> run(Path.of(home), arguments);
             };
-        } catch (NodeArguments.Misuse e) {
+        } catch (NodeArguments.UsageException e) {
             System.err.println("carousel-node: " + e.getMessage() + " (\"carousel-node --help\" says how)");
             status = NodeFailure.OTHER;
         } catch (NodeFailure e) {
-            status = end(e);
+            status = exit(e);
         } catch (IOException | RuntimeException e) {
             // a bug; ended here, because the framework's threads would keep the process
             LOGGER.error("the node cannot go on", e);
@@ -77,9 +77,9 @@ public final class Main {
         Path configuration = arguments.configuration();
         NodeSettings settings = new NodeSettings(
                 home,
-                folder(arguments.etc(), home, "etc"),
-                folder(arguments.deploy(), home, "deploy"),
-                folder(arguments.state(), home, "state"),
+                directory(arguments.etc(), home, "etc"),
+                directory(arguments.deploy(), home, "deploy"),
+                directory(arguments.state(), home, "state"),
                 configuration == null ? null : absolute(configuration),
                 arguments.nodeName());
         Path file = settings.configuration();
@@ -90,23 +90,23 @@ public final class Main {
                             + (Files.exists(file) ? "Permission denied" : "No such file or directory"));
         }
         Path pidFile = arguments.pidFile();
-        InstanceFolder folder = InstanceFolder.take(settings.state(), pidFile == null ? null : absolute(pidFile));
-        NodeFramework node;
+        StateDirectory directory = StateDirectory.acquire(settings.state(), pidFile == null ? null : absolute(pidFile));
+        StandaloneFramework node;
         try {
-            openLog(folder);
-            TemporaryDirectory.choose(folder.path(), home);
-            StateMigration.runFor(folder.path());
-            node = NodeFramework.start(settings, folder, OWN_TIME);
+            openLog(directory);
+            TemporaryDirectory.choose(directory.path(), home);
+            StateMigration.runFor(directory.path());
+            node = StandaloneFramework.start(settings, directory, CLOCK);
         } catch (NodeFailure e) {
-            folder.close();
+            directory.close();
             throw e;
         }
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> end(node, folder), "carousel-stop"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> exit(node, directory), "carousel-stop"));
         Signals.listen(node::dump);
         if (arguments.parentPipe()) {
-            endWithStandardInput();
+            exitWhenInputCloses();
         }
-        return node.awaitEnd();
+        return node.awaitExit();
     }
 
     /** The kernel's name of the process, by which pgrep and killall find it; the first word of its command line is {@code carousel-node}'s matter. */
@@ -119,17 +119,17 @@ public final class Main {
     }
 
     private static void drainLog() throws InterruptedException {
-        long beginNanos = OWN_TIME.getAsLong();
-        while (!NodeLog.process().drain(LOG_LOOK_MILLIS)
-                && OWN_TIME.getAsLong() - beginNanos < TimeUnit.MILLISECONDS.toNanos(LOG_TIMEOUT_MILLIS)) {
+        long beginNanos = CLOCK.getAsLong();
+        while (!NodeLog.process().drain(LOG_POLL_MILLIS)
+                && CLOCK.getAsLong() - beginNanos < TimeUnit.MILLISECONDS.toNanos(LOG_TIMEOUT_MILLIS)) {
             // a target that hangs shall not hold up the end
         }
     }
 
     /** The end of a node that did not start. */
-    private static int end(NodeFailure failure) throws InterruptedException {
+    private static int exit(NodeFailure failure) throws InterruptedException {
         LOGGER.error("{}", failure.getMessage());
-        failure.tellStatus(LOGGER);
+        failure.logExitStatus(LOGGER);
         drainLog();
         return failure.exitStatus();
     }
@@ -138,40 +138,40 @@ public final class Main {
      * Runs when the process ends, by a signal or by {@link System#exit}. It halts the process itself, because the status of a
      * process that a signal ended would be that signal's, and an orderly stop is a 0.
      */
-    private static void end(NodeFramework node, InstanceFolder folder) {
+    private static void exit(StandaloneFramework node, StateDirectory directory) {
         int status = NodeFailure.OTHER;
         try {
             status = node.stop(STOP_TIMEOUT_MILLIS);
             drainLog();
-            folder.close();
+            directory.close();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            System.err.println("carousel-node: " + folder.path() + " is left as it is: " + NodeFailure.reason(e));
+            System.err.println("carousel-node: " + directory.path() + " is left as it is: " + NodeFailure.reason(e));
         } finally {
             Runtime.getRuntime().halt(status);
         }
     }
 
     /** The instance's own log, whatever corosync.conf says of others. */
-    private static void openLog(InstanceFolder folder) throws NodeFailure {
-        Path file = folder.path().resolve("carousel.log");
+    private static void openLog(StateDirectory directory) throws NodeFailure {
+        Path file = directory.path().resolve("carousel.log");
         try {
             NodeLog.process()
                     .always(FileSink.rolling(file, LineFormat.DEFAULT, LOG_FILE_BYTES, OLDER_LOG_FILES))
                     .join();
         } catch (IOException e) {
-            if (folder.refusal() != null) {
+            if (directory.writeProblem() != null) {
                 // A full disk must not prevent the start. The targets in corosync.conf still get the log.
                 LOGGER.warn("The log {} cannot be written: {}", file, NodeFailure.reason(e));
                 return;
             }
             throw new NodeFailure(
-                    NodeFailure.STATE_FOLDER, "the log " + file + " cannot be written: " + NodeFailure.reason(e));
+                    NodeFailure.STATE_DIRECTORY, "the log " + file + " cannot be written: " + NodeFailure.reason(e));
         }
     }
 
-    private static void endWithStandardInput() {
+    private static void exitWhenInputCloses() {
         Thread reader = new Thread(
                 () -> {
                     try {
@@ -188,7 +188,7 @@ public final class Main {
         reader.start();
     }
 
-    private static Path folder(@Nullable Path chosen, Path home, String name) {
+    private static Path directory(@Nullable Path chosen, Path home, String name) {
         return chosen == null ? home.resolve(name) : absolute(chosen);
     }
 

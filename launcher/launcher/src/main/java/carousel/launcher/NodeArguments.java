@@ -67,16 +67,16 @@ record NodeArguments(
     }
 
     /** A usage error. The message is shown to the user. */
-    static final class Misuse extends Exception {
+    static final class UsageException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        Misuse(String message) {
+        UsageException(String message) {
             super(message);
         }
     }
 
     /** Parses the arguments. A long option also accepts the form {@code --option=value}. */
-    static NodeArguments parse(String... words) throws Misuse {
+    static NodeArguments parse(String... arguments) throws UsageException {
         Request request = Request.RUN;
         Path configuration = null;
         String nodeName = null;
@@ -86,18 +86,18 @@ record NodeArguments(
         Path pidFile = null;
         String processName = null;
         boolean parentPipe = false;
-        for (int i = 0; i < words.length; i++) {
-            String word = words[i];
-            int equals = word.startsWith("--") ? word.indexOf('=') : -1;
-            String option = equals < 0 ? word : word.substring(0, equals);
-            String value = equals < 0 ? null : word.substring(equals + 1);
+        for (int i = 0; i < arguments.length; i++) {
+            String argument = arguments[i];
+            int equals = argument.startsWith("--") ? argument.indexOf('=') : -1;
+            String option = equals < 0 ? argument : argument.substring(0, equals);
+            String value = equals < 0 ? null : argument.substring(equals + 1);
             switch (option) {
                 case "-c", "--configuration", "-l", "--node", "--state", "--etc", "--deploy", "--process-name" -> {
                     if (value == null) {
-                        if (++i == words.length) {
-                            throw new Misuse(option + " needs a value");
+                        if (++i == arguments.length) {
+                            throw new UsageException(option + " needs a value");
                         }
-                        value = words[i];
+                        value = arguments[i];
                     }
                     switch (option) {
                         case "--node" -> nodeName = value;
@@ -111,7 +111,7 @@ record NodeArguments(
                 }
                 case "-f", "--parent-pipe", "-h", "--help", "-v", "-V", "--version" -> {
                     if (value != null) {
-                        throw new Misuse(option + " takes no value");
+                        throw new UsageException(option + " takes no value");
                     }
                     switch (option) {
                         case "-f" -> {}
@@ -120,7 +120,7 @@ record NodeArguments(
                         default -> request = Request.HELP;
                     }
                 }
-                default -> throw new Misuse("there is no option \"" + word + "\"");
+                default -> throw new UsageException("there is no option \"" + argument + "\"");
             }
         }
         return new NodeArguments(

@@ -23,7 +23,7 @@ final class NodeFailure extends Exception {
     static final int BUSY = 18;
 
     /** The state directory or the distribution's directory is unusable. Corosync uses this status for the former. */
-    static final int STATE_FOLDER = 16;
+    static final int STATE_DIRECTORY = 16;
 
     private final int exitStatus;
 
@@ -37,14 +37,14 @@ final class NodeFailure extends Exception {
     }
 
     /** Returns the source location of the failure, in the format of Corosync's exit line. */
-    private String place() {
+    private String location() {
         StackTraceElement[] frames = getStackTrace();
         return frames.length == 0 ? "an unknown place" : frames[0].getFileName() + ":" + frames[0].getLineNumber();
     }
 
     /** Logs Corosync's exit line with this failure's status. */
-    void tellStatus(Logger log) {
-        log.error("Corosync Cluster Engine exiting with status {} at {}.", exitStatus, place());
+    void logExitStatus(Logger log) {
+        log.error("Corosync Cluster Engine exiting with status {} at {}.", exitStatus, location());
     }
 
     /** Describes an I/O failure. The message of many file exceptions is only the file name. */

@@ -76,8 +76,8 @@ record NodeSettings(
     /** What {@code carousel-archive} has prepared for this distribution and {@code carousel-node} has found to fit, or null. */
     @Nullable
     Path preparedCache() {
-        String folder = System.getProperty("carousel.bundle-cache");
-        return folder == null ? null : Path.of(folder);
+        String directory = System.getProperty("carousel.bundle-cache");
+        return directory == null ? null : Path.of(directory);
     }
 
     /** Start levels by symbolic name; {@code default} for all others. */

@@ -33,7 +33,7 @@ final class OverflowDirectory {
     }
 
     /** Returns the parent directories that a node tries. */
-    static List<Path> usualParents() {
+    static List<Path> defaultParents() {
         return List.of(Path.of("/dev/shm"), Path.of("/run"), Path.of(System.getProperty("java.io.tmpdir")));
     }
 

@@ -26,9 +26,9 @@ final class PidFile implements AutoCloseable {
      *
      * @throws NodeFailure if another process holds the lock or the file cannot be written
      */
-    static PidFile take(Path file) throws NodeFailure {
+    static PidFile acquire(Path file) throws NodeFailure {
         FileChannel channel = null;
-        boolean taken = false;
+        boolean acquired = false;
         try {
             channel = FileChannel.open(
                     file,
@@ -41,15 +41,15 @@ final class PidFile implements AutoCloseable {
             channel.truncate(0);
             channel.write(
                     StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"));
-            taken = true;
+            acquired = true;
             return new PidFile(file, channel);
         } catch (IOException e) {
             throw new NodeFailure(
                     NodeFailure.PID_FILE,
                     "Corosync Executive couldn't create lock file " + file + ": " + NodeFailure.reason(e));
         } finally {
-            if (!taken) {
-                InstanceFolder.close(channel);
+            if (!acquired) {
+                StateDirectory.close(channel);
             }
         }
     }

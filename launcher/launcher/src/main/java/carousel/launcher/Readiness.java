@@ -15,10 +15,10 @@ final class Readiness {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
     private static final String READY_NODE = "(&(objectClass=carousel.api.node.Node)(carousel.ready=true))";
 
-    private final InstanceFolder folder;
+    private final StateDirectory stateDirectory;
 
-    Readiness(InstanceFolder folder) {
-        this.folder = folder;
+    Readiness(StateDirectory stateDirectory) {
+        this.stateDirectory = stateDirectory;
     }
 
     /** Watches the node service by class name, because the API classes are not visible to the launcher. */
@@ -33,18 +33,18 @@ final class Readiness {
     private void nodeChanged(ServiceEvent event) {
         boolean ready = event.getType() == ServiceEvent.REGISTERED || event.getType() == ServiceEvent.MODIFIED;
         // Run after the queued log lines, so that the startup log is complete when the file appears.
-        var unused = NodeLog.process().behind(() -> tell(ready));
+        var unused = NodeLog.process().runAfterQueuedLines(() -> updateFile(ready));
     }
 
-    private void tell(boolean ready) {
+    private void updateFile(boolean ready) {
         try {
             if (ready) {
-                folder.write("ready", ProcessHandle.current().pid() + "\n");
+                stateDirectory.write("ready", ProcessHandle.current().pid() + "\n");
             } else {
-                folder.delete("ready");
+                stateDirectory.delete("ready");
             }
         } catch (IOException e) {
-            LOGGER.error("the file ready in {} cannot be kept: {}", folder.path(), NodeFailure.reason(e));
+            LOGGER.error("the file ready in {} cannot be kept: {}", stateDirectory.path(), NodeFailure.reason(e));
         }
     }
 }

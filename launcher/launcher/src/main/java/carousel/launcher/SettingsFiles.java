@@ -17,36 +17,36 @@ final class SettingsFiles {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
     private final Path defaults;
-    private final Path own;
+    private final Path userDirectory;
 
     /**
      * @param home the distribution's folder
-     * @param own the folder with the user's settings, which need not exist
+     * @param userDirectory the folder with the user's settings, which need not exist
      */
-    SettingsFiles(Path home, Path own) {
+    SettingsFiles(Path home, Path userDirectory) {
         defaults = home.resolve("defaults");
-        this.own = own;
+        this.userDirectory = userDirectory;
     }
 
     /** The file that holds, as a whole: the user's, if there is one. */
     Path file(String name) throws NodeFailure {
-        Path chosen = own.resolve(name);
+        Path userFile = userDirectory.resolve(name);
         Path earlier = earlier(name);
         try {
-            boolean isChosen =
-                    Files.exists(chosen) && !(Files.exists(earlier) && Files.mismatch(chosen, earlier) == -1);
-            return isChosen ? chosen : defaults.resolve(name);
+            boolean isCustomised =
+                    Files.exists(userFile) && !(Files.exists(earlier) && Files.mismatch(userFile, earlier) == -1);
+            return isCustomised ? userFile : defaults.resolve(name);
         } catch (IOException e) {
-            throw unreadable(chosen, e);
+            throw unreadable(userFile, e);
         }
     }
 
     /** The distribution's properties, and the user's before them, key by key. */
     Properties properties(String name) throws NodeFailure {
         Properties all = load(defaults.resolve(name));
-        Path chosen = own.resolve(name);
-        if (Files.exists(chosen)) {
-            Properties user = load(chosen);
+        Path userFile = userDirectory.resolve(name);
+        if (Files.exists(userFile)) {
+            Properties user = load(userFile);
             if (Files.exists(earlier(name))) {
                 user.entrySet().removeAll(load(earlier(name)).entrySet());
             }

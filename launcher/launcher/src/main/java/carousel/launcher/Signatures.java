@@ -93,10 +93,10 @@ final class Signatures {
             Set<X509Certificate> signers = null;
             byte[] buffer = new byte[BUFFER_BYTES];
             for (JarEntry entry : Collections.list(opened.entries())) {
-                if (entry.isDirectory() || isOfTheSignature(entry.getName())) {
+                if (entry.isDirectory() || isSignatureFile(entry.getName())) {
                     continue;
                 }
-                readWhole(opened, entry, buffer);
+                readFully(opened, entry, buffer);
                 CodeSigner[] signed = entry.getCodeSigners();
                 if (signed == null) {
                     return signers == null ? "it is not signed" : "its " + entry.getName() + " is not signed";
@@ -121,7 +121,7 @@ final class Signatures {
         }
     }
 
-    private static void readWhole(JarFile jar, JarEntry entry, byte[] buffer) throws IOException {
+    private static void readFully(JarFile jar, JarEntry entry, byte[] buffer) throws IOException {
         try (InputStream content = jar.getInputStream(entry)) {
             while (content.read(buffer) >= 0) {
                 // Reading the entry verifies its digest.
@@ -186,7 +186,7 @@ final class Signatures {
     }
 
     /** Returns whether an entry is part of the signature itself, and therefore not signed. */
-    private static boolean isOfTheSignature(String name) {
+    private static boolean isSignatureFile(String name) {
         String upper = name.toUpperCase(Locale.ROOT);
         return upper.equals(JarFile.MANIFEST_NAME)
                 || (upper.startsWith("META-INF/")

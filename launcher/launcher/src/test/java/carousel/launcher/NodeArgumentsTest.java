@@ -6,14 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.launcher.NodeArguments.Misuse;
 import carousel.launcher.NodeArguments.Request;
+import carousel.launcher.NodeArguments.UsageException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 class NodeArgumentsTest {
     @Test
-    void withoutWordsANodeRunsOnTheDistributionsOwn() throws Exception {
+    void usesDefaultsWithoutArguments() throws Exception {
         NodeArguments arguments = NodeArguments.parse();
         assertEquals(Request.RUN, arguments.request());
         assertNull(arguments.configuration());
@@ -102,16 +102,16 @@ class NodeArgumentsTest {
     }
 
     @Test
-    void wrongWordsAreNamed() {
-        assertEquals("there is no option \"--foo\"", misuse("--foo"));
-        assertEquals("there is no option \"corosync.conf\"", misuse("corosync.conf"));
-        assertEquals("there is no option \"--nodes=x\"", misuse("--nodes=x"));
-        assertEquals("-c needs a value", misuse("--parent-pipe", "-c"));
-        assertEquals("--parent-pipe takes no value", misuse("--parent-pipe=yes"));
+    void reportsInvalidArguments() {
+        assertEquals("there is no option \"--foo\"", usageError("--foo"));
+        assertEquals("there is no option \"corosync.conf\"", usageError("corosync.conf"));
+        assertEquals("there is no option \"--nodes=x\"", usageError("--nodes=x"));
+        assertEquals("-c needs a value", usageError("--parent-pipe", "-c"));
+        assertEquals("--parent-pipe takes no value", usageError("--parent-pipe=yes"));
     }
 
-    private static String misuse(String... words) {
-        return String.valueOf(
-                assertThrows(Misuse.class, () -> NodeArguments.parse(words)).getMessage());
+    private static String usageError(String... words) {
+        return String.valueOf(assertThrows(UsageException.class, () -> NodeArguments.parse(words))
+                .getMessage());
     }
 }

@@ -38,7 +38,7 @@ class NodeSettingsTest {
     }
 
     @Test
-    void foldersAreFilledIntoFrameworkProperties() throws Exception {
+    void substitutesDirectoriesInFrameworkProperties() throws Exception {
         Map<String, String> properties = settings(Path.of("/c"), null).frameworkProperties();
         assertEquals(home + "/deploy", properties.get("watched"));
         assertEquals(state + "/tmp", properties.get("temporary"));
@@ -46,7 +46,7 @@ class NodeSettingsTest {
     }
 
     @Test
-    void givenConfigurationIsHandedOnAndTheHostNameDecides() throws Exception {
+    void passesGivenConfigurationWithoutNodeName() throws Exception {
         Map<String, String> properties = settings(Path.of("/c"), null).frameworkProperties();
         assertEquals("/c", properties.get("carousel.conf"));
         assertFalse(properties.containsKey("carousel.node"));
@@ -60,7 +60,7 @@ class NodeSettingsTest {
     }
 
     @Test
-    void theUsersConfigurationIsHandedOnAsItIsSaved() throws Exception {
+    void keepsEncodingOfUserConfiguration() throws Exception {
         Files.write(
                 home.resolve("etc/corosync.conf"),
                 "# B\u00fcro\nname: ${carousel.node}".getBytes(StandardCharsets.ISO_8859_1));
@@ -72,7 +72,7 @@ class NodeSettingsTest {
     }
 
     @Test
-    void theUsersPropertiesGoBeforeTheDistributionsKeyByKey() throws Exception {
+    void userPropertiesOverrideDefaultsByKey() throws Exception {
         Files.writeString(home.resolve("etc/framework.properties"), "temporary=/elsewhere\nmore=${carousel.etc}/x\n");
         Map<String, String> properties = settings(null, null).frameworkProperties();
         assertEquals(home + "/deploy", properties.get("watched"));
@@ -114,7 +114,7 @@ class NodeSettingsTest {
 
     /** Earlier versions had their settings where the user's are, and an update leaves them there. */
     @Test
-    void whatAnEarlierVersionBroughtIsNotTheUsers() throws Exception {
+    void ignoresUnchangedDefaultsOfEarlierVersion() throws Exception {
         Files.writeString(home.resolve("defaults/earlier/framework.properties"), "watched=/old\ntemporary=/old\n");
         Files.writeString(home.resolve("etc/framework.properties"), "watched=/old\ntemporary=/mine\n");
         Files.writeString(home.resolve("defaults/earlier/corosync.conf"), "old\n");
@@ -129,7 +129,7 @@ class NodeSettingsTest {
     }
 
     @Test
-    void missingFileOfTheDistributionIsNamed() throws Exception {
+    void reportsMissingDefaultFile() throws Exception {
         Files.delete(home.resolve("defaults/framework.properties"));
         NodeSettings settings = settings(null, null);
         NodeFailure failure = assertThrows(NodeFailure.class, settings::frameworkProperties);

@@ -32,7 +32,7 @@ class PreparedCacheTest {
     }
 
     @Test
-    void copyTakesThePlaceOfWhatWasThere() throws IOException {
+    void replacesExistingCache() throws IOException {
         write("prepared/bundle1/bundle.info", "one");
         write("prepared/bundle1/version0.0/revision.location", "there");
         write("cache/bundle1/bundle.info", "old");
@@ -45,7 +45,7 @@ class PreparedCacheTest {
     }
 
     @Test
-    void withoutOneTheFrameworkBeginsWithNothing() {
+    void failsIfPreparedCacheIsMissing() {
         assertFalse(PreparedCache.restore(folder.resolve("absent"), folder.resolve("cache")));
         assertFalse(Files.exists(folder.resolve("cache")));
     }

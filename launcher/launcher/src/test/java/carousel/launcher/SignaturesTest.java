@@ -28,7 +28,7 @@ class SignaturesTest {
     private static final String PASSWORD = "changeit";
 
     @TempDir
-    static Path keyFolder;
+    static Path keyDirectory;
 
     @TempDir
     Path folder;
@@ -60,7 +60,7 @@ class SignaturesTest {
                 "-alias",
                 "friend",
                 "-file",
-                keyFolder.resolve("friend.cer").toString());
+                keyDirectory.resolve("friend.cer").toString());
         run(
                 "keytool",
                 "-importcert",
@@ -72,11 +72,11 @@ class SignaturesTest {
                 "-alias",
                 "friend",
                 "-file",
-                keyFolder.resolve("friend.cer").toString());
+                keyDirectory.resolve("friend.cer").toString());
     }
 
     @Test
-    void whoIsInTheKeystoreMaySign() throws Exception {
+    void acceptsTrustedSigner() throws Exception {
         Path jar = jar(Map.of("a/A.class", "code", "META-INF/x.txt", "more"));
         sign(jar, "friend");
 
@@ -84,7 +84,7 @@ class SignaturesTest {
     }
 
     @Test
-    void nobodyElseMay() throws Exception {
+    void rejectsUntrustedSigner() throws Exception {
         Path jar = jar(Map.of("a/A.class", "code"));
         assertEquals("it is not signed", signatures("deployed").problem(jar));
         sign(jar, "stranger");
@@ -94,7 +94,7 @@ class SignaturesTest {
     }
 
     @Test
-    void whatWasAddedOrChangedLaterIsFound() throws Exception {
+    void detectsEntriesChangedAfterSigning() throws Exception {
         Path jar = jar(Map.of("a/A.class", "code"));
         sign(jar, "friend");
 
@@ -106,12 +106,12 @@ class SignaturesTest {
     }
 
     @Test
-    void withoutASettingNothingHasToBeSigned() throws Exception {
+    void requiresNoSignatureByDefault() throws Exception {
         assertNull(Signatures.of(Map.of()));
     }
 
     @Test
-    void settingsThatCannotBeKeptEndTheStart() {
+    void unusableSettingsFailStartup() {
         NodeFailure absent = assertThrows(
                 NodeFailure.class, () -> Signatures.of(Map.of(Signatures.SIGNERS, "/nonexistent/signers.p12")));
         assertTrue(String.valueOf(absent.getMessage()).contains("/nonexistent/signers.p12"), absent.getMessage());
@@ -129,11 +129,11 @@ class SignaturesTest {
     }
 
     private static Path keys() {
-        return keyFolder.resolve("keys.p12");
+        return keyDirectory.resolve("keys.p12");
     }
 
     private static Path trusted() {
-        return keyFolder.resolve("trusted.p12");
+        return keyDirectory.resolve("trusted.p12");
     }
 
     private static void sign(Path jar, String name) throws Exception {

@@ -10,18 +10,18 @@ import java.util.function.BooleanSupplier;
  * <p>The client library uses no lambdas, because the first one adds several milliseconds to an application's startup.
  */
 final class Heartbeat implements Runnable {
-    private static final int BEATS_AN_INTERVAL = 4;
+    private static final int BEATS_PER_INTERVAL = 4;
 
     private final BooleanSupplier isHealthy;
-    private final long pauseNanos;
+    private final long periodNanos;
     private final SupervisorLink supervisor;
 
     /** Guarded by this. */
-    private boolean ended;
+    private boolean stopped;
 
     Heartbeat(BooleanSupplier isHealthy, long intervalMillis, SupervisorLink supervisor) {
         this.isHealthy = isHealthy;
-        this.pauseNanos = TimeUnit.MILLISECONDS.toNanos(intervalMillis) / BEATS_AN_INTERVAL;
+        this.periodNanos = TimeUnit.MILLISECONDS.toNanos(intervalMillis) / BEATS_PER_INTERVAL;
         this.supervisor = supervisor;
     }
 
@@ -32,17 +32,17 @@ final class Heartbeat implements Runnable {
     }
 
     /** Stops the thread. An interrupt is not used, because it would close the channel if the thread is writing. */
-    synchronized void end() {
-        ended = true;
+    synchronized void stop() {
+        stopped = true;
         notifyAll();
     }
 
     @Override
     public void run() {
         while (isHealthy.getAsBoolean()) {
-            for (int i = 0; i < BEATS_AN_INTERVAL; i++) {
+            for (int i = 0; i < BEATS_PER_INTERVAL; i++) {
                 supervisor.beat();
-                if (pause()) {
+                if (awaitNextBeat()) {
                     return;
                 }
             }
@@ -50,15 +50,15 @@ final class Heartbeat implements Runnable {
         System.err.println("carousel-sam: the program says that it does not work any more");
     }
 
-    private synchronized boolean pause() {
-        long end = System.nanoTime() + pauseNanos;
+    private synchronized boolean awaitNextBeat() {
+        long end = System.nanoTime() + periodNanos;
         try {
-            for (long left = pauseNanos; left > 0 && !ended; left = end - System.nanoTime()) {
+            for (long left = periodNanos; left > 0 && !stopped; left = end - System.nanoTime()) {
                 TimeUnit.NANOSECONDS.timedWait(this, left);
             }
         } catch (InterruptedException e) {
             return true;
         }
-        return ended;
+        return stopped;
     }
 }

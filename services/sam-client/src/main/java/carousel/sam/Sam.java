@@ -23,8 +23,8 @@ public final class Sam implements AutoCloseable {
     /** The maximum size of the data for {@link #store}: 1 MiB. */
     public static final int MAX_DATA_BYTES = Frame.MAX_DATA_BYTES;
 
-    private static final String FOLDER = "CAROUSEL_SAM";
-    private static final String INSTANCE = "CAROUSEL_SAM_INSTANCE";
+    private static final String DIRECTORY_VARIABLE = "CAROUSEL_SAM";
+    private static final String INSTANCE_VARIABLE = "CAROUSEL_SAM_INSTANCE";
 
     private static @Nullable Sam current;
 
@@ -47,14 +47,14 @@ public final class Sam implements AutoCloseable {
 
     /** Returns whether this process was started by a node. */
     public static boolean isSupervised() {
-        return System.getenv(FOLDER) != null;
+        return System.getenv(DIRECTORY_VARIABLE) != null;
     }
 
     /** Preloads the classes that {@link #current} needs, by opening and closing a connection. */
     static void prepare() {
-        String folder = System.getenv(FOLDER);
-        if (folder != null) {
-            SupervisorLink.prepare(Path.of(folder));
+        String directory = System.getenv(DIRECTORY_VARIABLE);
+        if (directory != null) {
+            SupervisorLink.prepare(Path.of(directory));
         }
     }
 
@@ -70,14 +70,14 @@ public final class Sam implements AutoCloseable {
         if (known != null) {
             return known;
         }
-        String folder = System.getenv(FOLDER);
-        String instance = System.getenv(INSTANCE);
-        if (folder == null || instance == null) {
+        String directory = System.getenv(DIRECTORY_VARIABLE);
+        String instance = System.getenv(INSTANCE_VARIABLE);
+        if (directory == null || instance == null) {
             throw new SamException(
                     SamException.LIBRARY,
-                    "This program was not started by a node: the environment has no " + FOLDER + ".");
+                    "This program was not started by a node: the environment has no " + DIRECTORY_VARIABLE + ".");
         }
-        known = new Sam(SupervisorLink.open(Path.of(folder), Integer.parseInt(instance)));
+        known = new Sam(SupervisorLink.open(Path.of(directory), Integer.parseInt(instance)));
         current = known;
         return known;
     }
@@ -174,7 +174,7 @@ public final class Sam implements AutoCloseable {
         require(phase == Phase.STARTED, "stop", "it is not started");
         Heartbeat beating = heartbeat;
         if (beating != null) {
-            beating.end();
+            beating.stop();
             heartbeat = null;
         }
         phase = Phase.REGISTERED;
@@ -200,7 +200,7 @@ public final class Sam implements AutoCloseable {
      */
     public synchronized void markFailed() {
         require(phase != Phase.CLOSED, "markFailed", "this was closed");
-        if (!supervisor.showsKeys()) {
+        if (!supervisor.publishesKeys()) {
             throw new SamException(
                     SamException.INVALID_PARAM,
                     "Only an application with \"cmap: yes\" can be marked as failed: nobody would see it.");
@@ -226,8 +226,8 @@ public final class Sam implements AutoCloseable {
         phase = Phase.CLOSED;
     }
 
-    private static void require(boolean isInOrder, String call, String reason) {
-        if (!isInOrder) {
+    private static void require(boolean isAllowed, String call, String reason) {
+        if (!isAllowed) {
             throw new SamException(SamException.BAD_HANDLE, call + " is not possible now: " + reason + ".");
         }
     }

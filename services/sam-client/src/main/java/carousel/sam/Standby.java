@@ -22,7 +22,7 @@ public final class Standby {
         Method main = program.getMethod("main", String[].class);
         main.setAccessible(true); // like the java launcher, accept a main class that is not public
         Sam.prepare();
-        if (!isCalled()) {
+        if (!awaitStartSignal()) {
             return; // the node no longer needs this spare
         }
         try {
@@ -32,7 +32,7 @@ public final class Standby {
         }
     }
 
-    private static boolean isCalled() throws IOException {
+    private static boolean awaitStartSignal() throws IOException {
         int read = System.in.read();
         while (read >= 0 && read != '\n') {
             read = System.in.read();

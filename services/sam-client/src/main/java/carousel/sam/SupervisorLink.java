@@ -24,9 +24,9 @@ final class SupervisorLink implements Runnable {
     private static final String ADDRESS = ".address";
 
     private static final long RETRY_MILLIS = 50;
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long CONNECT_TIMEOUT_SECONDS = 30;
 
-    private final Path folder;
+    private final Path directory;
     private final int instance;
 
     // All following fields are guarded by this.
@@ -35,7 +35,7 @@ final class SupervisorLink implements Runnable {
     private boolean welcome;
     private boolean abandoned;
     private boolean quorate;
-    private boolean showsKeys;
+    private boolean publishesKeys;
     private long intervalMillis;
     private byte[] data = {};
 
@@ -49,19 +49,19 @@ final class SupervisorLink implements Runnable {
         }
     }
 
-    private SupervisorLink(Path folder, int instance) {
-        this.folder = folder;
+    private SupervisorLink(Path directory, int instance) {
+        this.directory = directory;
         this.instance = instance;
     }
 
     /**
      * Connects to the supervisor and waits for its welcome message.
      *
-     * @param folder the application's directory
+     * @param directory the application's directory
      * @throws SamException LIBRARY if the supervisor does not respond in time
      */
-    static SupervisorLink open(Path folder, int instance) {
-        SupervisorLink link = new SupervisorLink(folder, instance);
+    static SupervisorLink open(Path directory, int instance) {
+        SupervisorLink link = new SupervisorLink(directory, instance);
         Thread thread = new Thread(link, "carousel-sam");
         thread.setDaemon(true);
         thread.start();
@@ -70,7 +70,7 @@ final class SupervisorLink implements Runnable {
     }
 
     private synchronized void awaitWelcome() {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(CONNECT_TIMEOUT_SECONDS);
         try {
             for (long left = end - System.nanoTime(); !welcome && left > 0; left = end - System.nanoTime()) {
                 TimeUnit.NANOSECONDS.timedWait(this, left);
@@ -84,15 +84,15 @@ final class SupervisorLink implements Runnable {
                     SamException.LIBRARY,
                     Thread.currentThread().isInterrupted()
                             ? "The thread was interrupted while it waited for the node."
-                            : "No node has answered within " + PATIENCE_SECONDS + " seconds.");
+                            : "No node has answered within " + CONNECT_TIMEOUT_SECONDS + " seconds.");
         }
     }
 
     @Override
     public void run() {
         while (!isAbandoned()) {
-            try (SocketChannel connection = connect(folder)) {
-                greet(connection);
+            try (SocketChannel connection = connect(directory)) {
+                sendHello(connection);
                 FrameReader reader = new FrameReader(connection);
                 while (true) {
                     reader.fill();
@@ -116,21 +116,21 @@ final class SupervisorLink implements Runnable {
     }
 
     /** Opens and closes a connection, to preload the classes involved. */
-    static void prepare(Path folder) {
+    static void prepare(Path directory) {
         try {
-            connect(folder).close();
+            connect(directory).close();
         } catch (IOException e) {
             // open() reports the failure if the application needs the connection
         }
     }
 
-    private static SocketChannel connect(Path folder) throws IOException {
-        String address = Files.readString(folder.resolveSibling(ADDRESS)).strip();
+    private static SocketChannel connect(Path directory) throws IOException {
+        String address = Files.readString(directory.resolveSibling(ADDRESS)).strip();
         return SocketChannel.open(UnixDomainSocketAddress.of(address));
     }
 
-    private void greet(SocketChannel connection) throws IOException {
-        byte[] name = String.valueOf(folder.getFileName()).getBytes(StandardCharsets.UTF_8);
+    private void sendHello(SocketChannel connection) throws IOException {
+        byte[] name = String.valueOf(directory.getFileName()).getBytes(StandardCharsets.UTF_8);
         ByteBuffer content = ByteBuffer.allocate(Integer.BYTES + name.length)
                 .putInt(instance)
                 .put(name)
@@ -147,21 +147,21 @@ final class SupervisorLink implements Runnable {
         switch (frame.kind()) {
             case WELCOME -> {
                 intervalMillis = content.getLong();
-                showsKeys = content.get() != 0;
+                publishesKeys = content.get() != 0;
                 quorate = content.get() != 0;
                 byte[] stored = new byte[content.remaining()];
                 content.get(stored);
                 data = stored;
                 welcome = true;
                 channel = connection;
-                for (Request underWay : requests.values()) {
-                    send(connection, underWay.frame);
+                for (Request pending : requests.values()) {
+                    send(connection, pending.frame);
                 }
                 notifyAll();
             }
             case DONE -> {
-                Kind answered = frame.answered();
-                Request request = answered == null ? null : requests.remove(answered);
+                Kind acknowledged = frame.acknowledgedKind();
+                Request request = acknowledged == null ? null : requests.remove(acknowledged);
                 if (request != null) {
                     request.isDone = true;
                     notifyAll();
@@ -192,7 +192,7 @@ final class SupervisorLink implements Runnable {
     }
 
     /** Sends a request without waiting. It is resent after each reconnection until it is acknowledged. */
-    private synchronized Request tell(Frame frame) {
+    private synchronized Request submit(Frame frame) {
         Request request = new Request(frame);
         requests.put(frame.kind(), request);
         send(frame);
@@ -202,8 +202,8 @@ final class SupervisorLink implements Runnable {
     /**
      * Sends a request and waits for the acknowledgement. An interrupt ends the wait, but does not cancel the request.
      */
-    private synchronized void ask(Frame question) throws InterruptedException {
-        Request request = tell(question);
+    private synchronized void submitAndWait(Frame frame) throws InterruptedException {
+        Request request = submit(frame);
         while (!request.isDone) {
             wait();
         }
@@ -211,19 +211,19 @@ final class SupervisorLink implements Runnable {
 
     void start() throws InterruptedException {
         try {
-            ask(Frame.of(Kind.START));
+            submitAndWait(Frame.of(Kind.START));
         } catch (InterruptedException e) {
-            tell(Frame.of(Kind.STOP)); // undo the start, because no heartbeats would follow
+            submit(Frame.of(Kind.STOP)); // undo the start, because no heartbeats would follow
             throw e;
         }
     }
 
     void stop() throws InterruptedException {
-        ask(Frame.of(Kind.STOP));
+        submitAndWait(Frame.of(Kind.STOP));
     }
 
     synchronized void store(byte[] newData) throws InterruptedException {
-        ask(Frame.of(Kind.STORE, newData));
+        submitAndWait(Frame.of(Kind.STORE, newData));
         data = newData;
     }
 
@@ -232,7 +232,7 @@ final class SupervisorLink implements Runnable {
     }
 
     void fail() {
-        tell(Frame.of(Kind.FAIL));
+        submit(Frame.of(Kind.FAIL));
     }
 
     int instance() {
@@ -247,8 +247,8 @@ final class SupervisorLink implements Runnable {
         return quorate;
     }
 
-    synchronized boolean showsKeys() {
-        return showsKeys;
+    synchronized boolean publishesKeys() {
+        return publishesKeys;
     }
 
     synchronized byte[] data() {

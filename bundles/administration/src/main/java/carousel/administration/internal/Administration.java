@@ -39,13 +39,13 @@ public final class Administration implements ConfigurationListener {
     private static final Logger LOG = LoggerFactory.getLogger("ADMIN");
 
     /** For a node's reply to one step; well above the time after which a node interrupts a start. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
 
     private final BundleContext context;
     private final BundleListener localBundles = this::bundleChanged;
     private volatile @Nullable Participant participant;
     private volatile @Nullable Initiator initiator;
-    private volatile String whyOff = "";
+    private volatile String disabledReason = "";
 
     /** Called by DS. */
     @Activate
@@ -68,8 +68,10 @@ public final class Administration implements ConfigurationListener {
         try {
             Settings settings = Settings.of(
                     properties, Path.of(Objects.requireNonNullElse(context.getProperty("carousel.etc"), "etc")));
-            Peers peers = new Peers(
-                    listener -> cpg.join(Peers.GROUP, listener), Seal.read(settings.key()), new SecureRandom());
+            AuthenticatedPeers peers = new AuthenticatedPeers(
+                    listener -> cpg.join(AuthenticatedPeers.GROUP, listener),
+                    MessageCipher.read(settings.key()),
+                    new SecureRandom());
             String state = context.getProperty("carousel.state");
             Store store = new Store(
                     state == null ? context.getDataFile("administration").toPath() : Path.of(state, "administration"));
@@ -83,20 +85,24 @@ public final class Administration implements ConfigurationListener {
                     store,
                     bundles,
                     new SharedConfigurations(context, admin, settings.groups()),
-                    new RemoteLines(processor));
+                    new RemoteCommands(processor));
             context.addBundleListener(localBundles);
             started.start();
             participant = started;
             initiator = new Initiator(
-                    peers, started.catalogue(), () -> quorum.state().quorate(), System::currentTimeMillis, PATIENCE);
+                    peers,
+                    started.catalogue(),
+                    () -> quorum.state().quorate(),
+                    System::currentTimeMillis,
+                    STEP_TIMEOUT);
             LOG.info(
                     "Nodes with the key {} may administer this one; its groups are {}",
                     settings.key(),
                     settings.groups());
-        } catch (Refusal e) {
-            whyOff = "Administration of the cluster is off on this node: " + e.reason() + ".";
+        } catch (AdministrationException e) {
+            disabledReason = "Administration of the cluster is off on this node: " + e.reason() + ".";
             if (properties.containsKey(Constants.SERVICE_PID)) {
-                LOG.error("{}", whyOff);
+                LOG.error("{}", disabledReason);
             }
         }
     }
@@ -110,10 +116,10 @@ public final class Administration implements ConfigurationListener {
         }
     }
 
-    Initiator initiator() throws Refusal {
+    Initiator initiator() throws AdministrationException {
         Initiator current = initiator;
         if (current == null) {
-            throw new Refusal(whyOff);
+            throw new AdministrationException(disabledReason);
         }
         return current;
     }

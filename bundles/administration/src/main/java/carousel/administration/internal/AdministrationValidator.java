@@ -17,8 +17,8 @@ public final class AdministrationValidator implements SettingsValidator {
     public List<String> validate(Map<String, ?> properties, Path etc) {
         List<String> messages = new ArrayList<>(Settings.unknownKeys(properties));
         try {
-            Seal.read(Settings.of(properties, etc).key());
-        } catch (Refusal e) {
+            MessageCipher.read(Settings.of(properties, etc).key());
+        } catch (AdministrationException e) {
             messages.add(e.reason());
         }
         return messages;

@@ -20,22 +20,23 @@ record BundleFile(String name, String version, ByteBuffer content) {
     /** The size limit. Every node holds the jar in memory during the transfer. */
     static final int MAX_BYTES = 16 * 1024 * 1024;
 
-    static BundleFile read(Path file) throws Refusal {
+    static BundleFile read(Path file) throws AdministrationException {
         try {
             long bytes = Files.size(file);
             if (!Files.isRegularFile(file)) {
-                throw new Refusal(file + " is not a file.");
+                throw new AdministrationException(file + " is not a file.");
             }
             if (bytes > MAX_BYTES) {
-                throw new Refusal(file + " has " + bytes + " bytes, expected at most " + MAX_BYTES + ".");
+                throw new AdministrationException(
+                        file + " has " + bytes + " bytes, expected at most " + MAX_BYTES + ".");
             }
             Attributes headers = headers(file);
             String name = headers.getValue(Constants.BUNDLE_SYMBOLICNAME);
             if (name == null) {
-                throw new Refusal(file + " is not a bundle: its manifest has no Bundle-SymbolicName.");
+                throw new AdministrationException(file + " is not a bundle: its manifest has no Bundle-SymbolicName.");
             }
             if (headers.getValue(Constants.FRAGMENT_HOST) != null) {
-                throw new Refusal(
+                throw new AdministrationException(
                         file + " is a fragment, which cannot be started; it belongs in each node's folder deploy.");
             }
             return new BundleFile(
@@ -44,9 +45,9 @@ record BundleFile(String name, String version, ByteBuffer content) {
                             .toString(),
                     ByteBuffer.wrap(Files.readAllBytes(file)));
         } catch (ZipException | IllegalArgumentException e) {
-            throw new Refusal(file + " is not a bundle: " + e.getMessage());
+            throw new AdministrationException(file + " is not a bundle: " + e.getMessage());
         } catch (IOException e) {
-            throw new Refusal(file + " cannot be read by the node: " + FileErrors.reason(e));
+            throw new AdministrationException(file + " cannot be read by the node: " + FileErrors.reason(e));
         }
     }
 

@@ -7,7 +7,7 @@ import java.util.Map;
 /** Manages the cluster-deployed bundles on this node. */
 interface Bundles {
     /** Rejects a bundle that is not allowed on this node or would not resolve. Runs none of its code. */
-    void check(Deployed bundle) throws Refusal;
+    void check(Deployed bundle) throws AdministrationException;
 
     /**
      * Runs these bundles and removes all other cluster-deployed bundles.

@@ -23,15 +23,15 @@ final class Catalogue {
 
     /** Adopts the entries that are newer than the known ones, and returns them. */
     synchronized List<Entry> merge(List<? extends Entry> offered) {
-        List<Entry> news = new ArrayList<>();
+        List<Entry> adopted = new ArrayList<>();
         for (Entry entry : offered) {
             Entry known = entries.get(entry.subject());
             if (known == null || entry.revision().isAfter(known.revision())) {
                 entries.put(entry.subject(), entry);
-                news.add(entry);
+                adopted.add(entry);
             }
         }
-        return news;
+        return adopted;
     }
 
     /** Returns all entries, including those that mark removals. */
@@ -47,10 +47,10 @@ final class Catalogue {
         return copy;
     }
 
-    void requireRoom(List<? extends Entry> changes) throws Refusal {
+    void requireCapacity(List<? extends Entry> changes) throws AdministrationException {
         int bytes = Entry.encode(with(changes).entries()).remaining();
         if (bytes > MAX_BYTES) {
-            throw new Refusal("The shared settings and names of bundles would take " + bytes
+            throw new AdministrationException("The shared settings and names of bundles would take " + bytes
                     + " bytes, expected at most " + MAX_BYTES + ".");
         }
     }

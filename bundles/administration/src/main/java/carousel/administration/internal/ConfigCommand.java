@@ -60,8 +60,9 @@ public final class ConfigCommand {
 
     /** Runs the command. */
     @Descriptor(USAGE)
-    public void config(@Descriptor("options") String[] words) throws Refusal, InterruptedException {
-        Arguments arguments = Arguments.parse("config", words, GROUP);
+    public void config(@Descriptor("options") String[] commandLine)
+            throws AdministrationException, InterruptedException {
+        CommandArguments arguments = CommandArguments.parse("config", commandLine, GROUP);
         if (arguments.help()) {
             Report.print(System.out, USAGE);
             return;
@@ -92,30 +93,31 @@ public final class ConfigCommand {
                             new JsonObject().with("group", group).with("pid", pid),
                             outcome);
         } else {
-            throw arguments.misuse("list [PID], set PID KEY=VALUE... or unset PID [KEY...]");
+            throw arguments.usageError("list [PID], set PID KEY=VALUE... or unset PID [KEY...]");
         }
     }
 
-    private static String pid(String word) throws Refusal {
-        if (word.split("~", -1)[0].equals(Settings.PID)) {
-            throw new Refusal(Settings.PID + " is each node's own, and cannot be shared.");
+    private static String pid(String text) throws AdministrationException {
+        if (text.split("~", -1)[0].equals(Settings.PID)) {
+            throw new AdministrationException(Settings.PID + " is each node's own, and cannot be shared.");
         }
-        if (word.startsWith("~") || word.endsWith("~")) {
-            throw new Refusal("\"" + Report.printable(word) + "\" is no PID, expected FACTORY~NAME");
+        if (text.startsWith("~") || text.endsWith("~")) {
+            throw new AdministrationException("\"" + Report.printable(text) + "\" is no PID, expected FACTORY~NAME");
         }
-        return Settings.name("PID", word);
+        return Settings.name("PID", text);
     }
 
-    private static Map<String, String> properties(Arguments arguments, List<String> pairs) throws Refusal {
+    private static Map<String, String> properties(CommandArguments arguments, List<String> pairs)
+            throws AdministrationException {
         Map<String, String> properties = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         for (String pair : pairs) {
             String[] keyAndValue = pair.split("=", 2);
             if (keyAndValue.length != 2) {
-                throw arguments.misuse("KEY=VALUE, not \"" + Report.printable(pair) + "\"");
+                throw arguments.usageError("KEY=VALUE, not \"" + Report.printable(pair) + "\"");
             }
             String key = Settings.name("key", keyAndValue[0]);
             if (RESERVED.contains(key.toLowerCase(Locale.ROOT))) {
-                throw new Refusal("The key " + key + " is set by the node itself.");
+                throw new AdministrationException("The key " + key + " is set by the node itself.");
             }
             properties.put(key, keyAndValue[1]);
         }

@@ -9,5 +9,5 @@ interface Configurations {
      *
      * @return by PID, why a configuration is not in effect
      */
-    Map<String, String> follow(Catalogue catalogue);
+    Map<String, String> apply(Catalogue catalogue);
 }

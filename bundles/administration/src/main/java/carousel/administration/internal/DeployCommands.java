@@ -49,15 +49,15 @@ public final class DeployCommands {
 
     /** Deploys a bundle to all nodes, or lists the deployed bundles if no file is given. */
     @Descriptor(USAGE)
-    public void deploy(CommandSession session, @Descriptor("options") String[] words)
-            throws Refusal, InterruptedException {
-        Arguments arguments = Arguments.parse("deploy", words);
+    public void deploy(CommandSession session, @Descriptor("options") String[] commandLine)
+            throws AdministrationException, InterruptedException {
+        CommandArguments arguments = CommandArguments.parse("deploy", commandLine);
         if (arguments.help()) {
             Report.print(System.out, USAGE);
             return;
         }
         if (arguments.operands().size() > 1) {
-            throw arguments.misuse("one file");
+            throw arguments.usageError("one file");
         }
         Initiator initiator = administration.initiator();
         Report report = Report.of(node, arguments.json());
@@ -65,10 +65,10 @@ public final class DeployCommands {
             list(initiator, report);
             return;
         }
-        Path callersFolder =
+        Path workingDirectory =
                 Path.of(Objects.toString(session.get("tool_directory"), "")).toAbsolutePath();
         BundleFile file =
-                BundleFile.read(callersFolder.resolve(arguments.operands().get(0)));
+                BundleFile.read(workingDirectory.resolve(arguments.operands().get(0)));
         Outcome outcome = initiator.deploy(file, member -> report.line(member, "started"));
         // Create a new report, because the ring may have changed meanwhile.
         Report.of(node, arguments.json())
@@ -81,14 +81,15 @@ public final class DeployCommands {
 
     /** Removes a deployed bundle from all nodes. */
     @Descriptor(USAGE)
-    public void undeploy(@Descriptor("options") String[] words) throws Refusal, InterruptedException {
-        Arguments arguments = Arguments.parse("undeploy", words);
+    public void undeploy(@Descriptor("options") String[] commandLine)
+            throws AdministrationException, InterruptedException {
+        CommandArguments arguments = CommandArguments.parse("undeploy", commandLine);
         if (arguments.help()) {
             Report.print(System.out, USAGE);
             return;
         }
         if (arguments.operands().size() != 1) {
-            throw arguments.misuse("the symbolic name of one bundle");
+            throw arguments.usageError("the symbolic name of one bundle");
         }
         String name = arguments.operands().get(0);
         Report report = Report.of(node, arguments.json());
@@ -96,7 +97,7 @@ public final class DeployCommands {
         Report.of(node, arguments.json()).outcome(name, "undeployed", new JsonObject().with("bundle", name), outcome);
     }
 
-    private static void list(Initiator initiator, Report report) throws Refusal, InterruptedException {
+    private static void list(Initiator initiator, Report report) throws AdministrationException, InterruptedException {
         List<JsonObject> bundles = new ArrayList<>();
         for (Deployed bundle : initiator.catalogue().bundles()) {
             Map<GroupMember, Reply> replies = initiator.inspect(bundle.name());

@@ -37,7 +37,7 @@ final class FrameworkBundles implements Bundles {
     private final Function<Bundle, Optional<String>> componentFailure;
 
     /** Bundles that were active until a dependency was removed. They are restarted when it is back. */
-    private final Set<Bundle> deprived = new HashSet<>();
+    private final Set<Bundle> missingDependency = new HashSet<>();
 
     /** Creates the manager. {@code signatures} returns why a file may not run, or an empty string if it may. */
     FrameworkBundles(
@@ -57,12 +57,12 @@ final class FrameworkBundles implements Bundles {
     }
 
     @Override
-    public void check(Deployed bundle) throws Refusal {
+    public void check(Deployed bundle) throws AdministrationException {
         admit(bundle);
         try {
             TrialResolution.check(context, wiring, bundle.name(), store.jar(bundle.digest()));
         } catch (BundleException e) {
-            throw new Refusal("it cannot be installed: " + reason(e));
+            throw new AdministrationException("it cannot be installed: " + reason(e));
         }
     }
 
@@ -75,31 +75,31 @@ final class FrameworkBundles implements Bundles {
     @Override
     public Map<String, String> run(List<Deployed> wanted) throws InterruptedException {
         Map<String, String> problems = new HashMap<>();
-        List<Deployed> coming = new ArrayList<>();
-        List<Bundle> going = new ArrayList<>(deployed());
+        List<Deployed> toInstall = new ArrayList<>();
+        List<Bundle> toRemove = new ArrayList<>(deployed());
         for (Deployed bundle : wanted) {
             try {
-                if (!going.remove(context.getBundle(SCHEME + bundle.digest()))) {
+                if (!toRemove.remove(context.getBundle(SCHEME + bundle.digest()))) {
                     admit(bundle);
-                    coming.add(bundle);
+                    toInstall.add(bundle);
                 }
-            } catch (Refusal e) {
+            } catch (AdministrationException e) {
                 problems.put(bundle.name(), e.reason());
-                going.removeIf(earlier -> bundle.name().equals(earlier.getSymbolicName()));
+                toRemove.removeIf(earlier -> bundle.name().equals(earlier.getSymbolicName()));
             }
         }
-        uninstall(going, problems);
+        uninstall(toRemove, problems);
         // Install all bundles before starting any, so that each can resolve its imports.
-        Set<Bundle> starting = new TreeSet<>(install(coming, problems));
-        refresh(going);
-        deprived.removeIf(bundle -> bundle.getState() == Bundle.UNINSTALLED);
+        Set<Bundle> starting = new TreeSet<>(install(toInstall, problems));
+        refresh(toRemove);
+        missingDependency.removeIf(bundle -> bundle.getState() == Bundle.UNINSTALLED);
         // A bundle that an administrator has stopped on this node stays stopped.
-        Stream.concat(deployed().stream(), deprived.stream())
+        Stream.concat(deployed().stream(), missingDependency.stream())
                 .filter(bundle -> bundle.adapt(BundleStartLevel.class).isPersistentlyStarted())
                 .forEach(starting::add);
         starting.forEach(
                 bundle -> start(bundle).ifPresent(problem -> problems.putIfAbsent(bundle.getSymbolicName(), problem)));
-        deprived.removeIf(bundle -> bundle.getState() == Bundle.ACTIVE);
+        missingDependency.removeIf(bundle -> bundle.getState() == Bundle.ACTIVE);
         return problems;
     }
 
@@ -110,26 +110,26 @@ final class FrameworkBundles implements Bundles {
     }
 
     /** Checks a bundle before every installation, because a node that was offline could not veto its deployment. */
-    private void admit(Deployed bundle) throws Refusal {
+    private void admit(Deployed bundle) throws AdministrationException {
         if (!store.has(bundle.digest())) {
-            throw new Refusal("its jar is missing or damaged");
+            throw new AdministrationException("its jar is missing or damaged");
         }
         String problem = signatures.apply(store.jar(bundle.digest()).toString());
         if (!problem.isEmpty()) {
-            throw new Refusal(problem);
+            throw new AdministrationException(problem);
         }
         for (Bundle other : context.getBundles()) {
             if (bundle.name().equals(other.getSymbolicName()) && !isDeployed(other)) {
-                throw new Refusal("the node has a bundle of this name from " + other.getLocation());
+                throw new AdministrationException("the node has a bundle of this name from " + other.getLocation());
             }
         }
     }
 
-    private void uninstall(List<Bundle> going, Map<String, String> problems) {
-        wiring.getDependencyClosure(going).stream()
+    private void uninstall(List<Bundle> toRemove, Map<String, String> problems) {
+        wiring.getDependencyClosure(toRemove).stream()
                 .filter(bundle -> bundle.getState() == Bundle.ACTIVE)
-                .forEach(deprived::add);
-        for (Bundle bundle : going) {
+                .forEach(missingDependency::add);
+        for (Bundle bundle : toRemove) {
             try {
                 bundle.uninstall();
             } catch (BundleException e) {
@@ -138,9 +138,9 @@ final class FrameworkBundles implements Bundles {
         }
     }
 
-    private List<Bundle> install(List<Deployed> coming, Map<String, String> problems) {
+    private List<Bundle> install(List<Deployed> toInstall, Map<String, String> problems) {
         List<Bundle> installed = new ArrayList<>();
-        for (Deployed bundle : coming) {
+        for (Deployed bundle : toInstall) {
             try (InputStream jar = Files.newInputStream(store.jar(bundle.digest()))) {
                 installed.add(context.installBundle(SCHEME + bundle.digest(), jar));
             } catch (BundleException | IOException e) {
@@ -150,9 +150,9 @@ final class FrameworkBundles implements Bundles {
         return installed;
     }
 
-    private void refresh(List<Bundle> gone) throws InterruptedException {
+    private void refresh(List<Bundle> removed) throws InterruptedException {
         List<Bundle> inUse = wiring.getRemovalPendingBundles().stream()
-                .filter(gone::contains)
+                .filter(removed::contains)
                 .toList();
         if (!inUse.isEmpty()) {
             CountDownLatch refreshed = new CountDownLatch(1);
@@ -168,7 +168,7 @@ final class FrameworkBundles implements Bundles {
         } catch (BundleException e) {
             return Optional.of(
                     bundle.getState() == Bundle.INSTALLED
-                            ? TrialResolution.whyUnresolved(wiring, bundle)
+                            ? TrialResolution.unresolvedReason(wiring, bundle)
                             : "it does not start: " + reason(e));
         } finally {
             Thread.interrupted(); // the node interrupts a start that hangs; clear the flag for what follows

@@ -17,23 +17,27 @@ import java.util.function.LongSupplier;
 /** Runs an administrator's commands from this node across the cluster. Each call blocks until the outcome is known. */
 final class Initiator {
     /** Added to a command's timeout to allow for the reply's transit. */
-    private static final int TRAVEL_SECONDS = 10;
+    private static final int TRANSIT_SECONDS = 10;
 
-    private final Peers peers;
+    private final AuthenticatedPeers peers;
     private final Catalogue catalogue;
     private final BooleanSupplier isQuorate;
     private final LongSupplier clockMillis;
-    private final Duration patience;
+    private final Duration stepTimeout;
     private final AtomicLong revisionMillis = new AtomicLong();
-    private final AtomicLong lines = new AtomicLong();
+    private final AtomicLong commandNumbers = new AtomicLong();
 
     Initiator(
-            Peers peers, Catalogue catalogue, BooleanSupplier isQuorate, LongSupplier clockMillis, Duration patience) {
+            AuthenticatedPeers peers,
+            Catalogue catalogue,
+            BooleanSupplier isQuorate,
+            LongSupplier clockMillis,
+            Duration stepTimeout) {
         this.peers = peers;
         this.catalogue = catalogue;
         this.isQuorate = isQuorate;
         this.clockMillis = clockMillis;
-        this.patience = patience;
+        this.stepTimeout = stepTimeout;
     }
 
     Catalogue catalogue() {
@@ -41,7 +45,7 @@ final class Initiator {
     }
 
     /** Returns the nodes that currently take part in administration. */
-    List<GroupMember> nodes() throws Refusal {
+    List<GroupMember> nodes() throws AdministrationException {
         List<GroupMember> nodes = peers.all();
         if (!nodes.contains(self())) {
             throw notJoined();
@@ -49,45 +53,49 @@ final class Initiator {
         return nodes;
     }
 
-    Outcome deploy(BundleFile file, Consumer<GroupMember> progress) throws Refusal, InterruptedException {
+    Outcome deploy(BundleFile file, Consumer<GroupMember> progress)
+            throws AdministrationException, InterruptedException {
         Deployed change = new Deployed(
                 nextRevision(), file.name(), file.version(), BundleFile.digest(Wire.array(file.content())));
-        catalogue.requireRoom(List.of(change));
-        return new Rollout(peers, nodes(), patience, change).run(file.content(), isQuorate, progress);
+        catalogue.requireCapacity(List.of(change));
+        return new Rollout(peers, nodes(), stepTimeout, change).run(file.content(), isQuorate, progress);
     }
 
-    Outcome undeploy(String name, Consumer<GroupMember> progress) throws Refusal, InterruptedException {
+    Outcome undeploy(String name, Consumer<GroupMember> progress) throws AdministrationException, InterruptedException {
         Revision revision = nextRevision();
         Deployed present = catalogue
                 .bundle(name)
-                .orElseThrow(() -> new Refusal("No bundle " + name + " is deployed; \"deploy\" lists those that are."));
-        return new Rollout(peers, nodes(), patience, new Deployed(revision, name, present.version(), ""))
+                .orElseThrow(() -> new AdministrationException(
+                        "No bundle " + name + " is deployed; \"deploy\" lists those that are."));
+        return new Rollout(peers, nodes(), stepTimeout, new Deployed(revision, name, present.version(), ""))
                 .run(ByteBuffer.allocate(0), isQuorate, progress);
     }
 
-    SortedMap<GroupMember, Reply> inspect(String name) throws Refusal, InterruptedException {
-        return peers.ask(nodes(), new Request.Inspect(name), patience);
+    SortedMap<GroupMember, Reply> inspect(String name) throws AdministrationException, InterruptedException {
+        return peers.request(nodes(), new Request.Inspect(name), stepTimeout);
     }
 
-    Outcome set(String group, String pid, Map<String, String> properties) throws Refusal, InterruptedException {
+    Outcome set(String group, String pid, Map<String, String> properties)
+            throws AdministrationException, InterruptedException {
         Revision revision = nextRevision();
         List<Setting> changes = new ArrayList<>();
         properties.forEach((key, value) -> changes.add(new Setting(revision, group, pid, key, value)));
-        catalogue.requireRoom(changes);
+        catalogue.requireCapacity(changes);
         return adopt(changes);
     }
 
     /** Removes the given keys from a configuration, or all of its keys if the list is empty. */
-    Outcome unset(String group, String pid, List<String> keys) throws Refusal, InterruptedException {
+    Outcome unset(String group, String pid, List<String> keys) throws AdministrationException, InterruptedException {
         Revision revision = nextRevision();
         Map<String, String> present = catalogue.configurations(List.of(group)).get(pid);
         if (present == null) {
-            throw new Refusal("The group " + group + " has no configuration " + pid + ".");
+            throw new AdministrationException("The group " + group + " has no configuration " + pid + ".");
         }
         List<Setting> changes = new ArrayList<>();
         for (String key : keys.isEmpty() ? present.keySet() : keys) {
             if (!present.containsKey(key)) {
-                throw new Refusal("The configuration " + pid + " of the group " + group + " has no key " + key + ".");
+                throw new AdministrationException(
+                        "The configuration " + pid + " of the group " + group + " has no key " + key + ".");
             }
             changes.add(new Setting(revision, group, pid, key, null));
         }
@@ -96,40 +104,40 @@ final class Initiator {
 
     SortedMap<GroupMember, Reply> run(List<GroupMember> nodes, String line, int timeoutSeconds)
             throws InterruptedException {
-        long number = lines.incrementAndGet();
+        long number = commandNumbers.incrementAndGet();
         try {
-            return peers.ask(
+            return peers.request(
                     nodes,
                     new Request.Run(number, line, timeoutSeconds),
-                    Duration.ofSeconds((long) timeoutSeconds + TRAVEL_SECONDS));
+                    Duration.ofSeconds((long) timeoutSeconds + TRANSIT_SECONDS));
         } catch (InterruptedException e) {
-            peers.tell(nodes, new Request.Cancel(number));
+            peers.sendOneWay(nodes, new Request.Cancel(number));
             throw e;
         }
     }
 
-    private Outcome adopt(List<Setting> changes) throws Refusal, InterruptedException {
-        return new Outcome(true, peers.ask(nodes(), new Request.Adopt(changes), patience));
+    private Outcome adopt(List<Setting> changes) throws AdministrationException, InterruptedException {
+        return new Outcome(true, peers.request(nodes(), new Request.Adopt(changes), stepTimeout));
     }
 
     /**
      * Returns a revision later than any that the peers know, so that the change wins even if this node's clock is
      * wrong.
      */
-    private Revision nextRevision() throws Refusal, InterruptedException {
-        long latestMillis = peers.ask(nodes(), new Request.Latest(), patience).values().stream()
+    private Revision nextRevision() throws AdministrationException, InterruptedException {
+        long latestMillis = peers.request(nodes(), new Request.Latest(), stepTimeout).values().stream()
                 .filter(Reply::isDone)
                 .mapToLong(reply -> reply.content().getLong(0))
                 .max()
                 .orElse(0);
         if (!isQuorate.getAsBoolean()) {
-            throw new Refusal("This node has no quorum: nothing is changed.");
+            throw new AdministrationException("This node has no quorum: nothing is changed.");
         }
-        long leastMillis = Math.max(clockMillis.getAsLong(), latestMillis + 1);
-        return new Revision(revisionMillis.updateAndGet(last -> Math.max(last + 1, leastMillis)), self().nodeId());
+        long minMillis = Math.max(clockMillis.getAsLong(), latestMillis + 1);
+        return new Revision(revisionMillis.updateAndGet(last -> Math.max(last + 1, minMillis)), self().nodeId());
     }
 
-    private GroupMember self() throws Refusal {
+    private GroupMember self() throws AdministrationException {
         GroupMember self = peers.self();
         if (self == null) {
             throw notJoined();
@@ -137,7 +145,7 @@ final class Initiator {
         return self;
     }
 
-    private static Refusal notJoined() {
-        return new Refusal("This node has not joined the others yet; try again.");
+    private static AdministrationException notJoined() {
+        return new AdministrationException("This node has not joined the others yet; try again.");
     }
 }

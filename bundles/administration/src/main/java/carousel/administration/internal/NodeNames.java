@@ -20,14 +20,14 @@ import java.util.stream.Stream;
  * @param ring the ids of the ring members
  */
 record NodeNames(SortedMap<Integer, String> names, List<Integer> ring) {
-    private static final int PATIENCE_SECONDS = 10;
+    private static final int TIMEOUT_SECONDS = 10;
 
-    static NodeNames of(Node node) throws Refusal, InterruptedException {
+    static NodeNames of(Node node) throws AdministrationException, InterruptedException {
         try {
-            NodeStatus status = node.status().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            NodeStatus status = node.status().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             return new NodeNames(status.nodeNames(), status.ring().members());
         } catch (ExecutionException | TimeoutException e) {
-            throw new Refusal("The node does not answer.");
+            throw new AdministrationException("The node does not answer.");
         }
     }
 
@@ -44,23 +44,24 @@ record NodeNames(SortedMap<Integer, String> names, List<Integer> ring) {
         return List.copyOf(others);
     }
 
-    String whyAbsent(int nodeId) {
+    String absenceReason(int nodeId) {
         return ring.contains(nodeId) ? "takes no part (a Corosync daemon, or without this key)" : "is not in the ring";
     }
 
     /** Resolves a comma-separated list of node names and ids to peers. */
-    List<GroupMember> choose(String words, List<GroupMember> peers) throws Refusal {
+    List<GroupMember> choose(String list, List<GroupMember> peers) throws AdministrationException {
         Set<GroupMember> chosen = new TreeSet<>();
-        for (String word : words.strip().split("\\s*,\\s*", -1)) {
+        for (String item : list.strip().split("\\s*,\\s*", -1)) {
             int nodeId = Stream.concat(peers.stream().map(GroupMember::nodeId), others(peers).stream())
-                    .filter(id -> Integer.toUnsignedString(id).equals(word) || name(id).equalsIgnoreCase(word))
+                    .filter(id -> Integer.toUnsignedString(id).equals(item) || name(id).equalsIgnoreCase(item))
                     .findFirst()
-                    .orElseThrow(() -> new Refusal("There is no node \"" + Report.printable(word) + "\"; there are "
-                            + String.join(", ", names.values()) + "."));
+                    .orElseThrow(() -> new AdministrationException("There is no node \"" + Report.printable(item)
+                            + "\"; there are " + String.join(", ", names.values()) + "."));
             chosen.add(peers.stream()
                     .filter(peer -> peer.nodeId() == nodeId)
                     .findFirst()
-                    .orElseThrow(() -> new Refusal("Nothing is run: " + name(nodeId) + " " + whyAbsent(nodeId) + ".")));
+                    .orElseThrow(() -> new AdministrationException(
+                            "Nothing is run: " + name(nodeId) + " " + absenceReason(nodeId) + ".")));
         }
         return List.copyOf(chosen);
     }

@@ -46,8 +46,8 @@ public final class OnCommand {
 
     /** Runs the command. */
     @Descriptor(USAGE)
-    public void on(@Descriptor("options") String[] words) throws Refusal, InterruptedException {
-        Arguments arguments = Arguments.parse("on", words, "--timeout");
+    public void on(@Descriptor("options") String[] commandLine) throws AdministrationException, InterruptedException {
+        CommandArguments arguments = CommandArguments.parse("on", commandLine, "--timeout");
         if (arguments.help()) {
             Report.print(System.out, USAGE);
             return;
@@ -60,36 +60,36 @@ public final class OnCommand {
         List<GroupMember> nodes = isAll ? initiator.nodes() : report.names().choose(choice, initiator.nodes());
         Map<GroupMember, Reply> replies = initiator.run(nodes, line, timeoutSeconds(arguments));
 
-        List<JsonObject> answers = new ArrayList<>();
+        List<JsonObject> results = new ArrayList<>();
         replies.forEach((member, reply) -> {
             reply.text().lines().forEach(text -> report.line(member, text));
             report.error(
                     member.nodeId(),
                     reply.problem().isEmpty() && !reply.isDone() ? "status " + reply.status() : reply.problem());
-            answers.add(report.node(member.nodeId())
+            results.add(report.node(member.nodeId())
                     .with("status", reply.status())
                     .with("output", reply.text())
                     .with("errors", reply.problem()));
         });
-        report.object(new JsonObject().with("nodes", answers).with("absent", isAll ? report.absent(nodes) : List.of()));
+        report.object(new JsonObject().with("nodes", results).with("absent", isAll ? report.absent(nodes) : List.of()));
         report.requireDone("The command has failed on ", replies);
     }
 
-    private static String line(Arguments arguments) throws Refusal {
+    private static String line(CommandArguments arguments) throws AdministrationException {
         if (arguments.operands().size() != 2 || arguments.operands().get(1).isBlank()) {
-            throw arguments.misuse("the nodes, and one command in quotes");
+            throw arguments.usageError("the nodes, and one command in quotes");
         }
         String line = arguments.operands().get(1);
         if (line.length() > MAX_LINE_CHARACTERS) {
-            throw arguments.misuse("a command of at most " + MAX_LINE_CHARACTERS + " characters");
+            throw arguments.usageError("a command of at most " + MAX_LINE_CHARACTERS + " characters");
         }
         return line;
     }
 
-    private static int timeoutSeconds(Arguments arguments) throws Refusal {
+    private static int timeoutSeconds(CommandArguments arguments) throws AdministrationException {
         String seconds = arguments.values().getOrDefault("--timeout", "30");
         if (!seconds.matches("[1-9][0-9]{0,3}") || Integer.parseInt(seconds) > MAX_TIMEOUT_SECONDS) {
-            throw arguments.misuse(
+            throw arguments.usageError(
                     "a timeout of 1 to " + MAX_TIMEOUT_SECONDS + " seconds, not \"" + Report.printable(seconds) + "\"");
         }
         return Integer.parseInt(seconds);

@@ -31,18 +31,18 @@ import org.slf4j.LoggerFactory;
  * so any failure, including a crash, rolls back to the catalogue. A peer receives the whole catalogue when it joins and
  * every change after that, so catalogues converge after a partition.
  */
-final class Participant implements Peers.Listener, AutoCloseable {
+final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("ADMIN");
-    private static final Duration FETCH_PATIENCE = Duration.ofSeconds(20);
+    private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(20);
     private static final int CLOSE_SECONDS = 3;
 
     private record Trial(GroupMember initiator, Deployed change, ByteArrayOutputStream jar) {}
 
-    private final Peers peers;
+    private final AuthenticatedPeers peers;
     private final Store store;
     private final Bundles bundles;
     private final Configurations configurations;
-    private final RemoteLines lines;
+    private final RemoteCommands commands;
     private final Catalogue catalogue = new Catalogue();
     private final ExecutorService worker = Executors.newSingleThreadExecutor(task -> {
         Thread thread = new Thread(task, "carousel-administration");
@@ -59,18 +59,23 @@ final class Participant implements Peers.Listener, AutoCloseable {
     private Map<String, String> configurationProblems = Map.of();
     private boolean isSaved = true;
 
-    Participant(Peers peers, Store store, Bundles bundles, Configurations configurations, RemoteLines lines) {
+    Participant(
+            AuthenticatedPeers peers,
+            Store store,
+            Bundles bundles,
+            Configurations configurations,
+            RemoteCommands commands) {
         this.peers = peers;
         this.store = store;
         this.bundles = bundles;
         this.configurations = configurations;
-        this.lines = lines;
+        this.commands = commands;
     }
 
     /** Restores the stored bundles and configurations without waiting for a ring, and joins the peers. */
-    void start() throws Refusal {
+    void start() throws AdministrationException {
         catalogue.merge(store.open());
-        later(() -> {
+        submit(() -> {
             configure();
             return runBundles();
         });
@@ -83,16 +88,16 @@ final class Participant implements Peers.Listener, AutoCloseable {
 
     /** Retries failed bundles and restores the shared configurations. */
     void retry() {
-        later(() -> {
+        submit(() -> {
             configure();
             return bundleProblems.isEmpty() || trial != null ? Reply.DONE : runBundles();
         });
     }
 
     @Override
-    public void arrived(GroupMember peer) {
-        later(() -> {
-            peers.tell(List.of(peer), new Request.Adopt(catalogue.entries()));
+    public void joined(GroupMember peer) {
+        submit(() -> {
+            peers.sendOneWay(List.of(peer), new Request.Adopt(catalogue.entries()));
             return Reply.DONE;
         });
         retry(); // the peer may have a jar that is missing here
@@ -100,25 +105,25 @@ final class Participant implements Peers.Listener, AutoCloseable {
 
     @Override
     public void left(GroupMember peer) {
-        lines.cancelAll(peer);
-        later(() -> trial != null && trial.initiator.equals(peer) ? end(trial) : Reply.DONE);
+        commands.cancelAll(peer);
+        submit(() -> trial != null && trial.initiator.equals(peer) ? end(trial) : Reply.DONE);
     }
 
     @Override
     public void requested(GroupMember sender, Request request, Consumer<Reply> reply) {
         if (request instanceof Request.Run run) {
-            lines.run(sender, run, reply);
+            commands.run(sender, run, reply);
         } else if (request instanceof Request.Cancel cancel) {
-            lines.cancel(sender, cancel.number());
+            commands.cancel(sender, cancel.number());
         } else if (request instanceof Request.Fetch fetch) {
             // Not on the worker: two nodes that fetch from each other would deadlock.
-            reply.accept(attempt(() -> Reply.of(store.piece(fetch.digest(), fetch.offset()))));
+            reply.accept(attempt(() -> Reply.of(store.readChunk(fetch.digest(), fetch.offset()))));
         } else {
-            later(() -> answer(sender, request), reply);
+            submit(() -> handle(sender, request), reply);
         }
     }
 
-    private Reply answer(GroupMember sender, Request request) throws Refusal, InterruptedException {
+    private Reply handle(GroupMember sender, Request request) throws AdministrationException, InterruptedException {
         if (request instanceof Request.Latest) {
             return Reply.of(new Wire().putLong(catalogue.latestMillis()).buffer());
         } else if (request instanceof Request.Adopt adopt) {
@@ -132,11 +137,11 @@ final class Participant implements Peers.Listener, AutoCloseable {
         if (request instanceof Request.End end) {
             return own != null && own.change.revision().millis() == end.revisionMillis() ? end(own) : Reply.DONE;
         } else if (own == null) {
-            throw new Refusal("the node was cut off meanwhile");
-        } else if (request instanceof Request.Piece piece) {
-            own.jar.writeBytes(Wire.array(piece.bytes()));
+            throw new AdministrationException("the node was cut off meanwhile");
+        } else if (request instanceof Request.Chunk chunk) {
+            own.jar.writeBytes(Wire.array(chunk.bytes()));
         } else if (request instanceof Request.Check) {
-            store.keep(own.change.digest(), own.jar.toByteArray());
+            store.saveJar(own.change.digest(), own.jar.toByteArray());
             bundles.check(own.change);
         } else if (request instanceof Request.Apply) {
             return apply(own.change);
@@ -144,10 +149,10 @@ final class Participant implements Peers.Listener, AutoCloseable {
         return Reply.DONE;
     }
 
-    private Reply begin(GroupMember initiator, Deployed change) throws Refusal {
+    private Reply begin(GroupMember initiator, Deployed change) throws AdministrationException {
         if (trial != null) {
-            throw new Refusal("node " + Integer.toUnsignedString(trial.initiator.nodeId()) + " is changing "
-                    + trial.change.name() + "; try again when that is over");
+            throw new AdministrationException("node " + Integer.toUnsignedString(trial.initiator.nodeId())
+                    + " is changing " + trial.change.name() + "; try again when that is over");
         }
         save(); // detect early if the disk cannot store the outcome
         trial = new Trial(initiator, change, new ByteArrayOutputStream());
@@ -160,14 +165,14 @@ final class Participant implements Peers.Listener, AutoCloseable {
         return Reply.DONE;
     }
 
-    private Reply apply(Deployed change) throws Refusal, InterruptedException {
+    private Reply apply(Deployed change) throws AdministrationException, InterruptedException {
         if (!catalogue.with(List.of(change)).entries().contains(change)) {
-            throw new Refusal("a later change of this bundle has come in between");
+            throw new AdministrationException("a later change of this bundle has come in between");
         }
         applied = List.of(change);
         Reply others = runBundles();
         if (bundleProblems.containsKey(change.name()) || !(change.isRemoved() || bundles.isRunning(change))) {
-            throw new Refusal(bundleProblems.getOrDefault(change.name(), "it is stopped"));
+            throw new AdministrationException(bundleProblems.getOrDefault(change.name(), "it is stopped"));
         }
         return others;
     }
@@ -181,14 +186,14 @@ final class Participant implements Peers.Listener, AutoCloseable {
         return runBundles();
     }
 
-    private Reply adopt(List<? extends Entry> entries) throws Refusal, InterruptedException {
-        List<Entry> news = catalogue.merge(entries);
+    private Reply adopt(List<? extends Entry> entries) throws AdministrationException, InterruptedException {
+        List<Entry> adopted = catalogue.merge(entries);
         try {
-            if (!news.isEmpty() || !isSaved) {
+            if (!adopted.isEmpty() || !isSaved) {
                 save();
             }
         } finally {
-            follow(news); // apply even if the disk is full: peers resend the entries after a restart
+            applyEntries(adopted); // apply even if the disk is full: peers resend the entries after a restart
         }
         Set<String> problems = new TreeSet<>();
         for (Entry entry : entries) {
@@ -199,18 +204,18 @@ final class Participant implements Peers.Listener, AutoCloseable {
         return Reply.ofProblems(problems);
     }
 
-    private void follow(List<Entry> news) throws InterruptedException {
-        if (news.isEmpty()) {
+    private void applyEntries(List<Entry> adopted) throws InterruptedException {
+        if (adopted.isEmpty()) {
             return;
         }
-        peers.tell(peers.all(), new Request.Adopt(news));
+        peers.sendOneWay(peers.all(), new Request.Adopt(adopted));
         configure();
-        if (news.stream().anyMatch(Deployed.class::isInstance)) {
+        if (adopted.stream().anyMatch(Deployed.class::isInstance)) {
             runBundles();
         }
     }
 
-    private void save() throws Refusal {
+    private void save() throws AdministrationException {
         isSaved = false;
         store.save(catalogue.entries());
         isSaved = true;
@@ -225,7 +230,7 @@ final class Participant implements Peers.Listener, AutoCloseable {
 
     private void configure() {
         Map<String, String> before = configurationProblems;
-        configurationProblems = configurations.follow(catalogue);
+        configurationProblems = configurations.apply(catalogue);
         logNew(before, configurationProblems);
     }
 
@@ -239,7 +244,7 @@ final class Participant implements Peers.Listener, AutoCloseable {
         if (trial == null && isSaved) {
             try {
                 store.retain(wanted);
-            } catch (Refusal e) {
+            } catch (AdministrationException e) {
                 LOG.warn("Old jars stay: {}", e.reason());
             }
         }
@@ -256,16 +261,16 @@ final class Participant implements Peers.Listener, AutoCloseable {
     }
 
     private static List<String> logNew(Map<String, String> before, Map<String, String> now) {
-        List<String> news = new ArrayList<>();
+        List<String> adopted = new ArrayList<>();
         now.forEach((name, problem) -> {
             if (!problem.equals(before.get(name))) {
                 LOG.error("{}: {}", name, problem);
             }
             if (!before.containsKey(name)) {
-                news.add(name + ": " + problem);
+                adopted.add(name + ": " + problem);
             }
         });
-        return news;
+        return adopted;
     }
 
     /** Fetches a jar from the first peer that has an intact copy. Returns the reason on failure. */
@@ -273,30 +278,30 @@ final class Participant implements Peers.Listener, AutoCloseable {
         String problem = "no node in reach has its jar";
         for (GroupMember peer : peers.all()) {
             ByteArrayOutputStream jar = new ByteArrayOutputStream();
-            Reply piece;
+            Reply chunk;
             do {
-                piece = Objects.requireNonNull(
-                        peers.ask(List.of(peer), new Request.Fetch(digest, jar.size()), FETCH_PATIENCE)
+                chunk = Objects.requireNonNull(
+                        peers.request(List.of(peer), new Request.Fetch(digest, jar.size()), FETCH_TIMEOUT)
                                 .get(peer));
-                jar.writeBytes(Wire.array(piece.content()));
-            } while (piece.content().hasRemaining() && jar.size() <= BundleFile.MAX_BYTES);
+                jar.writeBytes(Wire.array(chunk.content()));
+            } while (chunk.content().hasRemaining() && jar.size() <= BundleFile.MAX_BYTES);
             try {
-                if (piece.isDone()) {
-                    store.keep(digest, jar.toByteArray());
+                if (chunk.isDone()) {
+                    store.saveJar(digest, jar.toByteArray());
                     return Optional.empty();
                 }
-            } catch (Refusal e) {
+            } catch (AdministrationException e) {
                 problem = e.reason();
             }
         }
         return Optional.of(problem);
     }
 
-    private void later(Callable<Reply> work) {
-        later(work, unheard -> {});
+    private void submit(Callable<Reply> work) {
+        submit(work, ignored -> {});
     }
 
-    private void later(Callable<Reply> work, Consumer<Reply> reply) {
+    private void submit(Callable<Reply> work, Consumer<Reply> reply) {
         try {
             worker.execute(() -> reply.accept(attempt(work)));
         } catch (RejectedExecutionException e) {
@@ -307,7 +312,7 @@ final class Participant implements Peers.Listener, AutoCloseable {
     private static Reply attempt(Callable<Reply> work) {
         try {
             return work.call();
-        } catch (Refusal e) {
+        } catch (AdministrationException e) {
             return Reply.failed(e.reason());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -12,7 +12,7 @@ import java.util.Map;
 
 /** Prints the nodes' replies as lines of text or as one JSON object. */
 record Report(NodeNames names, boolean json) {
-    static Report of(Node node, boolean json) throws Refusal, InterruptedException {
+    static Report of(Node node, boolean json) throws AdministrationException, InterruptedException {
         return new Report(NodeNames.of(node), json);
     }
 
@@ -55,9 +55,9 @@ record Report(NodeNames names, boolean json) {
     }
 
     /** Reports the nodes that did not take part, so that the user does not assume that they succeeded. */
-    List<JsonObject> absent(Collection<GroupMember> asked) {
-        List<Integer> others = names.others(asked);
-        others.forEach(nodeId -> error(nodeId, names.whyAbsent(nodeId)));
+    List<JsonObject> absent(Collection<GroupMember> recipients) {
+        List<Integer> others = names.others(recipients);
+        others.forEach(nodeId -> error(nodeId, names.absenceReason(nodeId)));
         return others.stream()
                 .map(nodeId -> node(nodeId).with("in_ring", names.ring().contains(nodeId)))
                 .toList();
@@ -68,27 +68,27 @@ record Report(NodeNames names, boolean json) {
      *
      * @param participle the word for success, such as "deployed"
      */
-    void outcome(String subject, String participle, JsonObject object, Outcome outcome) throws Refusal {
+    void outcome(String subject, String participle, JsonObject object, Outcome outcome) throws AdministrationException {
         Map<GroupMember, Reply> replies = outcome.replies();
         replies.forEach((node, reply) -> error(node.nodeId(), reply.problem()));
         object(object.with("changed", outcome.isAdopted())
                 .with("nodes", nodes(replies))
                 .with("absent", absent(replies.keySet())));
         if (!outcome.isAdopted()) {
-            throw new Refusal(subject + " is not " + participle + "; the change is taken back.");
+            throw new AdministrationException(subject + " is not " + participle + "; the change is taken back.");
         }
         requireDone(subject + " is " + participle + ", but with a problem on ", replies);
         line(subject + " is " + participle + ".");
     }
 
     /** Throws if any node failed. The message is {@code sentence} followed by the names of those nodes. */
-    void requireDone(String sentence, Map<GroupMember, Reply> replies) throws Refusal {
+    void requireDone(String prefix, Map<GroupMember, Reply> replies) throws AdministrationException {
         List<String> failed = replies.entrySet().stream()
                 .filter(reply -> !reply.getValue().isDone())
                 .map(reply -> names.name(reply.getKey().nodeId()))
                 .toList();
         if (!failed.isEmpty()) {
-            throw new Refusal(sentence + String.join(", ", failed) + ".");
+            throw new AdministrationException(prefix + String.join(", ", failed) + ".");
         }
     }
 

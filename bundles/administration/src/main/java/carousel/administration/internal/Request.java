@@ -17,7 +17,7 @@ sealed interface Request {
     }
 
     /** The next part of the jar on trial. */
-    record Piece(ByteBuffer bytes) implements Request {
+    record Chunk(ByteBuffer bytes) implements Request {
         @Override
         public Wire write(Wire wire) {
             return wire.put("piece").put(bytes);
@@ -105,7 +105,7 @@ sealed interface Request {
                 }
                 yield new Begin(bundle);
             }
-            case "piece" -> new Piece(Wire.bytes(bytes));
+            case "piece" -> new Chunk(Wire.bytes(bytes));
             case "check" -> new Check();
             case "apply" -> new Apply();
             case "end" -> new End(bytes.getLong());

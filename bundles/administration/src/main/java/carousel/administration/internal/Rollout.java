@@ -13,17 +13,17 @@ import java.util.stream.Stream;
 
 /** Drives one bundle change through its steps, on the initiating node. */
 final class Rollout {
-    private final Peers peers;
-    private final Duration patience;
+    private final AuthenticatedPeers peers;
+    private final Duration stepTimeout;
     private final Deployed change;
     private final List<GroupMember> nodes;
     private final SortedMap<GroupMember, Reply> replies = new TreeMap<>();
 
     /** Prepares a rollout. {@code patience} is the timeout of each step. */
-    Rollout(Peers peers, List<GroupMember> nodes, Duration patience, Deployed change) {
+    Rollout(AuthenticatedPeers peers, List<GroupMember> nodes, Duration stepTimeout, Deployed change) {
         this.peers = peers;
         this.nodes = nodes;
-        this.patience = patience;
+        this.stepTimeout = stepTimeout;
         this.change = change;
     }
 
@@ -40,7 +40,7 @@ final class Rollout {
                 step(nodes, new Request.Adopt(List.of(change)));
             }
         } catch (InterruptedException | RuntimeException e) {
-            peers.tell(nodes, end);
+            peers.sendOneWay(nodes, end);
             throw e;
         }
         step(nodes, end);
@@ -48,8 +48,8 @@ final class Rollout {
     }
 
     private boolean sendAndCheck(ByteBuffer jar) throws InterruptedException {
-        for (int offset = 0; offset < jar.limit(); offset += Store.PIECE_BYTES) {
-            if (!step(nodes, new Request.Piece(jar.slice(offset, Math.min(Store.PIECE_BYTES, jar.limit() - offset))))) {
+        for (int offset = 0; offset < jar.limit(); offset += Store.CHUNK_BYTES) {
+            if (!step(nodes, new Request.Chunk(jar.slice(offset, Math.min(Store.CHUNK_BYTES, jar.limit() - offset))))) {
                 return false;
             }
         }
@@ -76,8 +76,9 @@ final class Rollout {
         return false;
     }
 
-    private boolean step(List<GroupMember> asked, Request request) throws InterruptedException {
-        peers.ask(asked, request, patience).forEach((node, reply) -> replies.merge(node, reply, Rollout::both));
+    private boolean step(List<GroupMember> recipients, Request request) throws InterruptedException {
+        peers.request(recipients, request, stepTimeout)
+                .forEach((node, reply) -> replies.merge(node, reply, Rollout::both));
         return replies.values().stream().allMatch(Reply::isDone);
     }
 

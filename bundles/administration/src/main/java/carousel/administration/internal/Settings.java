@@ -20,12 +20,12 @@ record Settings(Path key, List<String> groups) {
     private static final List<String> KEYS = List.of("key", "groups");
 
     /** @param etc where a relative name begins */
-    static Settings of(Map<String, ?> properties, Path etc) throws Refusal {
+    static Settings of(Map<String, ?> properties, Path etc) throws AdministrationException {
         Map<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         values.putAll(SettingsFile.texts(properties));
         String key = values.getOrDefault("key", "");
         if (key.isEmpty()) {
-            throw new Refusal(etc.resolve(PID + ".cfg")
+            throw new AdministrationException(etc.resolve(PID + ".cfg")
                     + " has no line key=FILE; \"carousel keygen -k FILE\" writes a key, and every node needs the same");
         }
         List<String> groups = new ArrayList<>(List.of(ALL));
@@ -45,16 +45,16 @@ record Settings(Path key, List<String> groups) {
                 .toList();
     }
 
-    static String group(String word) throws Refusal {
-        return name("group", word).toLowerCase(Locale.ROOT);
+    static String group(String text) throws AdministrationException {
+        return name("group", text).toLowerCase(Locale.ROOT);
     }
 
     /** Checks the name of a group, a PID or a key. */
-    static String name(String kind, String word) throws Refusal {
-        if (!word.matches("[\\w.$~-]{1,255}")) {
-            throw new Refusal("\"" + Report.printable(word) + "\" is no " + kind
+    static String name(String kind, String text) throws AdministrationException {
+        if (!text.matches("[\\w.$~-]{1,255}")) {
+            throw new AdministrationException("\"" + Report.printable(text) + "\" is no " + kind
                     + ", expected 1 to 255 letters, digits and . _ - $ ~");
         }
-        return word;
+        return text;
     }
 }

@@ -51,7 +51,7 @@ final class SharedConfigurations implements Configurations {
     }
 
     @Override
-    public Map<String, String> follow(Catalogue catalogue) {
+    public Map<String, String> apply(Catalogue catalogue) {
         Map<String, Map<String, String>> wanted = catalogue.configurations(groups);
         Set<String> pids = new TreeSet<>(wanted.keySet());
         pids.addAll(present());
@@ -59,7 +59,7 @@ final class SharedConfigurations implements Configurations {
         for (String pid : pids) {
             try {
                 write(pid, wanted.get(pid));
-            } catch (Refusal e) {
+            } catch (AdministrationException e) {
                 problems.put(pid, e.reason());
             } catch (IOException | IllegalStateException | IllegalArgumentException e) {
                 problems.put(pid, "Config Admin does not take it: " + FileErrors.reason(e));
@@ -79,14 +79,15 @@ final class SharedConfigurations implements Configurations {
         }
     }
 
-    private void write(String pid, @Nullable Map<String, String> properties) throws IOException, Refusal {
+    private void write(String pid, @Nullable Map<String, String> properties)
+            throws IOException, AdministrationException {
         String[] factoryAndName = pid.split("~", 2);
         Configuration configuration = factoryAndName.length == 2
                 ? admin.getFactoryConfiguration(factoryAndName[0], factoryAndName[1], ANY_LOCATION)
                 : admin.getConfiguration(pid, ANY_LOCATION);
         Dictionary<String, Object> before = configuration.getProperties();
         if (before != null && before.get(MARK) == null) {
-            throw new Refusal("the node's own configuration of this PID stays in effect");
+            throw new AdministrationException("the node's own configuration of this PID stays in effect");
         }
         if (properties == null) {
             configuration.delete();

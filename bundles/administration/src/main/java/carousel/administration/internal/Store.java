@@ -23,21 +23,21 @@ import java.util.zip.GZIPOutputStream;
  */
 final class Store {
     /** The chunk size for jar transfers. It is small so that other groups' messages can pass between chunks. */
-    static final int PIECE_BYTES = 128 * 1024;
+    static final int CHUNK_BYTES = 128 * 1024;
 
-    private final Path folder;
+    private final Path directory;
     private final Path catalogue;
 
-    Store(Path folder) {
-        this.folder = folder;
-        this.catalogue = folder.resolve("catalogue");
+    Store(Path directory) {
+        this.directory = directory;
+        this.catalogue = directory.resolve("catalogue");
     }
 
     /** Creates the directory if necessary, and reads the catalogue. */
-    List<Entry> open() throws Refusal {
+    List<Entry> open() throws AdministrationException {
         try {
             Files.createDirectories(
-                    folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         } catch (IOException e) {
             throw unusable(e);
         }
@@ -48,12 +48,12 @@ final class Store {
                 InputStream content = new GZIPInputStream(file)) {
             return Wire.list(ByteBuffer.wrap(content.readAllBytes()), Entry::read);
         } catch (IOException | IllegalArgumentException | BufferUnderflowException e) {
-            throw new Refusal(catalogue + " cannot be read (" + FileErrors.reason(e)
+            throw new AdministrationException(catalogue + " cannot be read (" + FileErrors.reason(e)
                     + "); without this file the node takes that of the others");
         }
     }
 
-    void save(List<Entry> entries) throws Refusal {
+    void save(List<Entry> entries) throws AdministrationException {
         try {
             // gzip is used for its checksum.
             try (OutputStream file = Files.newOutputStream(partOf(catalogue));
@@ -70,7 +70,7 @@ final class Store {
         if (!digest.matches("[0-9a-f]{64}")) {
             throw new IllegalArgumentException("not a digest: " + digest);
         }
-        return folder.resolve(digest + ".jar");
+        return directory.resolve(digest + ".jar");
     }
 
     /** Returns whether the jar exists and matches its digest. */
@@ -82,18 +82,18 @@ final class Store {
         }
     }
 
-    ByteBuffer piece(String digest, int offset) throws Refusal {
+    ByteBuffer readChunk(String digest, int offset) throws AdministrationException {
         try (InputStream jar = Files.newInputStream(jar(digest))) {
             jar.skipNBytes(offset);
-            return ByteBuffer.wrap(jar.readNBytes(PIECE_BYTES));
+            return ByteBuffer.wrap(jar.readNBytes(CHUNK_BYTES));
         } catch (IOException e) {
             throw unusable(e);
         }
     }
 
-    void keep(String digest, byte[] content) throws Refusal {
+    void saveJar(String digest, byte[] content) throws AdministrationException {
         if (!BundleFile.digest(content).equals(digest)) {
-            throw new Refusal("the jar has arrived damaged");
+            throw new AdministrationException("the jar has arrived damaged");
         }
         try {
             Files.write(partOf(jar(digest)), content);
@@ -104,9 +104,9 @@ final class Store {
     }
 
     /** Deletes the jars of all other bundles, and partial jars left by a full disk or a crash. */
-    void retain(List<Deployed> bundles) throws Refusal {
+    void retain(List<Deployed> bundles) throws AdministrationException {
         List<Path> wanted = bundles.stream().map(bundle -> jar(bundle.digest())).toList();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*.{jar,jar.part}")) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.{jar,jar.part}")) {
             for (Path file : files) {
                 if (!wanted.contains(file)) {
                     Files.delete(file);
@@ -124,7 +124,7 @@ final class Store {
     private void publish(Path file) throws IOException {
         force(partOf(file));
         Files.move(partOf(file), file, StandardCopyOption.ATOMIC_MOVE);
-        force(folder);
+        force(directory);
     }
 
     private static void force(Path file) throws IOException {
@@ -133,7 +133,7 @@ final class Store {
         }
     }
 
-    private Refusal unusable(IOException failure) {
-        return new Refusal(folder + " cannot be used: " + FileErrors.reason(failure));
+    private AdministrationException unusable(IOException failure) {
+        return new AdministrationException(directory + " cannot be used: " + FileErrors.reason(failure));
     }
 }

@@ -33,7 +33,7 @@ final class TrialResolution implements ResolverHook {
     }
 
     static void check(BundleContext context, FrameworkWiring wiring, String name, Path jar)
-            throws Refusal, BundleException {
+            throws AdministrationException, BundleException {
         TrialResolution trial = new TrialResolution(name, jar);
         // A snapshot build has the same version as the bundle that it replaces.
         CollisionHook sameVersion = (operation, installer, collisions) ->
@@ -46,7 +46,7 @@ final class TrialResolution implements ResolverHook {
             Bundle bundle = context.installBundle(trial.location);
             try {
                 if (!wiring.resolveBundles(List.of(bundle))) {
-                    throw new Refusal(whyUnresolved(wiring, bundle));
+                    throw new AdministrationException(unresolvedReason(wiring, bundle));
                 }
             } finally {
                 bundle.uninstall();
@@ -56,7 +56,7 @@ final class TrialResolution implements ResolverHook {
         }
     }
 
-    static String whyUnresolved(FrameworkWiring wiring, Bundle bundle) {
+    static String unresolvedReason(FrameworkWiring wiring, Bundle bundle) {
         String missing = bundle.adapt(BundleRevision.class).getDeclaredRequirements(null).stream()
                 .filter(TrialResolution::isMandatory)
                 .filter(requirement -> wiring.findProviders(requirement).stream()

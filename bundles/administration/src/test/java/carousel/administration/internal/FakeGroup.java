@@ -34,14 +34,14 @@ final class FakeGroup implements AutoCloseable {
         Session session = new Session(new GroupMember(nodeId, 1), listener);
         order.execute(() -> {
             sessions.add(session);
-            tellChanges();
+            notifyChanges();
         });
         return session;
     }
 
     void isolate(int nodeId) {
         isolatedNode = nodeId;
-        order.execute(this::tellChanges);
+        order.execute(this::notifyChanges);
     }
 
     void heal() {
@@ -56,7 +56,7 @@ final class FakeGroup implements AutoCloseable {
         return CompletableFuture.runAsync(
                 () -> {
                     beforeDelivery.accept(message);
-                    tellChanges();
+                    notifyChanges();
                     sessions.stream()
                             .filter(session -> session.view.contains(message.sender))
                             .forEach(session ->
@@ -65,7 +65,7 @@ final class FakeGroup implements AutoCloseable {
                 order);
     }
 
-    private void tellChanges() {
+    private void notifyChanges() {
         int isolated = isolatedNode;
         for (Session session : sessions) {
             List<GroupMember> before = session.view;
@@ -76,7 +76,7 @@ final class FakeGroup implements AutoCloseable {
                     .toList();
             if (!before.equals(session.view)) {
                 session.listener.membershipChanged(new GroupChange(
-                        Peers.GROUP,
+                        AuthenticatedPeers.GROUP,
                         session.view,
                         without(before, session.view, GroupChange.Reason.NODEDOWN),
                         without(session.view, before, GroupChange.Reason.NODEUP)));
@@ -109,7 +109,7 @@ final class FakeGroup implements AutoCloseable {
 
         @Override
         public String group() {
-            return Peers.GROUP;
+            return AuthenticatedPeers.GROUP;
         }
 
         @Override
@@ -137,7 +137,7 @@ final class FakeGroup implements AutoCloseable {
         public void close() {
             order.execute(() -> {
                 sessions.remove(this);
-                tellChanges();
+                notifyChanges();
             });
         }
 

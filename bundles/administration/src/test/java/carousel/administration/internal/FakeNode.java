@@ -19,14 +19,14 @@ import org.apache.felix.gogo.runtime.CommandProcessorImpl;
 public final class FakeNode implements Bundles, Configurations {
     static final String KEY = "the key";
 
-    final Peers peers;
+    final AuthenticatedPeers peers;
     final Participant participant;
     final Initiator initiator;
     final Semaphore hanging = new Semaphore(0);
     final Semaphore interrupted = new Semaphore(0);
     volatile List<Deployed> running = List.of();
     volatile Map<String, Map<String, String>> configurations = Map.of();
-    volatile boolean refuses;
+    volatile boolean rejects;
     volatile Predicate<String> startsVersion = version -> true;
     volatile BooleanSupplier isQuorate;
     volatile long clockMillis = 1000;
@@ -36,17 +36,17 @@ public final class FakeNode implements Bundles, Configurations {
     private final List<String> events;
     private final CommandProcessorImpl shell = new CommandProcessorImpl();
 
-    FakeNode(FakeGroup group, int id, String key, Path folder, List<String> events) throws Refusal {
+    FakeNode(FakeGroup group, int id, String key, Path folder, List<String> events) throws AdministrationException {
         this.id = id;
         this.events = events;
         isQuorate = () -> group.isInMajority(id);
         store = new Store(folder);
         List.of("note", "hang", "flood").forEach(command -> shell.addCommand("test", this, command));
-        peers = new Peers(
+        peers = new AuthenticatedPeers(
                 listener -> group.join(id, listener),
-                new Seal(key.getBytes(StandardCharsets.UTF_8)),
+                new MessageCipher(key.getBytes(StandardCharsets.UTF_8)),
                 new SecureRandom());
-        participant = new Participant(peers, store, this, this, new RemoteLines(shell));
+        participant = new Participant(peers, store, this, this, new RemoteCommands(shell));
         initiator = initiator(Duration.ofSeconds(30));
         participant.start();
     }
@@ -71,7 +71,7 @@ public final class FakeNode implements Bundles, Configurations {
     }
 
     public String flood() {
-        return "x".repeat(2 * RemoteLines.MAX_OUTPUT_BYTES);
+        return "x".repeat(2 * RemoteCommands.MAX_OUTPUT_BYTES);
     }
 
     /** Empty while nothing runs. */
@@ -80,10 +80,10 @@ public final class FakeNode implements Bundles, Configurations {
     }
 
     @Override
-    public void check(Deployed bundle) throws Refusal {
+    public void check(Deployed bundle) throws AdministrationException {
         events.add("check");
-        if (refuses) {
-            throw new Refusal("it is not signed");
+        if (rejects) {
+            throw new AdministrationException("it is not signed");
         }
     }
 
@@ -110,7 +110,7 @@ public final class FakeNode implements Bundles, Configurations {
     }
 
     @Override
-    public Map<String, String> follow(Catalogue catalogue) {
+    public Map<String, String> apply(Catalogue catalogue) {
         configurations = catalogue.configurations(id == 3 ? List.of("all", "web") : List.of("all"));
         return Map.of();
     }

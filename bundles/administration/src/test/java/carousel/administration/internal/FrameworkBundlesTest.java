@@ -63,22 +63,23 @@ class FrameworkBundlesTest {
     }
 
     @Test
-    void singletonOfTheSameVersionIsCheckedWithoutATrace() throws Exception {
+    void checksSingletonOfSameVersionWithoutSideEffects() throws Exception {
         bundles.check(jar("library", "Export-Package: a,b"));
         assertTrue(bundles.isRunning(library));
         assertEquals(2, framework.getBundleContext().getBundles().length);
     }
 
     @Test
-    void earlierVersionProvidesNothingForTheCheck() throws Exception {
+    void checkIgnoresExportsOfEarlierVersion() throws Exception {
         Deployed next = jar("library", "Import-Package: a,b;resolution:=optional");
         assertEquals(
                 "it does not resolve: nothing provides (osgi.wiring.package=a)",
-                assertThrows(Refusal.class, () -> bundles.check(next)).reason());
+                assertThrows(AdministrationException.class, () -> bundles.check(next))
+                        .reason());
     }
 
     @Test
-    void userOfARemovedPackageIsAProblemAndComesBackWithIt() throws Exception {
+    void reportsAndRestartsImporterOfRemovedPackage() throws Exception {
         Bundle user = installLocally(jar("user", "Import-Package: a"));
         user.start();
         assertEquals(Map.of(), bundles.run(List.of(jar("library", "Export-Package: a,b"))));
@@ -88,7 +89,7 @@ class FrameworkBundlesTest {
     }
 
     @Test
-    void signatureIsCheckedAlsoWithoutATrial() throws Exception {
+    void checksSignatureWithoutTrial() throws Exception {
         Deployed next = jar("library", "Export-Package: b");
         unsigned.add(store.jar(next.digest()).toString());
         assertEquals(Map.of("library", "it is not signed"), bundles.run(List.of(next)));
@@ -96,11 +97,12 @@ class FrameworkBundlesTest {
     }
 
     @Test
-    void bundleOfTheNodeIsNotReplaced() throws Exception {
+    void doesNotReplaceLocalBundle() throws Exception {
         Deployed own = jar("own", "Export-Package: b");
         installLocally(own);
-        assertTrue(
-                assertThrows(Refusal.class, () -> bundles.check(own)).reason().contains("has a bundle of this name"));
+        assertTrue(assertThrows(AdministrationException.class, () -> bundles.check(own))
+                .reason()
+                .contains("has a bundle of this name"));
     }
 
     private Bundle installLocally(Deployed bundle) throws BundleException {
@@ -117,7 +119,7 @@ class FrameworkBundlesTest {
         new JarOutputStream(jar, new Manifest(new ByteArrayInputStream(manifest.getBytes(StandardCharsets.UTF_8))))
                 .close();
         String digest = BundleFile.digest(jar.toByteArray());
-        store.keep(digest, jar.toByteArray());
+        store.saveJar(digest, jar.toByteArray());
         return new Deployed(new Revision(1, 1), name, "0.0.0", digest);
     }
 }

@@ -31,7 +31,7 @@ class RolloutTest extends ThreeNodes {
     }
 
     @Test
-    void allCheckBeforeOneAfterTheOtherStarts() throws Exception {
+    void checksAllNodesThenStartsOneAtATime() throws Exception {
         assertTrue(deploy(2, "2").isAdopted());
         assertEquals(List.of("check", "check", "check", "2 on 1", "2 on 2", "2 on 3"), events);
         assertEquals(List.of("2", "2", "2"), ofEach(FakeNode::version));
@@ -39,15 +39,15 @@ class RolloutTest extends ThreeNodes {
     }
 
     @Test
-    void nothingStartsWhenOneRefuses() throws Exception {
-        node(3).refuses = true;
+    void startsNothingWhenOneNodeRejects() throws Exception {
+        node(3).rejects = true;
         assertTakenBack(deploy(1, "2"), "", "", "it is not signed");
         assertEquals(List.of("check", "check", "check"), events);
         assertFalse(Files.exists(jarOnNode2("2")));
     }
 
     @Test
-    void failedStartBringsTheEarlierVersionBack() throws Exception {
+    void failedStartRestoresEarlierVersion() throws Exception {
         node(2).startsVersion = "1"::equals;
         assertTakenBack(deploy(1, "2"), "", "it does not start", "");
         assertTrue(events.contains("2 on 1"));
@@ -55,7 +55,7 @@ class RolloutTest extends ThreeNodes {
     }
 
     @Test
-    void othersTakeItBackWhenTheInitiatorDies() throws Exception {
+    void rollsBackWhenInitiatorDies() throws Exception {
         Future<Outcome> deployment = deployUntilNode2Starts(3);
         node(3).close();
         mayStart.release();
@@ -65,7 +65,7 @@ class RolloutTest extends ThreeNodes {
     }
 
     @Test
-    void deathOfANodeThatHasStartedItTakesItBack() throws Exception {
+    void rollsBackWhenUpdatedNodeDies() throws Exception {
         Future<Outcome> deployment = deployUntilNode2Starts(3);
         node(1).close();
         mayStart.release();
@@ -74,7 +74,7 @@ class RolloutTest extends ThreeNodes {
     }
 
     @Test
-    void interruptTakesItBack() throws Exception {
+    void rollsBackWhenInterrupted() throws Exception {
         deployUntilNode2Starts(3).cancel(true);
         mayStart.release();
         awaitVersions("1", "1", "1");
@@ -82,7 +82,7 @@ class RolloutTest extends ThreeNodes {
     }
 
     @Test
-    void nodeThatHangsIsGivenUp() throws Exception {
+    void timesOutOnHungNode() throws Exception {
         holdNode2();
         Outcome outcome;
         do {
@@ -95,7 +95,7 @@ class RolloutTest extends ThreeNodes {
     }
 
     @Test
-    void secondChangeIsRefusedAndLeavesTheFirstAlone() throws Exception {
+    void rejectsConcurrentChangeWithoutAffectingFirst() throws Exception {
         Future<Outcome> first = inBackground(() -> node(1).initiator.deploy(file("2"), member -> pause()));
         starting.acquire();
         for (int id : List.of(1, 2)) {
@@ -109,20 +109,20 @@ class RolloutTest extends ThreeNodes {
     }
 
     @Test
-    void quorumIsNeededFromBeginningToEnd() throws Exception {
+    void requiresQuorumThroughout() throws Exception {
         Outcome outcome = node(1).initiator.deploy(file("2"), member -> node(1).isQuorate = () -> false);
         assertTakenBack(outcome, "quorum was lost", "quorum was lost", "quorum was lost");
-        assertThrows(Refusal.class, () -> deploy(1, "2"));
+        assertThrows(AdministrationException.class, () -> deploy(1, "2"));
     }
 
     @Test
-    void diskThatCannotBeWrittenRefuses() throws Exception {
-        Files.createDirectory(folder.resolve("node2/catalogue.part"));
-        assertTakenBack(deploy(1, "2"), "", folder.resolve("node2") + " cannot be used: Is a directory", "");
+    void rejectsChangeWhenDiskIsNotWritable() throws Exception {
+        Files.createDirectory(directory.resolve("node2/catalogue.part"));
+        assertTakenBack(deploy(1, "2"), "", directory.resolve("node2") + " cannot be used: Is a directory", "");
     }
 
     @Test
-    void nodeThatComesInTheMiddleCatchesUp() throws Exception {
+    void nodeJoiningDuringRolloutCatchesUp() throws Exception {
         Future<Outcome> deployment = deployUntilNode2Starts(1);
         start(4, FakeNode.KEY);
         awaitPeers(4, 4, 4, 4);
@@ -132,7 +132,7 @@ class RolloutTest extends ThreeNodes {
     }
 
     @Test
-    void nodeThatWasAwayRunsWhatItHadAndThenFollowsAnUndeploy() throws Exception {
+    void offlineNodeRunsStoredBundleThenAppliesUndeploy() throws Exception {
         group.isolate(3);
         awaitPeers(2, 2, 1);
         assertTrue(node(1).initiator.undeploy("orders", member -> {}).isAdopted());
@@ -150,7 +150,7 @@ class RolloutTest extends ThreeNodes {
     }
 
     @Test
-    void partitionAtAnyMessageEndsAsTheInitiatorWasTold() throws Exception {
+    void partitionAtAnyMessageConvergesToReportedOutcome() throws Exception {
         String agreed = "1";
         Set<Boolean> outcomes = new HashSet<>();
         for (int isolated : List.of(1, 2)) {
@@ -181,18 +181,18 @@ class RolloutTest extends ThreeNodes {
             return node(1).initiator
                     .deploy(new BundleFile("orders", version, StandardCharsets.UTF_8.encode(version)), member -> {})
                     .isAdopted();
-        } catch (Refusal withoutQuorum) {
+        } catch (AdministrationException withoutQuorum) {
             return false;
         }
     }
 
     /** Of more than one piece. */
     private static BundleFile file(String version) {
-        return new BundleFile("orders", version, StandardCharsets.UTF_8.encode(version.repeat(Store.PIECE_BYTES + 7)));
+        return new BundleFile("orders", version, StandardCharsets.UTF_8.encode(version.repeat(Store.CHUNK_BYTES + 7)));
     }
 
     private Path jarOnNode2(String version) {
-        return new Store(folder.resolve("node2"))
+        return new Store(directory.resolve("node2"))
                 .jar(BundleFile.digest(Wire.array(file(version).content())));
     }
 

@@ -18,25 +18,25 @@ class SettingsTest {
     Path etc;
 
     @Test
-    void byteOrderMarkCaseAndBlanksDoNotMatter() throws Exception {
+    void ignoresByteOrderMarkCaseAndBlanks() throws Exception {
         assertEquals(
                 new Settings(etc.resolve("k"), List.of("all", "web", "db")),
                 Settings.of(Map.of("\uFEFFKey", "k \r", "GROUPS", " Web,\u00A0db, all"), etc));
     }
 
     @Test
-    void keyIsNamedLongAndPrivate() throws Exception {
-        assertThrows(Refusal.class, () -> Settings.of(Map.of("groups", "web"), etc));
-        assertKeyRefused("No such file");
+    void keyMustBeConfiguredLongAndPrivate() throws Exception {
+        assertThrows(AdministrationException.class, () -> Settings.of(Map.of("groups", "web"), etc));
+        assertKeyRejected("No such file");
         Path key = Files.write(etc.resolve("k"), new byte[127]);
-        assertKeyRefused("128 to 4096 bytes");
+        assertKeyRejected("128 to 4096 bytes");
         Files.setPosixFilePermissions(Files.write(key, new byte[128]), PosixFilePermissions.fromString("rw-r-----"));
-        assertKeyRefused("open to other users");
+        assertKeyRejected("open to other users");
     }
 
-    private void assertKeyRefused(String expected) {
-        String reason =
-                assertThrows(Refusal.class, () -> Seal.read(etc.resolve("k"))).reason();
+    private void assertKeyRejected(String expected) {
+        String reason = assertThrows(AdministrationException.class, () -> MessageCipher.read(etc.resolve("k")))
+                .reason();
         assertTrue(reason.contains(expected), reason);
     }
 }

@@ -23,7 +23,7 @@ class SharedSettingsTest extends ThreeNodes {
     }
 
     @Test
-    void laterChangeWinsWhateverTheClocksSay() throws Exception {
+    void laterChangeWinsDespiteClockSkew() throws Exception {
         node(2).clockMillis = 1_000_000;
         set(2, Map.of("a", "1"));
         set(1, Map.of("a", "2"));
@@ -31,12 +31,12 @@ class SharedSettingsTest extends ThreeNodes {
     }
 
     @Test
-    void minorityKeepsWhatItHasAndCatchesUp() throws Exception {
+    void minorityKeepsSettingsAndCatchesUp() throws Exception {
         set(1, Map.of("a", "1", "b", "1"));
         group.isolate(3);
         restart(3);
         awaitPeers(2, 2, 1);
-        assertThrows(Refusal.class, () -> set(3, Map.of("c", "3")));
+        assertThrows(AdministrationException.class, () -> set(3, Map.of("c", "3")));
         node(1).initiator.unset("all", "orders", List.of("b"));
         awaitSettings("{a=1}", "{a=1}", "{a=1, b=1}");
         group.heal();
@@ -45,7 +45,7 @@ class SharedSettingsTest extends ThreeNodes {
     }
 
     @Test
-    void partsThatWereBothQuorateMergeKeyByKey() throws Exception {
+    void quoratePartitionsMergeKeyByKey() throws Exception {
         group.isolate(3);
         awaitPeers(2, 2, 1);
         node(3).isQuorate = () -> true;
@@ -57,8 +57,8 @@ class SharedSettingsTest extends ThreeNodes {
     }
 
     @Test
-    void nodeThatCannotSaveSaysSo() throws Exception {
-        Files.createDirectory(folder.resolve("node2/catalogue.part"));
+    void reportsNodeThatCannotSave() throws Exception {
+        Files.createDirectory(directory.resolve("node2/catalogue.part"));
         assertEquals(
                 List.of(true, false, true),
                 set(1, Map.of("a", "1")).replies().values().stream()
@@ -68,16 +68,18 @@ class SharedSettingsTest extends ThreeNodes {
     }
 
     @Test
-    void tooMuchIsRefused() {
-        assertThrows(Refusal.class, () -> set(1, Map.of("a", "x".repeat(Catalogue.MAX_BYTES))));
+    void rejectsOversizedCatalogue() {
+        assertThrows(AdministrationException.class, () -> set(1, Map.of("a", "x".repeat(Catalogue.MAX_BYTES))));
     }
 
     @Test
-    void damagedCatalogueIsNamed() throws Exception {
+    void reportsDamagedCatalogue() throws Exception {
         set(1, Map.of("a", "1"));
-        Path file = folder.resolve("node1/catalogue");
+        Path file = directory.resolve("node1/catalogue");
         Files.write(file, Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) - 1));
-        assertTrue(assertThrows(Refusal.class, () -> restart(1)).reason().startsWith(file + " cannot be read"));
+        assertTrue(assertThrows(AdministrationException.class, () -> restart(1))
+                .reason()
+                .startsWith(file + " cannot be read"));
     }
 
     private Outcome set(int initiator, Map<String, String> properties) throws Exception {

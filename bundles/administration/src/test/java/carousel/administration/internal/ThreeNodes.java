@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 abstract class ThreeNodes {
     @TempDir
-    Path folder;
+    Path directory;
 
     final FakeGroup group = new FakeGroup();
     final List<String> events = new CopyOnWriteArrayList<>();
@@ -44,11 +44,11 @@ abstract class ThreeNodes {
         group.close();
     }
 
-    void start(int id, String key) throws Refusal {
-        nodes.put(id, new FakeNode(group, id, key, folder.resolve("node" + id), events));
+    void start(int id, String key) throws AdministrationException {
+        nodes.put(id, new FakeNode(group, id, key, directory.resolve("node" + id), events));
     }
 
-    void restart(int id) throws Refusal {
+    void restart(int id) throws AdministrationException {
         node(id).close();
         start(id, FakeNode.KEY);
     }

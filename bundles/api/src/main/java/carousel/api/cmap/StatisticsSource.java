@@ -29,7 +29,7 @@ public interface StatisticsSource {
      * Returns the last segment of the key that resets the counters, for example {@code knet} for {@code
      * stats.clear.knet}. The default is the empty string, which means that they cannot be reset.
      */
-    default String clearWord() {
+    default String clearName() {
         return "";
     }
 
@@ -41,7 +41,7 @@ public interface StatisticsSource {
     CompletionStage<Map<String, CmapValue>> read();
 
     /**
-     * Returns whether this source reports added and deleted keys through {@link #follow}. The default is false, in
+     * Returns whether this source reports added and deleted keys through {@link #trackKeys}. The default is false, in
      * which case the map polls the source.
      */
     default boolean announcesKeys() {
@@ -54,7 +54,7 @@ public interface StatisticsSource {
      *
      * @param listener can be called from any thread and does not block
      */
-    default CmapTrack follow(CmapListener listener) {
+    default CmapTrack trackKeys(CmapListener listener) {
         throw new UnsupportedOperationException("The keys " + prefix() + " come and go without a word.");
     }
 

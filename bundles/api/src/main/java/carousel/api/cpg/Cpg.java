@@ -62,7 +62,7 @@ public interface Cpg {
      *
      * @param executor runs the listener; must run one task after another in their order
      */
-    AutoCloseable follow(Executor executor, RingListener listener);
+    AutoCloseable trackRing(Executor executor, RingListener listener);
 
     /**
      * Every group known to this node with its members, ascending, as they are at one place in the order of messages. Fails with

@@ -34,7 +34,7 @@ public interface CpgSession extends AutoCloseable {
      *     them alone until then
      * @return done when the ring has taken the message: it then is delivered in order to every member that stays, if the node
      *     does. Fails with a {@link carousel.api.CorosyncException}: TRY_AGAIN when {@link #MAX_PENDING_MESSAGES} wait already,
-     *     BAD_HANDLE after {@link #close} or {@link GroupListener#ended}, LIBRARY when the cpg bundle stopped, INTERRUPT when the
+     *     BAD_HANDLE after {@link #close} or {@link GroupListener#sessionEnded}, LIBRARY when the cpg bundle stopped, INTERRUPT when the
      *     group changed between the pieces of a message longer than {@link Cpg#MAX_ATOMIC_MESSAGE_BYTES}: nobody gets it then
      */
     CompletableFuture<Void> multicast(ByteBuffer message);
@@ -56,7 +56,7 @@ public interface CpgSession extends AutoCloseable {
      * @param message the bytes between position and limit, at most {@link Cpg#MAX_ATOMIC_MESSAGE_BYTES}; copied, left as they are
      * @return false when it was not sent, because the join is not through, the ring synchronises or has no room, or listeners of this node are
      *     behind: {@link GroupListener#sendQueueAvailable} tells when it is worth another try
-     * @throws carousel.api.CorosyncException TOO_BIG for a longer message, BAD_HANDLE after {@link #close} or {@link GroupListener#ended}, LIBRARY
+     * @throws carousel.api.CorosyncException TOO_BIG for a longer message, BAD_HANDLE after {@link #close} or {@link GroupListener#sessionEnded}, LIBRARY
      *     when the cpg bundle stopped
      * @throws IllegalStateException on another thread
      */

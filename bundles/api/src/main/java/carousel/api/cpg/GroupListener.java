@@ -54,5 +54,5 @@ public interface GroupListener {
      *
      * @param reason a message that explains why the session ended
      */
-    default void ended(String reason) {}
+    default void sessionEnded(String reason) {}
 }

@@ -14,11 +14,11 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface GroupRelay {
-    /** Sets the listener that forwards messages to the satellites, until {@link #end} is called. */
-    void carryBy(RelayListener carrier);
+    /** Sets the listener that forwards messages to the satellites, until {@link #removeListener} is called. */
+    void setListener(RelayListener listener);
 
     /** Removes the listener and dismisses all remaining satellites with {@link Reason#NODEDOWN}. */
-    void end();
+    void removeListener();
 
     /**
      * Admits a satellite. First its processes join their groups. When the ring has delivered those joins, the listener
@@ -33,7 +33,7 @@ public interface GroupRelay {
     void admit(int nodeId, List<ByteBuffer> joins);
 
     /** Sends the current ring and the members of all groups to a satellite again, as after {@link #admit}. */
-    void tellAgain(int nodeId);
+    void resendState(int nodeId);
 
     /**
      * Sends a message from a satellite's cpg service to the ring.

@@ -4,7 +4,7 @@ import carousel.api.totem.RingId;
 import java.util.List;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Receives ring changes without being a member of a group. See {@link Cpg#follow}. */
+/** Receives ring changes without being a member of a group. See {@link Cpg#trackRing}. */
 @ConsumerType
 @FunctionalInterface
 public interface RingListener {

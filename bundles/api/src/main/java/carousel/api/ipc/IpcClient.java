@@ -29,7 +29,7 @@ public interface IpcClient {
     EventLoop loop();
 
     /** Answers the request that is being served: exactly once for each that has an answer. */
-    void respond(ByteBuffer answer);
+    void respond(ByteBuffer response);
 
     /**
      * Sends an event. What the client does not take waits in the node; one that lets too much wait loses its connection.
@@ -44,7 +44,7 @@ public interface IpcClient {
         send(event, ByteBuffer.allocate(0));
     }
 
-    /** There may be room now for the request that was refused by {@link IpcSession.Progress#NO_ROOM}; without effect otherwise. */
+    /** There may be room now for the request that was refused by {@link IpcSession.Progress#NO_CAPACITY}; without effect otherwise. */
     void resume();
 
     /**
@@ -57,7 +57,7 @@ public interface IpcClient {
 
     /**
      * Returns whether so many events are queued for clients in this client's flow group that a request which causes more
-     * should be answered with {@link IpcSession.Progress#NO_ROOM}. The request is repeated when the backlog has shrunk.
+     * should be answered with {@link IpcSession.Progress#NO_CAPACITY}. The request is repeated when the backlog has shrunk.
      */
     boolean isCongested();
 

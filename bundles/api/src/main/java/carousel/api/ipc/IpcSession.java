@@ -16,12 +16,12 @@ public interface IpcSession {
         /**
          * The response will be sent later with {@link IpcClient#respond}. The client's next request waits until then.
          */
-        ANSWER_FOLLOWS,
+        RESPONSE_PENDING,
         /**
          * The request was not processed for lack of capacity. It is delivered again after {@link IpcClient#resume}.
          * Until then, flow control makes the client wait (ipc-wire 5.2).
          */
-        NO_ROOM
+        NO_CAPACITY
     }
 
     /**

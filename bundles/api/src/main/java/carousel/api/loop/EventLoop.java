@@ -30,7 +30,7 @@ public interface EventLoop extends Executor {
 
     /** Submits a task like {@link #execute}, but returns false instead of throwing if the loop has terminated. */
     default boolean tryExecute(Runnable task) {
-        return EndedLoop.tryExecute(this, task);
+        return LoopTasks.tryExecute(this, task);
     }
 
     /**

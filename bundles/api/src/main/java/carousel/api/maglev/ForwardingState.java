@@ -28,9 +28,9 @@ public record ForwardingState(
         addresses = List.copyOf(addresses);
         pools = Map.copyOf(pools);
         for (Pool pool : pools.values()) {
-            if (pool.lastResort() != null && !pools.containsKey(pool.lastResort())) {
+            if (pool.fallback() != null && !pools.containsKey(pool.fallback())) {
                 throw new IllegalArgumentException("The last resort of pool " + pool.name() + " is the pool "
-                        + pool.lastResort() + ", which is not there.");
+                        + pool.fallback() + ", which is not there.");
             }
         }
         for (VirtualAddress address : addresses) {

@@ -21,15 +21,15 @@ public final class LookupTable {
      */
     public LookupTable(int... slots) {
         this.slots = slots.clone();
-        int most = -1;
+        int maxIndex = -1;
         int allBits = 0;
         for (int backend : slots) {
-            if (backend > most) {
-                most = backend;
+            if (backend > maxIndex) {
+                maxIndex = backend;
             }
             allBits |= backend;
         }
-        highest = most;
+        highest = maxIndex;
         if (allBits < 0) {
             throw new IllegalArgumentException("A slot without a backend.");
         }

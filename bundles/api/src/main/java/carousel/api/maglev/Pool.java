@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *     unchanged backend is equal to its entry in the next state
  * @param table maps slots to the indexes of backends that are up. If no slot has changed, this is the same object as in
  *     the previous state
- * @param lastResort the name of the fallback pool, or null for none. It receives new flows while this pool's table is
+ * @param fallback the name of the fallback pool, or null for none. It receives new flows while this pool's table is
  *     empty, and consists of the balancers of another cluster with the same virtual address. Packets are sent there in
  *     GRE with a recursion control of 2. A packet that arrives with this mark is dropped instead of being sent to
  *     another fallback pool
@@ -20,7 +20,7 @@ public record Pool(
         String name,
         List<Backend> backends,
         LookupTable table,
-        @Nullable String lastResort) {
+        @Nullable String fallback) {
     /**
      * Copies the list and validates the table.
      *

@@ -15,7 +15,7 @@ public final class ExitStatus {
     public static final int STATE_DIRECTORY = 16;
 
     /** Another Carousel node or Corosync daemon already uses the local sockets. */
-    public static final int RUNNING_ALREADY = 18;
+    public static final int ALREADY_RUNNING = 18;
 
     /** A service cannot start. */
     public static final int SERVICE = 20;

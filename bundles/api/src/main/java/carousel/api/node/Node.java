@@ -30,12 +30,12 @@ public interface Node {
      * Has the node look for its ring only when something else is done, too, for instance when sockets for programs are open: whoever asks there before is
      * told to try again. Without effect when the node looks for its ring already, as when a bundle comes later.
      *
-     * @param part ends when the start may go on, even if it fails; one that never ends keeps the node out of every ring. When it fails by a
+     * @param prerequisite ends when the start may go on, even if it fails; one that never ends keeps the node out of every ring. When it fails by a
      *     {@link carousel.api.CorosyncException} EXIST, another cluster engine has what only one can have on a machine; the node ends if the addresses of
      *     its links are taken, too. If it fails with the status FAILED_OPERATION before the node is ready, the node logs
      *     the message and exits with status 20.
      */
-    default void startsWith(CompletionStage<?> part) {}
+    default void delayStartUntil(CompletionStage<?> prerequisite) {}
 
     /** The datagrams around the last changes of membership, the oldest first. Fails as {@link #status} does. */
     default CompletableFuture<List<RingDatagram>> membershipDatagrams() {

@@ -13,7 +13,7 @@ public final class FileErrors {
     private record Errno(int number, String text) {}
 
     /** The suffix that Java appends to the system's message for ELOOP. */
-    private static final String ADDITION = " or unable to access attributes of symbolic link";
+    private static final String ELOOP_SUFFIX = " or unable to access attributes of symbolic link";
 
     private FileErrors() {}
 
@@ -24,7 +24,7 @@ public final class FileErrors {
             return errno.text();
         }
         String reason = failure instanceof FileSystemException file ? file.getReason() : failure.getMessage();
-        return reason == null ? failure.getClass().getSimpleName() : reason.replace(ADDITION, "");
+        return reason == null ? failure.getClass().getSimpleName() : reason.replace(ELOOP_SUFFIX, "");
     }
 
     /**

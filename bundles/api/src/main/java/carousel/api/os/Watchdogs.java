@@ -11,7 +11,7 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface Watchdogs {
     /**
-     * Opens and arms a watchdog device. From then on, it resets the machine unless {@link Watchdog#tickle} is called
+     * Opens and arms a watchdog device. From then on, it resets the machine unless {@link Watchdog#keepAlive} is called
      * within each timeout.
      *
      * @param timeoutSeconds the requested timeout; a device that does not accept it keeps its current timeout
@@ -31,7 +31,7 @@ public interface Watchdogs {
         int timeoutSeconds();
 
         /** Sends a keepalive, which restarts the timeout. */
-        void tickle() throws IOException;
+        void keepAlive() throws IOException;
 
         /** Disarms and closes the device, using the driver's "magic close" feature. */
         void close() throws IOException;

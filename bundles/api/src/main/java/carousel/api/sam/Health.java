@@ -17,9 +17,9 @@ public sealed interface Health {
     /**
      * The application is healthy if a command exits with status 0.
      *
-     * @param words the program and its arguments
+     * @param commandLine the program and its arguments
      */
-    record Command(List<String> words) implements Health {}
+    record Command(List<String> commandLine) implements Health {}
 
     /**
      * The application is healthy if an HTTP request returns a status from 200 to 299.

@@ -14,7 +14,7 @@ public final class LoopCalls {
     /** Completes the callers' futures, so that their code never runs on the event loop. */
     private final Executor results;
 
-    private final String absence;
+    private final String detachedMessage;
 
     /** Written on the event loop, read by any thread. */
     private volatile @Nullable ServiceContext context;
@@ -23,11 +23,11 @@ public final class LoopCalls {
      * Creates an instance for one service, initially detached.
      *
      * @param results the executor that completes the callers' futures
-     * @param absence the error message for calls that are made while the service is detached
+     * @param detachedMessage the error message for calls that are made while the service is detached
      */
-    public LoopCalls(Executor results, String absence) {
+    public LoopCalls(Executor results, String detachedMessage) {
         this.results = results;
-        this.absence = absence;
+        this.detachedMessage = detachedMessage;
     }
 
     /** Starts accepting calls. Call this from {@link ClusterService#attach}. */
@@ -78,7 +78,7 @@ public final class LoopCalls {
     }
 
     private void failAbsent(CompletableFuture<?> result) {
-        fail(result, CorosyncStatus.LIBRARY, absence);
+        fail(result, CorosyncStatus.LIBRARY, detachedMessage);
     }
 
     /** Completes a future with a value, on the results executor. */
@@ -92,7 +92,7 @@ public final class LoopCalls {
     }
 
     /** Fails a future with a {@link CorosyncException}, on the results executor. */
-    public void fail(CompletableFuture<?> result, CorosyncStatus status, String sentence) {
-        results.execute(() -> result.completeExceptionally(new CorosyncException(status, sentence)));
+    public void fail(CompletableFuture<?> result, CorosyncStatus status, String message) {
+        results.execute(() -> result.completeExceptionally(new CorosyncException(status, message)));
     }
 }

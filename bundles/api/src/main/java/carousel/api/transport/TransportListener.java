@@ -32,7 +32,7 @@ public interface TransportListener {
      * As {@link #unreachable}, and more: the peer's host answered that nobody listens at the peer's address. Its process has
      * ended, or is about to start.
      */
-    default void refused(TransportLink link, String reason) {
+    default void portClosed(TransportLink link, String reason) {
         unreachable(link, reason);
     }
 

@@ -14,33 +14,34 @@ import org.junit.jupiter.api.io.TempDir;
 
 class FileErrorsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
-    private static void says(String reason, String numbered, Executable use) {
-        Exception failure = assertThrows(Exception.class, use);
+    private static void assertReasons(String reason, String numbered, Executable operation) {
+        Exception failure = assertThrows(Exception.class, operation);
         assertEquals(reason, FileErrors.reason(failure));
         assertEquals(numbered, FileErrors.numberedReason(failure));
     }
 
     @Test
-    void reasonsAreThoseOfStrerror() throws IOException {
-        Path file = Files.createFile(folder.resolve("file"));
-        says(
+    void reasonsMatchStrerror() throws IOException {
+        Path file = Files.createFile(directory.resolve("file"));
+        assertReasons(
                 "No such file or directory",
                 "No such file or directory (2)",
-                () -> Files.readString(folder.resolve("none")));
-        says("File exists", "File exists (17)", () -> Files.createFile(file));
-        says("Not a directory", "Not a directory", () -> Files.readString(file.resolve("below")));
-        says("Is a directory", "Is a directory", () -> Files.readString(folder));
-        says("Invalid argument", "Invalid argument (22)", () -> Path.of("\0"));
+                () -> Files.readString(directory.resolve("none")));
+        assertReasons("File exists", "File exists (17)", () -> Files.createFile(file));
+        assertReasons("Not a directory", "Not a directory", () -> Files.readString(file.resolve("below")));
+        assertReasons("Is a directory", "Is a directory", () -> Files.readString(directory));
+        assertReasons("Invalid argument", "Invalid argument (22)", () -> Path.of("\0"));
         assertEquals("Not a directory (20)", FileErrors.numberedReason(new NotDirectoryException("file")));
         assertEquals("Permission denied (13)", FileErrors.numberedReason(new AccessDeniedException("file")));
         assertEquals("IOException", FileErrors.reason(new IOException()));
     }
 
     @Test
-    void javaAddsNothingToALoopOfLinks() throws IOException {
-        Path link = Files.createSymbolicLink(folder.resolve("link"), Path.of("link"));
-        says("Too many levels of symbolic links", "Too many levels of symbolic links", () -> Files.readString(link));
+    void stripsJavaSuffixFromSymlinkLoopError() throws IOException {
+        Path link = Files.createSymbolicLink(directory.resolve("link"), Path.of("link"));
+        assertReasons(
+                "Too many levels of symbolic links", "Too many levels of symbolic links", () -> Files.readString(link));
     }
 }

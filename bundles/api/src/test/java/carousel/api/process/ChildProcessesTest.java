@@ -60,7 +60,7 @@ class ChildProcessesTest {
     }
 
     @Test
-    void restoresTheEnvironmentOfTheAdministrator() {
+    void restoresOriginalEnvironment() {
         Map<String, String> environment = new HashMap<>(Map.of(
                 "CAROUSEL_CHANGED_ENV", " MALLOC_ARENA_MAX LC_ALL _JAVA_SR_SIGNUM LC_ALL",
                 "MALLOC_ARENA_MAX", "8",

@@ -5,7 +5,7 @@ import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
 import carousel.api.node.ExitStatus;
 import carousel.api.transport.TransportProvider;
-import carousel.config.internal.check.Links;
+import carousel.config.internal.check.LinkSections;
 import carousel.config.internal.grammar.Release;
 import carousel.config.internal.installation.Installation;
 import carousel.config.internal.installation.MissingBundles;
@@ -27,10 +27,10 @@ import java.util.regex.Pattern;
  * checks the settings files, and names every problem. It needs only this bundle and the API on its class path.
  */
 public final class CheckCommand {
-    private static final int MISUSE = 1;
+    private static final int USAGE_ERROR = 1;
 
     private static final Pattern UNKNOWN_TRANSPORT =
-            Pattern.compile("knet_transport .* '([^']+)', " + Links.OFFERED_BY_NONE);
+            Pattern.compile("knet_transport .* '([^']+)', " + LinkSections.NO_PROVIDER);
 
     private static final String USAGE = """
             carousel check [--node NAME] [--transport NAME]... [FILE]
@@ -79,7 +79,7 @@ public final class CheckCommand {
             options = CheckOptions.parse(home, arguments);
         } catch (IllegalArgumentException e) {
             errors.println("carousel check: " + e.getMessage() + " (\"carousel check --help\" says how)");
-            return MISUSE;
+            return USAGE_ERROR;
         }
         if (options.isHelp()) {
             output.print(USAGE);
@@ -124,7 +124,7 @@ public final class CheckCommand {
         warnings.addAll(missing.warnings(transports));
         warnings.addAll(validators.ofSections(configuration));
         warnings.addAll(ServiceIds.conflicts(installation, configuration));
-        if (missing.usesKnet() && leavesEncryptionToTheRelease(configuration.keys())) {
+        if (missing.usesKnet() && usesDefaultEncryption(configuration.keys())) {
             output.println("note: the file has no crypto_cipher and no crypto_hash, so this node does not encrypt."
                     + " Corosync releases after " + Release.NEWEST + " encrypt with the same file, and form no ring"
                     + " with this node. Set both keys, or name the release of the daemons in " + Release.KEY + ".");
@@ -143,16 +143,16 @@ public final class CheckCommand {
         }
     }
 
-    private static boolean leavesEncryptionToTheRelease(Map<String, String> keys) {
+    private static boolean usesDefaultEncryption(Map<String, String> keys) {
         return !keys.containsKey("totem.crypto_cipher")
                 && !keys.containsKey("totem.crypto_hash")
                 && !keys.containsKey(Release.KEY)
                 && !"on".equals(keys.get("totem.secauth"));
     }
 
-    private void printProblems(ConfigurationException refusal) {
-        refusal.problems().forEach(errors::println);
-        refusal.problems().stream()
+    private void printProblems(ConfigurationException failure) {
+        failure.problems().forEach(errors::println);
+        failure.problems().stream()
                 .map(problem -> UNKNOWN_TRANSPORT.matcher(problem.text()))
                 .filter(Matcher::find)
                 .map(matcher -> "--transport " + matcher.group(1) + " checks as with a bundle that offers it")
@@ -164,8 +164,8 @@ public final class CheckCommand {
         warnings.forEach(warning -> errors.println("warning: " + warning));
     }
 
-    private int exitWith(int status, String place) {
-        errors.println("Corosync Cluster Engine exiting with status " + status + " at " + place + ".");
+    private int exitWith(int status, String location) {
+        errors.println("Corosync Cluster Engine exiting with status " + status + " at " + location + ".");
         return status;
     }
 }

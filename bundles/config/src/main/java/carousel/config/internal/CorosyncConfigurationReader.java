@@ -22,8 +22,8 @@ import carousel.config.internal.grammar.Problems;
 import carousel.config.internal.host.HostSystem;
 import carousel.config.internal.host.LocalHostSystem;
 import carousel.config.internal.reload.ConfigurationComparison;
-import carousel.config.internal.reload.Draft;
 import carousel.config.internal.reload.ReadOnlyKeys;
+import carousel.config.internal.reload.ReloadDraft;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +46,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 /** Reads corosync.conf and the files in {@code uidgid.d} beside it. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class CorosyncConfigurationReader implements ConfigurationReader {
-    private static final String STARTS_ANOTHER = "starts another one";
+    private static final String NODE_OPTION_HINT = "starts another one";
     private static final String KNET_BUNDLE = "carousel.knet";
     private static final Path DEFAULT_AUTHKEY = Path.of("/etc/corosync/authkey");
 
@@ -55,7 +55,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
 
     private final HostSystem host;
     private final Path authkey;
-    private final NameLookup lookup = new NameLookup(this::hostNames, NameLookup.PATIENCE_MILLIS);
+    private final NameLookup lookup = new NameLookup(this::hostNames, NameLookup.TIMEOUT_MILLIS);
 
     /** The system's resolver; without one there is the JVM's. */
     @Reference(
@@ -172,7 +172,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
 
     private void checkModelsOfChange(ClusterConfiguration next, ClusterConfiguration running)
             throws ConfigurationException {
-        checkModels(next, new OfferedModels(cryptoModels, compressionModels).withThoseOf(running));
+        checkModels(next, new OfferedModels(cryptoModels, compressionModels).withModelsUsedBy(running));
     }
 
     private void checkModels(ClusterConfiguration configuration, OfferedModels offered) throws ConfigurationException {
@@ -203,7 +203,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
 
     @Override
     public ClusterConfiguration read(Path file, @Nullable String hostName) throws ConfigurationException {
-        return check(file, LocalName.of(hostName, host, STARTS_ANOTHER), true);
+        return check(file, LocalName.of(hostName, host, NODE_OPTION_HINT), true);
     }
 
     @Override
@@ -213,7 +213,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
 
     private ClusterConfiguration check(Path file, LocalName localName, boolean start) throws ConfigurationException {
         ParsedFile parsed = parse(file);
-        ClusterConfiguration configuration = Draft.await(new NameTable(), lookup, names -> {
+        ClusterConfiguration configuration = ReloadDraft.await(new NameTable(), lookup, names -> {
             Problems problems = parsed.problems();
             Problems startProblems = start ? problems : new Problems(file.toString());
             return check(parsed, parsed.keys(), localName, names, transports(), problems, startProblems);
@@ -228,9 +228,10 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
     }
 
     @Override
-    public Draft draft(ClusterConfiguration running, @Nullable String hostName) {
+    public ReloadDraft draft(ClusterConfiguration running, @Nullable String hostName) {
         ParsedFile parsed = parse(running.file());
-        return new Draft(parsed.crypto(), (now, names) -> plan(parsed, now, hostName, names), new NameTable(), lookup);
+        return new ReloadDraft(
+                parsed.crypto(), (now, names) -> plan(parsed, now, hostName, names), new NameTable(), lookup);
     }
 
     private ReloadPlan plan(ParsedFile parsed, ClusterConfiguration running, @Nullable String hostName, NameTable names)
@@ -239,7 +240,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
         ConfigurationKeys keys = parsed.keys();
         List<String> notices = ReadOnlyKeys.restore(keys, running);
         Problems startProblems = new Problems(parsed.file().toString());
-        LocalName localName = LocalName.of(hostName, host, STARTS_ANOTHER);
+        LocalName localName = LocalName.of(hostName, host, NODE_OPTION_HINT);
         ClusterConfiguration read = check(parsed, keys, localName, names, transports(running), problems, startProblems);
         ConfigurationComparison comparison = new ConfigurationComparison(running, read);
         comparison.validate(problems);
@@ -255,8 +256,9 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
     }
 
     @Override
-    public Draft draft(ClusterConfiguration running, @Nullable String hostName, String key, @Nullable CmapValue value) {
-        return new Draft(
+    public ReloadDraft draft(
+            ClusterConfiguration running, @Nullable String hostName, String key, @Nullable CmapValue value) {
+        return new ReloadDraft(
                 running.knet().crypto(),
                 (now, names) -> plan(now, hostName, key, value, names),
                 NameTable.of(running),

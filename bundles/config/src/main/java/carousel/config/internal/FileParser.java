@@ -6,9 +6,9 @@ import carousel.config.internal.grammar.GrammarParser;
 import carousel.config.internal.grammar.MainFileSections;
 import carousel.config.internal.grammar.Problems;
 import carousel.config.internal.grammar.Release;
-import carousel.config.internal.grammar.SavedForm;
 import carousel.config.internal.grammar.Section;
 import carousel.config.internal.grammar.UidGidFileTop;
+import carousel.config.internal.grammar.UnsupportedEncoding;
 import carousel.config.internal.host.HostSystem;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,7 +45,7 @@ final class FileParser {
             parser.parse(extra, keys -> new UidGidFileTop(keys, host));
         }
         problems.acceptExtraSections(parser.keys);
-        problems.settle(Release.of(parser.keys));
+        problems.applyRelease(Release.of(parser.keys));
         return new ParsedFile(file, parser.keys, problems, structureIntact, authkey);
     }
 
@@ -66,15 +66,15 @@ final class FileParser {
         if (content.length == 0) {
             problems.note(name + ": the file is empty");
         }
-        SavedForm form = SavedForm.of(content);
+        UnsupportedEncoding form = UnsupportedEncoding.of(content);
         if (form != null) {
-            problems.note(name + ": the file " + form.fault());
-            Problems asItStands = new Problems(name);
-            new GrammarParser(name, asItStands).parse(content, top.apply(new ConfigurationKeys()));
-            if (!asItStands.isEmpty()) {
+            problems.note(name + ": the file " + form.problem());
+            Problems originalProblems = new Problems(name);
+            new GrammarParser(name, originalProblems).parse(content, top.apply(new ConfigurationKeys()));
+            if (!originalProblems.isEmpty()) {
                 // A daemon stops here. What else is wrong shows in what the file is meant to say.
-                problems.addFirstOf(asItStands);
-                content = form.plain(content);
+                problems.addFirstOf(originalProblems);
+                content = form.normalise(content);
             }
         }
         return new GrammarParser(name, problems).parse(content, top.apply(keys));

@@ -21,13 +21,13 @@ class CheckCommandTest {
     @TempDir
     Path folder;
 
-    private Reading reading;
+    private ReaderFixture reading;
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
 
     @BeforeEach
     void setUp() {
-        reading = new Reading(folder);
+        reading = new ReaderFixture(folder);
     }
 
     private int check(String... arguments) {
@@ -45,13 +45,13 @@ class CheckCommandTest {
     }
 
     @Test
-    void goodFile() throws Exception {
+    void acceptsValidFile() throws Exception {
         assertEquals(0, check("--transport", "udp", write(totem() + NODES)));
         assertEquals("Corosync Cluster Engine exiting normally\n", errors());
     }
 
     @Test
-    void notesThatTheNextCorosyncEncryptsAFileWithoutCryptoKeys() throws Exception {
+    void notesThatLaterCorosyncEncryptsByDefault() throws Exception {
         assertEquals(0, check(write(totem("crypto_cipher: none", "crypto_hash: none") + NODES)));
         assertEquals(0, check(write(totem("corosync_release: 3.1.7") + NODES)));
         assertEquals("", output.toString(StandardCharsets.UTF_8));
@@ -71,19 +71,19 @@ class CheckCommandTest {
     }
 
     @Test
-    void optionOfCorosyncAndOtherHostName() throws Exception {
+    void acceptsCorosyncOptionAndNodeName() throws Exception {
         assertEquals(0, check("--node", "other", "-c", write(totem() + NODES.replace(Verdicts.HOST, "elsewhere"))));
     }
 
     @Test
-    void transportOfABundleIsNamedByAnOption() throws Exception {
+    void acceptsTransportGivenAsOption() throws Exception {
         String file = write(totem("interface {", "knet_transport: tcp", "}") + NODES);
         assertEquals(8, check(file));
         assertEquals(0, check("--transport", "quic", "--transport", "tcp", file));
     }
 
     @Test
-    void transportThatNobodyOffersIsNamedWithTheOption() throws Exception {
+    void suggestsOptionForUnknownTransport() throws Exception {
         assertEquals(8, check("--transport", "tcp", write(totem("interface {", "knet_transport: quick", "}") + NODES)));
         assertEquals("""
                 Unrecognised knet_transport. expected 'udp', 'tcp' or 'sctp'
@@ -94,7 +94,7 @@ class CheckCommandTest {
     }
 
     @Test
-    void everyProblemIsNamed() throws Exception {
+    void reportsEveryProblem() throws Exception {
         assertEquals(8, check(write("foo\n" + totem("token: x", "crypto_hash: shal") + NODES)));
         assertEquals("""
                 parser error: corosync.conf:1: Line is not opening or closing section or key value
@@ -116,7 +116,7 @@ class CheckCommandTest {
     }
 
     @Test
-    void fileThatCannotBeRead() {
+    void reportsUnreadableFile() {
         assertEquals(8, check(reading.file().toString()));
         assertEquals(8, check(folder.toString()));
         assertTrue(errors().startsWith("Can't read file corosync.conf: No such file or directory\n"), errors());
@@ -124,13 +124,13 @@ class CheckCommandTest {
     }
 
     @Test
-    void pathBelowAFile() throws Exception {
+    void reportsPathWhoseParentIsAFile() throws Exception {
         assertEquals(8, check(write(totem()) + "/x"));
         assertTrue(errors().startsWith("Can't read file corosync.conf/x: Not a directory\n"), errors());
     }
 
     @Test
-    void wrongUse() {
+    void reportsUsageErrors() {
         assertEquals(1, check("-x"));
         assertEquals(1, check("--node"));
         assertEquals(1, check("a", "b"));
@@ -140,7 +140,7 @@ class CheckCommandTest {
     }
 
     @Test
-    void help() {
+    void printsHelp() {
         assertEquals(0, check("--help"));
         assertTrue(output.toString(StandardCharsets.UTF_8)
                 .startsWith("carousel check [--node NAME] [--transport NAME]... [FILE]\n"));

@@ -31,12 +31,12 @@ class ClusterSecretTest {
     @TempDir
     Path folder;
 
-    private Reading reading;
+    private ReaderFixture reading;
     private CorosyncConfigurationReader reader;
 
     @BeforeEach
     void setUp() {
-        reading = new Reading(folder);
+        reading = new ReaderFixture(folder);
         reader = reading.reader();
         reader.offerTransport("tls");
     }
@@ -53,14 +53,14 @@ class ClusterSecretTest {
     @ParameterizedTest
     @ValueSource(strings = {"secauth: on", "secauth: off"})
     void prefersKeyfileThenKeyThenAuthkey(String secauth) throws Exception {
-        Files.write(reading.authkey(), Reading.key(128));
-        Path file = Files.write(folder.resolve("other"), Reading.key(256));
-        assertArrayEquals(Reading.key(128), read(secauth).key().bytes());
+        Files.write(reading.authkey(), ReaderFixture.key(128));
+        Path file = Files.write(folder.resolve("other"), ReaderFixture.key(256));
+        assertArrayEquals(ReaderFixture.key(128), read(secauth).key().bytes());
         assertArrayEquals(
                 (TEXT + '\0').getBytes(StandardCharsets.US_ASCII),
                 read(secauth, "key: " + TEXT).key().bytes());
         assertArrayEquals(
-                Reading.key(256),
+                ReaderFixture.key(256),
                 read(secauth, "key: " + TEXT, "keyfile: " + file).key().bytes());
     }
 
@@ -83,7 +83,7 @@ class ClusterSecretTest {
 
     @Test
     void doesNotFallBackToAuthkeyWhenTotemKeyIsTooShort() throws Exception {
-        Files.write(reading.authkey(), Reading.key(128));
+        Files.write(reading.authkey(), ReaderFixture.key(128));
         assertTrue(read("key: short").key().problem().startsWith("key is too short."));
     }
 
@@ -100,9 +100,9 @@ class ClusterSecretTest {
     /** Such a ring may contain daemons, which expect no crypto phases without crypto. */
     @Test
     void changesTheKeyWithoutPhasesIfNoLinkUsesIt() throws Exception {
-        Files.write(reading.authkey(), Reading.key(128));
+        Files.write(reading.authkey(), ReaderFixture.key(128));
         ClusterConfiguration running = read();
-        Files.write(reading.authkey(), Reading.key(129));
+        Files.write(reading.authkey(), ReaderFixture.key(129));
         ReloadPlan change = reader.reread(running, null);
         assertTrue(change.keyChanged());
         assertFalse(change.cryptoChanged());
@@ -111,7 +111,7 @@ class ClusterSecretTest {
 
     @Test
     void rejectsAReloadThatLeavesTlsLinksWithoutAKey() throws Exception {
-        Files.write(reading.authkey(), Reading.key(128));
+        Files.write(reading.authkey(), ReaderFixture.key(128));
         ClusterConfiguration running = read(TLS);
         Files.delete(reading.authkey());
         ConfigurationException refusal = assertThrows(ConfigurationException.class, () -> reader.reread(running, null));

@@ -20,7 +20,7 @@ class ConfigurationMapTest {
     private static final Pattern LINE = Pattern.compile("(\\S+) \\((\\w+)\\) = (.*)");
 
     /** Keys that services make while they run; they are not the file's. */
-    private static final List<String> OF_SERVICES = List.of(
+    private static final List<String> SERVICE_KEYS = List.of(
             "internal_configuration.",
             "resources.system.load_15min.",
             "resources.system.memory_used.current",
@@ -37,23 +37,23 @@ class ConfigurationMapTest {
     @TempDir
     Path folder;
 
-    private Reading reading;
+    private ReaderFixture reading;
 
     @BeforeEach
     void setUp() throws Exception {
-        reading = new Reading(folder);
-        Files.write(reading.authkey(), Reading.key(256));
+        reading = new ReaderFixture(folder);
+        Files.write(reading.authkey(), ReaderFixture.key(256));
     }
 
-    private static boolean isOfAService(String key) {
-        return OF_SERVICES.stream().anyMatch(key::startsWith);
+    private static boolean isServiceKey(String key) {
+        return SERVICE_KEYS.stream().anyMatch(key::startsWith);
     }
 
     private SortedMap<String, String> printed() throws Exception {
         SortedMap<String, String> lines = new TreeMap<>();
-        Reading.resource("started-daemon.cmap").lines().forEach(line -> {
+        ReaderFixture.resource("started-daemon.cmap").lines().forEach(line -> {
             Matcher matcher = LINE.matcher(line);
-            if (matcher.matches() && !isOfAService(matcher.group(1))) {
+            if (matcher.matches() && !isServiceKey(matcher.group(1))) {
                 lines.put(matcher.group(1), matcher.group(2) + " " + reading.inFolder(matcher.group(3)));
             }
         });
@@ -61,12 +61,12 @@ class ConfigurationMapTest {
     }
 
     @Test
-    void mapIsThatOfAStartedDaemon() throws Exception {
-        Files.writeString(reading.file(), reading.inFolder(Reading.resource("started-daemon.conf")));
+    void matchesMapOfRunningCorosync() throws Exception {
+        Files.writeString(reading.file(), reading.inFolder(ReaderFixture.resource("started-daemon.conf")));
         ClusterConfiguration read = reading.reader().read(reading.file(), "node1");
         SortedMap<String, String> ours = new TreeMap<>();
         read.map().forEach((key, value) -> {
-            if (!isOfAService(key)) {
+            if (!isServiceKey(key)) {
                 ours.put(key, value.type().shortName() + " " + value);
             }
         });

@@ -39,14 +39,14 @@ class CorosyncVerdictTest {
 
     @ParameterizedTest
     @MethodSource("all")
-    void readerSaysWhatCorosyncSays(Verdict verdict) throws IOException {
+    void readerGivesExpectedResult(Verdict verdict) throws IOException {
         Path file = write(verdict, "here");
         assertEquals(expected(verdict, file), ourVerdict(file, verdict.exitStatus()));
     }
 
     /** Where the real program is installed, the table itself is checked. */
     @Test
-    void installedCorosyncSaysTheSame() throws IOException, InterruptedException {
+    void installedCorosyncGivesExpectedResult() throws IOException, InterruptedException {
         assumeTrue(Files.isExecutable(COROSYNC), "corosync is not installed");
         Matcher version = VERSION.matcher(run("-v").text());
         assumeTrue(
@@ -64,8 +64,8 @@ class CorosyncVerdictTest {
         List<String> differences = new ArrayList<>();
         for (Verdict verdict : verdicts) {
             Path file = write(verdict, hostName);
-            Said said = corosyncVerdict(file);
-            if (!said.equals(new Said(expected(verdict, file), verdict.exitStatus()))) {
+            Outcome said = corosyncVerdict(file);
+            if (!said.equals(new Outcome(expected(verdict, file), verdict.exitStatus()))) {
                 differences.add(verdict.name() + ": corosync says " + said + ", the table '" + expected(verdict, file)
                         + "' and " + verdict.exitStatus());
             }
@@ -93,22 +93,22 @@ class CorosyncVerdictTest {
     }
 
     /** What a run printed, and how it ended. */
-    private record Said(String text, int exitStatus) {}
+    private record Outcome(String text, int exitStatus) {}
 
-    private static Said corosyncVerdict(Path file) throws IOException, InterruptedException {
-        Said said = run("-t", "-c", file.toString());
+    private static Outcome corosyncVerdict(Path file) throws IOException, InterruptedException {
+        Outcome said = run("-t", "-c", file.toString());
         if (said.text().contains("exiting normally")) {
-            return new Said("", said.exitStatus());
+            return new Outcome("", said.exitStatus());
         }
         String text = said.text()
                 .lines()
                 .filter(line -> !line.isEmpty() && !line.contains("Corosync Cluster Engine exiting"))
                 .map(line -> line.replaceFirst("^[A-Z][a-z]{2} .*\\[MAIN  \\] ", ""))
                 .collect(Collectors.joining("\n"));
-        return new Said(text, said.exitStatus());
+        return new Outcome(text, said.exitStatus());
     }
 
-    private static Said run(String... arguments) throws IOException, InterruptedException {
+    private static Outcome run(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(COROSYNC.toString()));
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -118,6 +118,6 @@ class CorosyncVerdictTest {
             process.destroyForcibly();
             throw new IOException("corosync does not end: " + command);
         }
-        return new Said(output, process.exitValue());
+        return new Outcome(output, process.exitValue());
     }
 }

@@ -27,11 +27,11 @@ class CryptoConfigurationTest {
     @TempDir
     Path folder;
 
-    private Reading reading;
+    private ReaderFixture reading;
 
     @BeforeEach
     void setUp() {
-        reading = new Reading(folder);
+        reading = new ReaderFixture(folder);
     }
 
     private @Nullable CryptoSettings crypto(String... lines) throws Exception {
@@ -50,8 +50,8 @@ class CryptoConfigurationTest {
     }
 
     @Test
-    void secauthSetsWhatIsNotSet() throws Exception {
-        Files.write(reading.authkey(), Reading.key(128));
+    void secauthProvidesDefaultCipherAndHash() throws Exception {
+        Files.write(reading.authkey(), ReaderFixture.key(128));
         assertCrypto("nss aes256/sha256", "secauth: on");
         assertCrypto("openssl aes128/sha256", "secauth: on", "crypto_cipher: aes128", "crypto_model: openssl");
         assertCrypto("nss aes256/md5", "secauth: on", "crypto_hash: md5");
@@ -62,11 +62,11 @@ class CryptoConfigurationTest {
 
     @Test
     void keyFileWinsOverKeyAndKeyOverAuthkey() throws Exception {
-        Files.write(reading.authkey(), Reading.key(128));
-        Path own = Files.write(folder.resolve("own"), Reading.key(300));
+        Files.write(reading.authkey(), ReaderFixture.key(128));
+        Path own = Files.write(folder.resolve("own"), ReaderFixture.key(300));
         String both = "key: " + KEY_TEXT;
-        assertArrayEquals(Reading.key(128), key("crypto_hash: sha1"));
-        assertArrayEquals(Reading.key(300), key("crypto_hash: sha1", both, "keyfile: " + own));
+        assertArrayEquals(ReaderFixture.key(128), key("crypto_hash: sha1"));
+        assertArrayEquals(ReaderFixture.key(300), key("crypto_hash: sha1", both, "keyfile: " + own));
         byte[] withZero = Arrays.copyOf(KEY_TEXT.getBytes(StandardCharsets.UTF_8), 201);
         assertArrayEquals(withZero, key("crypto_hash: sha1", both));
     }
@@ -78,21 +78,21 @@ class CryptoConfigurationTest {
     }
 
     @Test
-    void longKeyFileIsCut() throws Exception {
-        Files.write(reading.authkey(), Reading.key(5000));
-        assertArrayEquals(Reading.key(4096), key("crypto_hash: sha1"));
+    void truncatesLongKeyFile() throws Exception {
+        Files.write(reading.authkey(), ReaderFixture.key(5000));
+        assertArrayEquals(ReaderFixture.key(4096), key("crypto_hash: sha1"));
     }
 
     @Test
-    void shortKeyFileIsRefused() throws Exception {
-        Files.write(reading.authkey(), Reading.key(127));
+    void rejectsShortKeyFile() throws Exception {
+        Files.write(reading.authkey(), ReaderFixture.key(127));
         assertEquals(
                 List.of("Could only read 1016 bits of minimum 1024 bits from authkey."),
                 reading.problems(totem("crypto_hash: sha1") + NODES));
     }
 
     @Test
-    void keyFileThatIsNoFile() {
+    void rejectsUnreadableKeyFile() {
         assertEquals(
                 List.of("Could not open authkey: No such file or directory"),
                 reading.problems(totem("crypto_hash: sha1") + NODES));

@@ -91,8 +91,8 @@ class InstallationCheckTest {
     }
 
     private int check(String configuration, String... options) throws IOException {
-        Reading reading = new Reading(home);
-        Files.write(reading.authkey(), Reading.key(256));
+        ReaderFixture reading = new ReaderFixture(home);
+        Files.write(reading.authkey(), ReaderFixture.key(256));
         List<String> arguments = new ArrayList<>(List.of(options));
         arguments.add(
                 write("corosync.conf", configuration.replace(HOST, "here")).toString());

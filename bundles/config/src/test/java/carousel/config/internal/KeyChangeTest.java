@@ -35,12 +35,12 @@ class KeyChangeTest {
     @TempDir
     Path folder;
 
-    private Reading reading;
+    private ReaderFixture reading;
     private ClusterConfiguration running;
 
     @BeforeEach
     void setUp() throws Exception {
-        reading = new Reading(folder);
+        reading = new ReaderFixture(folder);
         running = reading.read(totem("token: 2000", "x.y: z") + NODES);
     }
 
@@ -48,13 +48,13 @@ class KeyChangeTest {
         return reading.reader().change(running, null, key, value);
     }
 
-    private String refusal(String key, CmapValue value) {
+    private String errorOf(String key, CmapValue value) {
         return String.valueOf(assertThrows(ConfigurationException.class, () -> change(key, value))
                 .getMessage());
     }
 
     @Test
-    void aTimerTakesThoseThatFollowByFormulaAlong() throws Exception {
+    void changingTimeoutUpdatesDerivedTimeouts() throws Exception {
         ReloadPlan change = change("totem.token", CmapValue.unsigned32(5000));
         assertEquals(5000, change.next().totem().tokenMillis());
         assertEquals(6000, change.next().totem().consensusMillis());
@@ -67,7 +67,7 @@ class KeyChangeTest {
     }
 
     @Test
-    void aNumberMayComeInAnyTypeAndIsKeptInItsOwn() throws Exception {
+    void convertsNumberToTypeOfKey() throws Exception {
         CmapValue own = CmapValue.unsigned32(4000);
         for (CmapValue value : List.of(
                 CmapValue.of("4000"), CmapValue.unsigned16(4000), new CmapValue.IntegerValue(CmapType.INT64, 4000))) {
@@ -83,28 +83,28 @@ class KeyChangeTest {
     }
 
     @Test
-    void whatAFileMayNotSayIsRefused() {
+    void rejectsValuesThatAreInvalidInFile() {
         assertEquals(
                 "parse error in config: The token timeout parameter (10 ms) may not be less than (30 ms).",
-                refusal("totem.token", CmapValue.unsigned32(10)));
+                errorOf("totem.token", CmapValue.unsigned32(10)));
         assertEquals(
                 "Value of key \"totem.token\" is expected to be integer in range (0..4294967295), but \"abc\" was given",
-                refusal("totem.token", CmapValue.of("abc")));
+                errorOf("totem.token", CmapValue.of("abc")));
         assertEquals(
                 "Value of key \"totem.interface.1.knet_link_priority\" is expected to be integer in range (0..255), but"
                         + " \"300\" was given",
-                refusal("totem.interface.1.knet_link_priority", CmapValue.unsigned32(300)));
+                errorOf("totem.interface.1.knet_link_priority", CmapValue.unsigned32(300)));
         assertEquals(
                 "Value of key \"totem.foo\" is binary, expected a text or a number",
-                refusal("totem.foo", new CmapValue.BinaryValue(new byte[1])));
-        assertFalse(refusal("logging.debug", CmapValue.of("perhaps")).isEmpty());
+                errorOf("totem.foo", new CmapValue.BinaryValue(new byte[1])));
+        assertFalse(errorOf("logging.debug", CmapValue.of("perhaps")).isEmpty());
         assertEquals(
                 "The key quorum.provider cannot be changed at run-time",
-                refusal("quorum.provider", CmapValue.of("corosync_ykd")));
+                errorOf("quorum.provider", CmapValue.of("corosync_ykd")));
     }
 
     @Test
-    void linksAndLogFollow() throws Exception {
+    void updatesLinksAndLogging() throws Exception {
         ReloadPlan priority = change("totem.interface.1.knet_link_priority", CmapValue.unsigned8(9));
         assertEquals(9, present(priority.next().interfaces().get(1)).priority());
         assertEquals(List.of(new ReloadPlan.LinkChange(ReloadPlan.LinkChange.Kind.SETTINGS, 2, 1)), priority.links());
@@ -125,7 +125,7 @@ class KeyChangeTest {
     }
 
     @Test
-    void aKeyThatIsTakenAwayLeavesTheDefault() throws Exception {
+    void removingKeyRestoresDefault() throws Exception {
         ReloadPlan change = change("totem.token", null);
         assertEquals(3000, change.next().totem().tokenMillis());
         assertNull(change.next().map().get("totem.token"));
@@ -133,7 +133,7 @@ class KeyChangeTest {
 
     /** The file may say anything meanwhile, and the key of the running node is not in the map. */
     @Test
-    void theFileAndItsKeyAreNotReadAgain() throws Exception {
+    void doesNotRereadFileOrKey() throws Exception {
         running =
                 reading.read(totem("crypto_cipher: aes256", "crypto_hash: sha256", "key: " + "k".repeat(200)) + NODES);
         Files.writeString(reading.file(), "nonsense");
@@ -143,7 +143,7 @@ class KeyChangeTest {
     }
 
     @Test
-    void aReloadFollowsTheFileAgain() throws Exception {
+    void reloadRestoresValuesOfFile() throws Exception {
         ReloadPlan set = change("totem.window_size", CmapValue.unsigned32(77));
         ReloadPlan reloaded = reading.reader().reread(set.next(), null);
         assertEquals(50, reloaded.next().totem().windowSize());

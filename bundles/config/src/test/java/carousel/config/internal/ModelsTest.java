@@ -37,15 +37,15 @@ class ModelsTest {
     @TempDir
     Path folder;
 
-    private Reading reading;
+    private ReaderFixture reading;
     private CorosyncConfigurationReader reader;
 
     @BeforeEach
     void setUp() throws IOException {
-        reading = new Reading(folder);
+        reading = new ReaderFixture(folder);
         reader = reading.reader();
         reader.requireModels();
-        Files.write(reading.authkey(), Reading.key(256));
+        Files.write(reading.authkey(), ReaderFixture.key(256));
     }
 
     /** Returns the same answer from every method; the reader calls only one. */
@@ -92,7 +92,7 @@ class ModelsTest {
     }
 
     @Test
-    void reloadStaysPossibleWhileTheProviderInUseIsAway() throws Exception {
+    void allowsReloadWhileProviderInUseIsMissing() throws Exception {
         CompressionProvider zstd = provider(CompressionProvider.class, "zstd");
         reader.bindCompression(zstd);
         ClusterConfiguration running = reader.read(write(ZSTD), null);

@@ -28,14 +28,14 @@ final class NodeVerdicts {
         verdicts.add(new Verdict(name, text, "", 0));
     }
 
-    private void refused(String name, String problem, String text) {
+    private void rejected(String name, String problem, String text) {
         verdicts.add(new Verdict(name, text, problem, 8));
     }
 
     private void differences() {
-        refused("empty file", PARSE_ERROR + "No interfaces defined", "");
-        refused("no nodelist", PARSE_ERROR + "No interfaces defined", totem());
-        refused(
+        rejected("empty file", PARSE_ERROR + "No interfaces defined", "");
+        rejected("no nodelist", PARSE_ERROR + "No interfaces defined", totem());
+        rejected(
                 "nodes without addresses",
                 PARSE_ERROR + "No interfaces defined",
                 totem() + nodelist(node(HOST, 1, "tag: x")));
@@ -130,7 +130,7 @@ final class NodeVerdicts {
                 node(HOST, 1, "ring0_addr: fd00:0:0::2"),
                 node("b", 2, "ring0_addr: 127.0.0.1"));
         accepted("the whole nodelist twice", totem() + NODES + NODES);
-        refused(
+        rejected(
                 "a second nodelist takes the first one's places",
                 PARSE_ERROR + "No valid name found for local host",
                 totem() + NODES + nodelist(node("carousel-c", 3, "ring0_addr: 198.51.100.3")));
@@ -144,9 +144,9 @@ final class NodeVerdicts {
         String six = nodelist(node(HOST, 1, "ring0_addr: fd00::1"), node("b", 2, "ring0_addr: fd00::2"));
         accepted("IPv6", totem() + six);
         accepted("ip_version ipv4-6", totem("ip_version: ipv4-6") + six);
-        refused("ip_version ipv4", "failed to parse bindnet address 'fd00::1'", totem("ip_version: ipv4") + six);
-        refused("ip_version ipv6", "failed to parse bindnet address '127.0.0.1'", totem("ip_version: ipv6") + NODES);
-        refused(
+        rejected("ip_version ipv4", "failed to parse bindnet address 'fd00::1'", totem("ip_version: ipv4") + six);
+        rejected("ip_version ipv6", "failed to parse bindnet address '127.0.0.1'", totem("ip_version: ipv6") + NODES);
+        rejected(
                 "coefficient of three nodes",
                 PARSE_ERROR + "The token timeout parameter (25 ms) may not be less than (30 ms).",
                 totem("token: 20", "token_coefficient: 5")
@@ -154,7 +154,7 @@ final class NodeVerdicts {
                                 node(HOST, 1, "ring0_addr: 127.0.0.1"),
                                 node("b", 2, "ring0_addr: 127.0.0.2"),
                                 node("c", 3, "ring0_addr: 127.0.0.3")));
-        refused(
+        rejected(
                 "no coefficient without link 0",
                 PARSE_ERROR + "The token timeout parameter (20 ms) may not be less than (30 ms).",
                 totem("token: 20", "token_coefficient: 5")

@@ -27,11 +27,11 @@ class QuorumVerdictTest {
     @TempDir
     Path folder;
 
-    private Reading reading;
+    private ReaderFixture reading;
 
     @BeforeEach
     void setUp() {
-        reading = new Reading(folder);
+        reading = new ReaderFixture(folder);
     }
 
     private static String file(int nodes, int firstVotes, String lines) {
@@ -88,7 +88,7 @@ class QuorumVerdictTest {
             2 | 1 | provider: foo                            | Invalid quorum provider
             2 | 1 | provider: corosync_ykd; two_node: 1; device(votes: 1) | good
             """)
-    void startRefusesWhatVotequorumRefuses(int nodes, int firstVotes, String lines, String expected) throws Exception {
+    void startRejectsWhatVotequorumRejects(int nodes, int firstVotes, String lines, String expected) throws Exception {
         assertEquals(expected, verdict(file(nodes, firstVotes, lines)));
     }
 
@@ -113,7 +113,7 @@ class QuorumVerdictTest {
     }
 
     @Test
-    void zeroExpectedVotesAndADeviceWithoutModelAreNone() throws Exception {
+    void ignoresZeroExpectedVotesAndDeviceWithoutModel() throws Exception {
         QuorumConfiguration quorum = reading.read(file(2, 1, "two_node: 1; expected_votes: 0; device(votes: 1)")
                         .replace("model: net", "model:"))
                 .quorum();
@@ -123,7 +123,7 @@ class QuorumVerdictTest {
 
     /** {@code corosync -t} does not look at the section. */
     @Test
-    void checkDoesNotLookAtQuorum() throws Exception {
+    void checkIgnoresQuorumSection() throws Exception {
         Files.writeString(
                 reading.file(),
                 file(2, 1, "provider: foo; two_node: 1; device()").replace(HOST, "here"));

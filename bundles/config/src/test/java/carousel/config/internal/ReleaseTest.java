@@ -22,11 +22,11 @@ class ReleaseTest {
     @TempDir
     Path folder;
 
-    private Reading reading;
+    private ReaderFixture reading;
 
     @BeforeEach
     void setUp() {
-        reading = new Reading(folder);
+        reading = new ReaderFixture(folder);
     }
 
     static List<Verdict> later() {
@@ -39,7 +39,7 @@ class ReleaseTest {
 
     @ParameterizedTest
     @MethodSource("later")
-    void newRuleRefusesAFileForItsRelease(Verdict verdict) {
+    void newRuleRejectsFileThatSelectsItsRelease(Verdict verdict) {
         String expected = verdict.expected().replace(Verdicts.FILE, "corosync.conf");
         assertEquals(expected, reading.problems(of("3.1.10", verdict)).get(0));
         assertEquals(expected, reading.problems(of("3.2", verdict)).get(0));
@@ -47,13 +47,13 @@ class ReleaseTest {
 
     @ParameterizedTest
     @MethodSource("later")
-    void newRuleIsNoneForAnOlderRelease(Verdict verdict) throws Exception {
+    void newRuleDoesNotApplyToOlderRelease(Verdict verdict) throws Exception {
         assertEquals(List.of(), reading.read(of("3.1.9", verdict)).warnings());
     }
 
     @ParameterizedTest
     @MethodSource("later")
-    void newRuleIsAWarningWhereNoReleaseIsNamed(Verdict verdict) throws Exception {
+    void newRuleWarnsIfNoReleaseIsSelected(Verdict verdict) throws Exception {
         List<String> warnings = reading.read(verdict.text()).warnings();
         String[] place = verdict.expected()
                 .replace("parser error: " + Verdicts.FILE, reading.file().toString())
@@ -78,7 +78,7 @@ class ReleaseTest {
     /** Corosync 3.1.10 ends its start with status 8 at 199 ms and at a token of 399 ms, and starts at 200 and 400. */
     @ParameterizedTest
     @CsvSource({"token: 399, '199 ms, token / knet_pong_count'", "'interface {;knet_ping_timeout: 199;}', 199 ms"})
-    void pingTimeoutBelowTheTickOfLibknetIsToldOf(String lines, String timeout) throws Exception {
+    void reportsPingTimeoutBelowLibknetResolution(String lines, String timeout) throws Exception {
         String line = lines.replace(';', '\n');
         String text = "The ping timeout of link 0 (" + timeout + ") may not be less than (200 ms).";
         assertEquals(
@@ -95,8 +95,8 @@ class ReleaseTest {
     }
 
     @Test
-    void releaseBehindTheNewestSealsAlways() throws Exception {
-        Files.write(reading.authkey(), Reading.key(128));
+    void releaseAfterNewestRequiresEncryption() throws Exception {
+        Files.write(reading.authkey(), ReaderFixture.key(128));
         assertNull(reading.read(totem() + NODES).knet().crypto());
         assertNull(
                 reading.read(totem("corosync_release: 3.1.10") + NODES).knet().crypto());
@@ -115,7 +115,7 @@ class ReleaseTest {
 
     @ParameterizedTest
     @CsvSource({"next", "3.1.x", "''", "3.", "99999999999"})
-    void releaseIsANumber(String release) {
+    void rejectsMalformedRelease(String release) {
         assertEquals(
                 List.of(
                         "parser error: corosync.conf:3: Invalid corosync_release. Should be a number as \"corosync -v\" prints"

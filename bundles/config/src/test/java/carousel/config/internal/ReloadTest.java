@@ -47,11 +47,11 @@ class ReloadTest {
     @TempDir
     Path folder;
 
-    private Reading reading;
+    private ReaderFixture reading;
 
     @BeforeEach
     void setUp() {
-        reading = new Reading(folder);
+        reading = new ReaderFixture(folder);
     }
 
     private ReloadPlan change(String before, String after) throws Exception {
@@ -60,7 +60,7 @@ class ReloadTest {
         return reading.reader().reread(running, null);
     }
 
-    private List<String> refusals(String before, String after) {
+    private List<String> errors(String before, String after) {
         return assertThrows(ConfigurationException.class, () -> change(before, after)).problems().stream()
                 .map(ConfigurationProblem::toString)
                 .map(problem -> problem.replace(folder + "/", ""))
@@ -147,7 +147,7 @@ class ReloadTest {
     }
 
     @Test
-    void nodeThatJoinsBringsItsLinks() throws Exception {
+    void addingNodeAddsItsLinks() throws Exception {
         String three = TWO_LINKS.replace(
                 "nodelist {\n", "nodelist {\n" + node("c", 3, "ring0_addr: 10.0.0.3", "ring1_addr: 10.0.1.3"));
         ReloadPlan change = change(totem() + TWO_LINKS, totem() + three);
@@ -169,7 +169,7 @@ class ReloadTest {
     }
 
     @Test
-    void nodeThatLeavesTakesItsLinks() throws Exception {
+    void removingNodeRemovesItsLinks() throws Exception {
         String alone = nodelist(node(HOST, 1, "ring0_addr: 10.0.0.1", "ring1_addr: 10.0.1.1"));
         ReloadPlan change = change(totem() + TWO_LINKS, totem() + alone);
         assertEquals(List.of(2), ids(change.removedNodes()));
@@ -200,35 +200,35 @@ class ReloadTest {
     }
 
     @Test
-    void allLinksAtOnceIsRefused() {
+    void rejectsReplacingAllLinks() {
         String others = TWO_LINKS.replace("ring0", "ring2").replace("ring1", "ring3");
         assertEquals(
                 List.of("No link of the running configuration is left in the new one.", CANNOT),
-                refusals(totem() + TWO_LINKS, totem() + others));
+                errors(totem() + TWO_LINKS, totem() + others));
     }
 
     @Test
-    void addressOfALiveLinkIsRefused() {
+    void rejectsAddressChangeOfActiveLink() {
         assertEquals(
                 List.of(
                         "new config has different address for link 1 (addr changed from 10.0.1.2 to 10.0.1.3). Internal"
                                 + " value was NOT changed.",
                         CANNOT),
-                refusals(totem() + TWO_LINKS, totem() + TWO_LINKS.replace("10.0.1.2", "10.0.1.3")));
+                errors(totem() + TWO_LINKS, totem() + TWO_LINKS.replace("10.0.1.2", "10.0.1.3")));
     }
 
     @Test
-    void transportOfALiveLinkIsRefused() {
+    void rejectsTransportChangeOfActiveLink() {
         assertEquals(
                 List.of("New config has different knet transport for link 0. Internal value was NOT changed.", CANNOT),
-                refusals(totem() + TWO_LINKS, totem("interface {", "knet_transport: sctp", "}") + TWO_LINKS));
+                errors(totem() + TWO_LINKS, totem("interface {", "knet_transport: sctp", "}") + TWO_LINKS));
     }
 
     private static final String OVER_TCP = totem("interface {", "linknumber: 1", "knet_transport: tcp", "}");
 
     /** A bundle may offer any transport: its name is good while it does, and where it is in use. */
     @Test
-    void transportIsKnownWhileABundleOffersItAndToLinksThatAreThere() throws Exception {
+    void acceptsTransportThatIsOfferedOrInUse() throws Exception {
         String oneLink = TWO_LINKS.replaceAll("ring1_addr: .*\n", "");
         ClusterConfiguration running = reading.read(totem() + oneLink);
         Files.writeString(reading.file(), (OVER_TCP + TWO_LINKS).replace(HOST, "here"));
@@ -250,7 +250,7 @@ class ReloadTest {
     }
 
     @Test
-    void otherProblemsAreNotSaidToWaitForAProvider() {
+    void otherProblemsDoNotAwaitProvider() {
         assertFalse(reading.refusal(totem("interface {", "knet_transport: tcp", "ttl: 2", "}") + TWO_LINKS)
                 .isAwaitingProvider());
         assertFalse(reading.refusal(totem("token: 1") + TWO_LINKS).isAwaitingProvider());
@@ -271,10 +271,10 @@ class ReloadTest {
     }
 
     @Test
-    void idOfThisNodeIsRefused() {
+    void rejectsChangeOfLocalNodeId() {
         assertEquals(
                 List.of("This node runs with nodeid 1, which cannot be changed to 9 at run-time"),
-                refusals(totem() + TWO_LINKS, totem() + TWO_LINKS.replace("nodeid: 1", "nodeid: 9")));
+                errors(totem() + TWO_LINKS, totem() + TWO_LINKS.replace("nodeid: 1", "nodeid: 9")));
     }
 
     /** The texts that corosync logs behind its own "Unable to reload" and "Configuration is not valid". */
@@ -285,9 +285,8 @@ class ReloadTest {
             crypto_hash: sha1  | Could not open authkey: No such file or directory
             crypto_cipher: aes128 | crypto_cipher requires crypto_hash with value other than none
             """)
-    void badFileIsRefusedAsAtTheStart(String line, String text) {
-        assertEquals(
-                text, refusals(totem() + TWO_LINKS, totem(line) + TWO_LINKS).get(0));
+    void rejectsInvalidFileAsAtStartup(String line, String text) {
+        assertEquals(text, errors(totem() + TWO_LINKS, totem(line) + TWO_LINKS).get(0));
     }
 
     @Test
@@ -310,7 +309,7 @@ class ReloadTest {
     }
 
     @Test
-    void portAndLinkModeWaitAndSaySo() throws Exception {
+    void defersPortAndLinkModeWithWarning() throws Exception {
         ReloadPlan change = change(
                 totem() + TWO_LINKS,
                 totem("link_mode: active", "interface {", "linknumber: 1", "mcastport: 6000", "}") + TWO_LINKS);
@@ -329,7 +328,7 @@ class ReloadTest {
 
     /** As at a daemon, where votequorum switches off what does not go together: the rest of the file is followed by all nodes. */
     @Test
-    void quorumThatNoStartWouldTakeIsNoReasonToRefuseAReload() throws Exception {
+    void acceptsQuorumSettingsThatStartupRejects() throws Exception {
         ReloadPlan change = change(
                 totem() + TWO_LINKS + "quorum {\nprovider: corosync_votequorum\n}\n",
                 totem() + TWO_LINKS
@@ -339,8 +338,8 @@ class ReloadTest {
     }
 
     @Test
-    void whatElseChanged() throws Exception {
-        Files.write(reading.authkey(), Reading.key(200));
+    void reportsOtherChangedSections() throws Exception {
+        Files.write(reading.authkey(), ReaderFixture.key(200));
         ReloadPlan change = change(
                 totem() + TWO_LINKS,
                 totem("secauth: on", "knet_compression_model: zlib")
@@ -356,8 +355,8 @@ class ReloadTest {
 
     /** When the ring's daemons are replaced by those that encrypt always. */
     @Test
-    void otherReleaseEncryptsFromTheReloadOn() throws Exception {
-        Files.write(reading.authkey(), Reading.key(200));
+    void selectingLaterReleaseEnablesEncryption() throws Exception {
+        Files.write(reading.authkey(), ReaderFixture.key(200));
         ReloadPlan change = change(totem() + TWO_LINKS, totem("corosync_release: 3.1.11") + TWO_LINKS);
         assertTrue(change.cryptoChanged());
         assertEquals(List.of(), change.notices());
@@ -365,10 +364,10 @@ class ReloadTest {
 
     /** The key is a secret and so in no map, and still its change is seen. */
     @Test
-    void otherContentOfTheKeyFileIsAChange() throws Exception {
-        Files.write(reading.authkey(), Reading.key(200));
+    void detectsChangedKeyFile() throws Exception {
+        Files.write(reading.authkey(), ReaderFixture.key(200));
         ClusterConfiguration running = reading.read(totem("secauth: on") + TWO_LINKS);
-        Files.write(reading.authkey(), Reading.key(201));
+        Files.write(reading.authkey(), ReaderFixture.key(201));
         ReloadPlan change = reading.reader().reread(running, null);
         assertTrue(change.cryptoChanged());
         assertTrue(change.keys().isEmpty());

@@ -39,11 +39,11 @@ class SettingsTest {
     @TempDir
     Path folder;
 
-    private Reading reading;
+    private ReaderFixture reading;
 
     @BeforeEach
     void setUp() {
-        reading = new Reading(folder);
+        reading = new ReaderFixture(folder);
     }
 
     private static String fourNodes() {
@@ -84,7 +84,7 @@ class SettingsTest {
     }
 
     @Test
-    void coefficientZeroSwitchesItOff() throws Exception {
+    void zeroDisablesTokenCoefficient() throws Exception {
         assertEquals(
                 3000,
                 reading.read(totem("token_coefficient: 0") + fourNodes())
@@ -127,21 +127,21 @@ class SettingsTest {
     }
 
     @Test
-    void keysWithoutEffectAreNamed() throws Exception {
+    void warnsAboutKeysWithoutEffect() throws Exception {
         ClusterConfiguration read = reading.read(totem() + NODES + "pload {\ncount: 5\n}\n");
         assertEquals(
                 List.of("pload.count 5 has no effect in this version: there is no load generator."), read.warnings());
     }
 
     @Test
-    void numbersBeyondAnIntAreCut() throws Exception {
+    void capsNumbersAtMaxInt() throws Exception {
         assertEquals(
                 Integer.MAX_VALUE,
                 reading.read(totem("window_size: 4294967295") + NODES).totem().windowSize());
     }
 
     @Test
-    void unusableMtuIsNamedAndReplaced() throws Exception {
+    void replacesUnusableMtuWithWarning() throws Exception {
         ClusterConfiguration read = reading.read(totem("netmtu: 1", "knet_mtu: 70000") + NODES);
         assertEquals(65_536, read.totem().netMtuBytes());
         assertEquals(0, read.knet().manualMtuBytes());
@@ -149,7 +149,7 @@ class SettingsTest {
     }
 
     @Test
-    void linkManagerSettings() throws Exception {
+    void readsKnetSettings() throws Exception {
         KnetSettings knet = reading.read(totem(
                                 "link_mode: active",
                                 "knet_pmtud_interval: 60",
@@ -199,7 +199,7 @@ class SettingsTest {
 
     /** {@code corosync -t} does not look at it. */
     @Test
-    void aPriorityThatIsNoneIsRefusedAtTheStart() throws Exception {
+    void rejectsInvalidPriorityAtStartup() throws Exception {
         for (String good : List.of("max", "min", "10", "-1")) {
             reading.read("system {\npriority: " + good + "\n}\n" + totem() + NODES);
         }
@@ -221,7 +221,7 @@ class SettingsTest {
     }
 
     @Test
-    void linkNumberMayStandAnywhereInItsSection() throws Exception {
+    void acceptsLinkNumberAnywhereInSection() throws Exception {
         ClusterConfiguration read = reading.read(totem(
                         "interface {",
                         "mcastport: 6000",
@@ -254,7 +254,7 @@ class SettingsTest {
     }
 
     @Test
-    void zeroStandsForTheDefaultOfALink() throws Exception {
+    void zeroSelectsLinkDefault() throws Exception {
         ClusterConfiguration read = reading.read(totem(
                         "interface {",
                         "mcastport: 0",
@@ -295,7 +295,7 @@ class SettingsTest {
     }
 
     @Test
-    void nodeWithoutNameIsCalledByItsFirstAddress() throws Exception {
+    void namesUnnamedNodeByFirstAddress() throws Exception {
         reading.host.name("b.example", "127.0.0.2");
         ClusterConfiguration read = reading.read(totem()
                 + nodelist(node(HOST, 1, "ring0_addr: 127.0.0.1"), " node {\nnodeid: 2\nring0_addr: b.example\n}\n"));
@@ -305,7 +305,7 @@ class SettingsTest {
     }
 
     @Test
-    void nodeWithoutAddressIsLeftOut() throws Exception {
+    void ignoresNodeWithoutAddress() throws Exception {
         ClusterConfiguration read =
                 reading.read(totem() + nodelist(node("b", 2, "tag: x"), node(HOST, 1, "ring0_addr: 127.0.0.1")));
         assertEquals(1, read.nodes().size());
@@ -342,7 +342,7 @@ class SettingsTest {
     }
 
     @Test
-    void sectionsOfOthersAreKept() throws Exception {
+    void keepsUnknownSections() throws Exception {
         ClusterConfiguration read = reading.read(totem() + NODES
                 + "uidgid {\nuid: root\ngid: 7\n}\n"
                 + "logging {\ndebug: off\nlogger_subsys {\nsubsys: TOTEM\ndebug: on\n}\n"
@@ -381,7 +381,7 @@ class SettingsTest {
         "1 no 2 yes, 5405 5406 5409",
         "1 Yes, 5405 5406 5407"
     })
-    void broadcastMovesThePortsOfTheLinksFromItsOwnOn(String broadcasts, String ports) throws Exception {
+    void broadcastShiftsPortsOfThisAndLaterLinks(String broadcasts, String ports) throws Exception {
         String sections = broadcasts.replaceAll("(\\d) (\\w+) ?", "interface {\nlinknumber: $1\nbroadcast: $2\n}\n");
         String[] own = {"ring0_addr: 10.0.0.1", "ring1_addr: 10.0.1.1", "ring2_addr: 10.0.2.1"};
         ClusterConfiguration read = reading.read(totem(sections) + nodelist(node(HOST, 1, own)));
@@ -402,7 +402,7 @@ class SettingsTest {
     }
 
     @Test
-    void highestIdIsRefusedWithAText() {
+    void rejectsMaximumIdWithMessage() {
         assertEquals(
                 List.of(
                         "parser error: corosync.conf:2: The '4294967295' group is not found in /etc/group, please read the"
@@ -424,9 +424,9 @@ class SettingsTest {
     }
 
     @Test
-    void exampleOfTheKnetIntroduction() throws Exception {
-        Files.write(reading.authkey(), Reading.key(128));
-        Files.writeString(reading.file(), reading.inFolder(Reading.resource("knet-introduction.conf")));
+    void readsKnetIntroductionExample() throws Exception {
+        Files.write(reading.authkey(), ReaderFixture.key(128));
+        Files.writeString(reading.file(), reading.inFolder(ReaderFixture.resource("knet-introduction.conf")));
         ClusterConfiguration read = reading.reader().read(reading.file(), "mynode3");
         assertEquals("capybara", read.clusterName());
         assertEquals(3, read.local().nodeId());
@@ -440,9 +440,9 @@ class SettingsTest {
     }
 
     @Test
-    void fileOfThePeerCluster() throws Exception {
-        Files.write(reading.authkey(), Reading.key(256));
-        Files.writeString(reading.file(), reading.inFolder(Reading.resource("peer-cluster.conf")));
+    void readsPeerClusterFile() throws Exception {
+        Files.write(reading.authkey(), ReaderFixture.key(256));
+        Files.writeString(reading.file(), reading.inFolder(ReaderFixture.resource("peer-cluster.conf")));
         ClusterConfiguration read = reading.reader().read(reading.file(), "node3");
         assertEquals("cc", read.clusterName());
         assertEquals(1000, read.totem().tokenMillis());
@@ -467,7 +467,7 @@ class SettingsTest {
         "udpu, no, 2130706433",
         "udp, yes, 2130706433",
     })
-    void withoutKnetANodesAddressIsItsId(String transport, String clears, int id) throws Exception {
+    void derivesNodeIdFromAddressWithoutKnet(String transport, String clears, int id) throws Exception {
         ClusterConfiguration read =
                 reading.read(totem("cluster_name: test", "transport: " + transport, "clear_node_high_bit: " + clears)
                         + "nodelist {\nnode {\nname: " + HOST
@@ -494,7 +494,7 @@ class SettingsTest {
         "Production-01, 239.192.240.54",
         "averylongclustername_ofmany, 239.192.235.173",
     })
-    void aClustersNameIsItsMulticastAddress(String name, String address) throws Exception {
+    void derivesMulticastAddressFromClusterName(String name, String address) throws Exception {
         ClusterConfiguration read = reading.read(totem("cluster_name: " + name, "transport: udp") + NODES);
         assertEquals(CmapValue.of(address), read.map().get("totem.interface.0.mcastaddr"));
     }

@@ -28,11 +28,11 @@ class SeveralProblemsTest {
     @TempDir
     Path folder;
 
-    private Reading reading;
+    private ReaderFixture reading;
 
     @BeforeEach
     void setUp() {
-        reading = new Reading(folder);
+        reading = new ReaderFixture(folder);
     }
 
     @Test
@@ -70,14 +70,14 @@ class SeveralProblemsTest {
     }
 
     @Test
-    void everyTimerOutOfRangeIsNamedOnce() {
+    void reportsEachInvalidTimeoutOnce() {
         List<String> problems = reading.problems(
                 totem("token: 29", "join: 5", "merge: 6", "downcheck: 7", "max_network_delay: 8") + NODES);
         assertEquals(5, problems.size(), problems.toString());
     }
 
     @Test
-    void refusedValueIsNotReportedAsMissingToo() {
+    void rejectedValueIsNotAlsoReportedAsMissing() {
         assertEquals(1, reading.problems("totem {\nversion: two\n}\n" + NODES).size());
         assertEquals(
                 1,
@@ -91,7 +91,7 @@ class SeveralProblemsTest {
     }
 
     @Test
-    void missingFileIsReportedInCorosyncsWords() {
+    void reportsMissingFileWithCorosyncMessage() {
         ConfigurationException refusal = assertThrows(
                 ConfigurationException.class, () -> reading.reader().read(folder.resolve("none.conf"), null));
         assertEquals(
@@ -159,7 +159,7 @@ class SeveralProblemsTest {
 
     /** Comments, blank lines, other sections and line ends do not shift the number. */
     @Test
-    void badLineIsReportedWhereItStands() throws IOException {
+    void reportsLineNumberOfInvalidLine() throws IOException {
         Random random = new Random(2026);
         List<String> filling = List.of("", "# word", " \t", "service {", "}", "some.key: value", "abc: b c");
         for (int round = 0; round < 300; round++) {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 final class TransportVerdicts {
     private static final String PARSE_ERROR = "parse error in config: ";
     private static final String CLUSTER = "cluster_name: x";
-    private static final String SEALED = "crypto_cipher: aes256\ncrypto_hash: sha256\nkey: " + "k".repeat(127);
+    private static final String ENCRYPTED = "crypto_cipher: aes256\ncrypto_hash: sha256\nkey: " + "k".repeat(127);
     private static final String TOO_MANY = PARSE_ERROR + "2 is too many configured interfaces for non-Knet transport.";
     private static final String NO_CRYPTO =
             PARSE_ERROR + "crypto_cipher & crypto_hash are only valid for the Knet transport.";
@@ -39,7 +39,7 @@ final class TransportVerdicts {
         return table.verdicts;
     }
 
-    private void refused(String transport, String problem, String nodes, String... lines) {
+    private void rejected(String transport, String problem, String nodes, String... lines) {
         String[] all = Stream.concat(Stream.of("transport: " + transport), Stream.of(lines))
                 .toArray(String[]::new);
         verdicts.add(new Verdict(
@@ -51,20 +51,20 @@ final class TransportVerdicts {
     }
 
     private void links(String transport) {
-        refused(transport, TOO_MANY, TWO_LINKS, CLUSTER);
-        refused(
+        rejected(transport, TOO_MANY, TWO_LINKS, CLUSTER);
+        rejected(
                 transport,
                 TOO_MANY.replace('2', '3'),
                 TWO_LINKS
                         .replace("ring1_addr: 127.0.1.1", "ring1_addr: 127.0.1.1\nring4_addr: 127.0.2.1")
                         .replace("ring1_addr: 127.0.1.2", "ring1_addr: 127.0.1.2\nring4_addr: 127.0.2.2"),
                 CLUSTER);
-        refused(
+        rejected(
                 transport,
                 PARSE_ERROR + "for a multi-link configuration, all nodes must have a 'name' attribute",
                 TWO_LINKS.replace("name: other", ""),
                 CLUSTER);
-        refused(
+        rejected(
                 transport,
                 PARSE_ERROR + "Can only set link priority on knet transport type for interface 0",
                 NODES,
@@ -73,26 +73,27 @@ final class TransportVerdicts {
     }
 
     private void crypto(String transport) {
-        refused(transport, NO_CRYPTO, NODES, CLUSTER, SEALED);
-        refused(transport, NO_CRYPTO, NODES, CLUSTER, SEALED.replace("aes256", "none"));
-        refused(transport, NO_CRYPTO, NODES, CLUSTER, "secauth: on\nkey: " + "k".repeat(127));
+        rejected(transport, NO_CRYPTO, NODES, CLUSTER, ENCRYPTED);
+        rejected(transport, NO_CRYPTO, NODES, CLUSTER, ENCRYPTED.replace("aes256", "none"));
+        rejected(transport, NO_CRYPTO, NODES, CLUSTER, "secauth: on\nkey: " + "k".repeat(127));
     }
 
     private void nodeIds(String transport) {
-        refused(transport, "Nodeid 1 appears twice in corosync.conf", NODES.replace("nodeid: 2", "nodeid: 1"), CLUSTER);
-        refused(
+        rejected(
+                transport, "Nodeid 1 appears twice in corosync.conf", NODES.replace("nodeid: 2", "nodeid: 1"), CLUSTER);
+        rejected(
                 transport,
                 "Nodeid 2130706433 appears twice in corosync.conf",
                 NODES.replace("nodeid: 1\n", "\n").replace("nodeid: 2", "nodeid: 2130706433"),
                 CLUSTER);
         String six = NODES.replace("127.0.0.", "::");
-        refused(
+        rejected(
                 transport,
                 "An IPV6 network requires that a node ID be specified",
                 six.replace("nodeid: 1\n", "\n"),
                 CLUSTER,
                 "ip_version: ipv6");
-        refused(
+        rejected(
                 transport,
                 "An IPV6 network requires that a node ID be specified for address '::2'.",
                 six.replace("nodeid: 2\n", "\n"),
@@ -101,58 +102,58 @@ final class TransportVerdicts {
     }
 
     private void order(String transport) {
-        refused(transport, TOO_MANY, TWO_LINKS, CLUSTER, SEALED);
-        refused(
+        rejected(transport, TOO_MANY, TWO_LINKS, CLUSTER, ENCRYPTED);
+        rejected(
                 transport,
                 PARSE_ERROR + "The Knet link mode \"turbo\" specified is invalid.  It must be active, passive or rr.",
                 TWO_LINKS,
                 CLUSTER,
                 "link_mode: turbo",
-                SEALED);
-        refused(
+                ENCRYPTED);
+        rejected(
                 transport,
                 PARSE_ERROR + "The token timeout parameter (5 ms) may not be less than (30 ms).",
                 TWO_LINKS,
                 CLUSTER,
                 "token: 5");
-        refused(
+        rejected(
                 transport,
                 PARSE_ERROR + "Nodes for link 0 have different IP families (compared ::2 with 127.0.0.1)",
                 NODES.replace("127.0.0.2", "::2"),
                 CLUSTER,
                 "ip_version: ipv6-4",
-                SEALED);
+                ENCRYPTED);
     }
 
     private void multicast() {
         String noAddress = PARSE_ERROR + "No multicast address specified for interface 0";
-        refused("udp", noAddress, NODES);
-        refused("udp", noAddress, TWO_LINKS, SEALED);
-        refused("udp", noAddress, NODES, link("knet_link_priority: 2"));
-        refused("udp", "failed to parse bindnet address '::1'", NODES.replace("127.0.0.", "::"), CLUSTER);
-        refused("udp", "failed to parse mcast address 'foo'", NODES, link("mcastaddr: foo"));
-        refused(
+        rejected("udp", noAddress, NODES);
+        rejected("udp", noAddress, TWO_LINKS, ENCRYPTED);
+        rejected("udp", noAddress, NODES, link("knet_link_priority: 2"));
+        rejected("udp", "failed to parse bindnet address '::1'", NODES.replace("127.0.0.", "::"), CLUSTER);
+        rejected("udp", "failed to parse mcast address 'foo'", NODES, link("mcastaddr: foo"));
+        rejected(
                 "udp",
                 PARSE_ERROR + "mcastaddr is not a correct multicast address for interface 0",
                 NODES,
                 link("mcastaddr: 10.0.0.255"));
-        refused(
+        rejected(
                 "udp",
                 PARSE_ERROR + "Multicast address family does not match bind address family for interface 0",
                 NODES,
                 "ip_version: ipv4-6",
                 link("mcastaddr: ff15::1"));
-        refused("udp", TOO_MANY, TWO_LINKS, CLUSTER, link("ttl: 3"));
-        refused(
+        rejected("udp", TOO_MANY, TWO_LINKS, CLUSTER, link("ttl: 3"));
+        rejected(
                 "udpu",
                 PARSE_ERROR + "Can only set ttl on multicast transport types for interface 0",
                 NODES,
                 link("ttl: 3", "knet_link_priority: 2"));
-        refused(
+        rejected(
                 "udpu",
                 PARSE_ERROR + "Not all nodes have the same number of links",
                 NODES,
                 link("linknumber: 1", "mcastport: 5000"));
-        refused("udp", NO_CRYPTO, NODES, CLUSTER, SEALED, link("linknumber: 1", "mcastport: 5000"));
+        rejected("udp", NO_CRYPTO, NODES, CLUSTER, ENCRYPTED, link("linknumber: 1", "mcastport: 5000"));
     }
 }

@@ -47,7 +47,7 @@ public final class Verdicts {
         Verdicts table = new Verdicts();
         table.lines();
         table.keys();
-        table.words();
+        table.allowedValues();
         table.integers();
         table.otherSections();
         table.totemValues();
@@ -67,7 +67,7 @@ public final class Verdicts {
         verdicts.add(new Verdict(name, text, "parser error: " + FILE + ":" + line + ": " + problem, 8));
     }
 
-    private void refused(String name, String problem, String text) {
+    private void rejected(String name, String problem, String text) {
         verdicts.add(new Verdict(name, text, problem, 8));
     }
 
@@ -136,7 +136,7 @@ public final class Verdicts {
         line("form feed", 1, unstorable("\ffoo"), "\ffoo: 1\n" + good);
     }
 
-    private void words() {
+    private void allowedValues() {
         word("ip_version", "ipv5", "Invalid ip_version type");
         word("crypto_model", "gnutls", "Invalid crypto model. Should be nss or openssl");
         word("crypto_cipher", "3des", "Invalid cipher type. Should be none, aes256, aes192 or aes128");
@@ -316,7 +316,7 @@ public final class Verdicts {
         accepted("token_warning: 0", totem("token_warning: 0") + NODES);
         for (int token : new int[] {1005, 1015, 345, 3005, 4305, 100_005}) {
             long consensus = Math.round(1.2 * token);
-            refused(
+            rejected(
                     "consensus of token " + token,
                     PARSE_ERROR + "The consensus timeout parameter (" + consensus
                             + " ms) may not be less than join timeout (2000000000 ms).",
@@ -337,11 +337,11 @@ public final class Verdicts {
                 "knet_pmtud_interval")) {
             accepted(key + ": 0 is the default", totem(key + ": 0") + NODES);
         }
-        refused(
+        rejected(
                 "version missing",
                 PARSE_ERROR + "This totem parser can only parse version 2 configurations.",
                 "totem {\n}\n" + NODES);
-        refused(
+        rejected(
                 "version 3",
                 PARSE_ERROR + "This totem parser can only parse version 2 configurations.",
                 "totem {\nversion: 3\n}\n" + NODES);
@@ -359,7 +359,7 @@ public final class Verdicts {
             accepted("link_mode: " + mode, totem("link_mode: " + mode) + NODES);
         }
         value("crypto_cipher: aes256", "crypto_cipher requires crypto_hash with value other than none");
-        refused(
+        rejected(
                 "secauth and hash none",
                 "crypto_cipher requires crypto_hash with value other than none",
                 totem("secauth: on", "crypto_hash: none") + NODES);
@@ -368,21 +368,21 @@ public final class Verdicts {
                 totem("secauth: on", "crypto_cipher: none", "crypto_hash: none", "keyfile: /nope") + NODES);
         accepted("any other word for secauth", totem("secauth: 1", "keyfile: /nope") + NODES);
         for (String lines : List.of("secauth: on", "crypto_hash: sha1", "secauth: on\ncrypto_cipher: none")) {
-            refused(
+            rejected(
                     "key file missing with " + lines,
                     "Could not open /nope/key: No such file or directory",
                     totem(lines, "keyfile: /nope/key", "key: unused") + NODES);
         }
-        refused("key of 127", "key is too short", totem("secauth: on", "key: " + "k".repeat(126)) + NODES);
+        rejected("key of 127", "key is too short", totem("secauth: on", "key: " + "k".repeat(126)) + NODES);
         accepted("key of 128", totem("secauth: on", "key: " + "k".repeat(127)) + NODES);
     }
 
-    private void tooShort(String key, String words) {
-        value(key + ": 29", PARSE_ERROR + "The " + words + " (29 ms) may not be less than (30 ms).");
+    private void tooShort(String key, String allowedValues) {
+        value(key + ": 29", PARSE_ERROR + "The " + allowedValues + " (29 ms) may not be less than (30 ms).");
     }
 
     private void value(String line, String problem) {
-        refused(line, problem, totem(line) + NODES);
+        rejected(line, problem, totem(line) + NODES);
     }
 
     private void interfaces() {

@@ -5,6 +5,23 @@ import carousel.api.cmap.CmapTrack;
 import carousel.api.cpg.Cpg;
 import carousel.api.node.Node;
 import carousel.api.quorum.QuorumListener;
+import carousel.console.internal.action.Action;
+import carousel.console.internal.action.ActionPlanner;
+import carousel.console.internal.action.ActionRunner;
+import carousel.console.internal.incident.IncidentArchive;
+import carousel.console.internal.incident.NodeDiagnostics;
+import carousel.console.internal.support.Blocking;
+import carousel.console.internal.support.ConsoleException;
+import carousel.console.internal.support.ConsolePeers;
+import carousel.console.internal.support.JsonBytes;
+import carousel.console.internal.support.NodeServices;
+import carousel.console.internal.view.ClusterPoller;
+import carousel.console.internal.view.ClusterView;
+import carousel.console.internal.view.InstalledBundle;
+import carousel.console.internal.view.NodeReport;
+import carousel.console.internal.view.Sampler;
+import carousel.console.internal.view.Timeline;
+import carousel.console.internal.view.ViewFeed;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -39,47 +56,47 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
  */
 @Component(service = ClusterConsole.class, immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class ClusterConsole {
-    private static final int ANSWERING_THREADS = 3;
-    private static final int MAX_WAITING_CALLS = 64;
-    private static final byte[] NOTHING = {};
+    private static final int HANDLER_THREADS = 3;
+    private static final int MAX_QUEUED_REQUESTS = 64;
+    private static final byte[] EMPTY = {};
 
-    private record Fetched(long revision, long epochSecond, Future<byte[]> details) {}
+    private record CachedDetails(long revision, long epochSecond, Future<byte[]> details) {}
 
     private final InstantSource clock = InstantSource.system();
     private final Timeline timeline = new Timeline(clock);
     private final Sampler sampler = new Sampler(timeline);
-    private final Feed feed = new Feed();
+    private final ViewFeed feed = new ViewFeed();
     private final Semaphore collecting = new Semaphore(1);
     private final Map<Cmap, CmapTrack> reloads = new ConcurrentHashMap<>();
-    private final Map<Integer, Fetched> fetched = new ConcurrentHashMap<>();
-    private final ExecutorService answering = new ThreadPoolExecutor(
-            ANSWERING_THREADS,
-            ANSWERING_THREADS,
+    private final Map<Integer, CachedDetails> cachedDetails = new ConcurrentHashMap<>();
+    private final ExecutorService handlerThreads = new ThreadPoolExecutor(
+            HANDLER_THREADS,
+            HANDLER_THREADS,
             0,
             TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_WAITING_CALLS),
-            Waiting.threads("answers"));
+            new ArrayBlockingQueue<>(MAX_QUEUED_REQUESTS),
+            Blocking.threads("answers"));
     private final NodeServices services;
-    private final Acts acts;
-    private final Evidence evidence;
-    private final Peers peers;
-    private final Lookout lookout;
-    private final List<ServiceRegistration<QuorumListener>> listening;
+    private final ActionRunner actions;
+    private final NodeDiagnostics diagnostics;
+    private final ConsolePeers peers;
+    private final ClusterPoller poller;
+    private final List<ServiceRegistration<QuorumListener>> quorumListeners;
 
     @Activate
     public ClusterConsole(
             BundleContext context, @Reference(target = "(" + Node.READY + "=true)") Node node, @Reference Cpg cpg) {
         services = new NodeServices(context, node, cpg);
-        acts = new Acts(act -> Plans.of(act, services), timeline);
-        evidence = new Evidence(services, this::ownDetails);
-        peers = new Peers(new Answers(), answering, TimeUnit.MILLISECONDS.toMicros(clock.millis()));
-        lookout = new Lookout(services, sampler, peers, feed, clock);
+        actions = new ActionRunner(action -> ActionPlanner.of(action, services), timeline);
+        diagnostics = new NodeDiagnostics(services, this::localDetails);
+        peers = new ConsolePeers(new RequestHandler(), handlerThreads, TimeUnit.MILLISECONDS.toMicros(clock.millis()));
+        poller = new ClusterPoller(services, sampler, peers, feed, clock);
         peers.join(cpg);
-        listening = Stream.<QuorumListener>of(timeline, state -> lookout.hurry())
+        quorumListeners = Stream.<QuorumListener>of(timeline, state -> poller.publishSoon())
                 .map(listener -> context.registerService(QuorumListener.class, listener, null))
                 .toList();
         context.addBundleListener(timeline);
-        lookout.start();
+        poller.start();
     }
 
     @Reference(
@@ -87,7 +104,7 @@ public final class ClusterConsole {
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     void bindCmap(Cmap cmap) {
-        reloads.put(cmap, timeline.followReloads(cmap));
+        reloads.put(cmap, timeline.trackReloads(cmap));
     }
 
     void unbindCmap(Cmap cmap) {
@@ -97,23 +114,23 @@ public final class ClusterConsole {
     @Deactivate
     void deactivate() {
         services.context().removeBundleListener(timeline);
-        listening.forEach(ServiceRegistration::unregister);
-        lookout.close();
+        quorumListeners.forEach(ServiceRegistration::unregister);
+        poller.close();
         peers.close();
-        answering.shutdown();
+        handlerThreads.shutdown();
     }
 
-    void endStreams() {
-        feed.endStreams();
+    void closeStreams() {
+        feed.closeStreams();
     }
 
     /** Streams views to a page. The first view is sent without waiting for the next tick. */
     void stream(OutputStream page, BooleanSupplier wanted) throws IOException, InterruptedException {
-        feed.stream(page, wanted, lookout::hurry);
+        feed.stream(page, wanted, poller::publishSoon);
     }
 
-    Path stateFolder() {
-        return services.stateFolder();
+    Path stateDirectory() {
+        return services.stateDirectory();
     }
 
     /**
@@ -121,43 +138,44 @@ public final class ClusterConsole {
      * request over the ring.
      */
     byte[] details(int nodeId) {
-        FutureTask<byte[]> call = new FutureTask<>(() -> peers.call(nodeId, Peers.Kind.DETAILS, NOTHING));
-        Fetched fresh = new Fetched(
-                lookout.revisionOf(nodeId).orElseGet(timeline::revision),
+        FutureTask<byte[]> call = new FutureTask<>(() -> peers.call(nodeId, ConsolePeers.Kind.DETAILS, EMPTY));
+        CachedDetails fresh = new CachedDetails(
+                poller.revisionOf(nodeId).orElseGet(timeline::revision),
                 clock.instant().getEpochSecond(),
                 call);
-        fetched.values().removeIf(old -> old.epochSecond() != fresh.epochSecond());
-        Fetched shared = fetched.merge(nodeId, fresh, (old, next) -> old.revision() == next.revision() ? old : next);
+        cachedDetails.values().removeIf(old -> old.epochSecond() != fresh.epochSecond());
+        CachedDetails shared =
+                cachedDetails.merge(nodeId, fresh, (old, next) -> old.revision() == next.revision() ? old : next);
         if (fresh.equals(shared)) {
             call.run();
         }
-        return Waiting.result(shared.details());
+        return Blocking.result(shared.details());
     }
 
-    /** Returns the {@link Act.Forecast} of an action as JSON. */
-    byte[] forecast(Act act) {
-        return peers.call(act.node(), Peers.Kind.FORECAST, JsonBytes.of(act));
+    /** Returns the {@link Action.Preview} of an action as JSON. */
+    byte[] preview(Action action) {
+        return peers.call(action.node(), ConsolePeers.Kind.PREVIEW, JsonBytes.of(action));
     }
 
-    void perform(Act.Confirmed confirmed, String who) {
-        peers.call(confirmed.act().node(), Peers.Kind.PERFORM, JsonBytes.of(new Act.Signed(confirmed, who)));
+    void perform(Action.Confirmed confirmed, String user) {
+        peers.call(confirmed.act().node(), ConsolePeers.Kind.PERFORM, JsonBytes.of(new Action.Signed(confirmed, user)));
     }
 
-    Incident.Summary collect(Path file) {
+    IncidentArchive.Summary collect(Path file) {
         if (!collecting.tryAcquire()) {
-            throw new Refusal("This node is collecting an incident already.");
+            throw new ConsoleException("This node is collecting an incident already.");
         }
         try {
-            return Incident.collect(
+            return IncidentArchive.collect(
                     ClusterView.names(services.status()),
-                    (nodeId, offset) -> peers.call(nodeId, Peers.Kind.EVIDENCE, JsonBytes.of(offset)),
+                    (nodeId, offset) -> peers.call(nodeId, ConsolePeers.Kind.DIAGNOSTICS, JsonBytes.of(offset)),
                     file);
         } finally {
             collecting.release();
         }
     }
 
-    private NodeReport.Details ownDetails() {
+    private NodeReport.Details localDetails() {
         return new NodeReport.Details(
                 Stream.of(services.context().getBundles())
                         .map(InstalledBundle::of)
@@ -166,27 +184,27 @@ public final class ClusterConsole {
                 sampler.traffic());
     }
 
-    private final class Answers implements Peers.Local {
+    private final class RequestHandler implements ConsolePeers.Handler {
         @Override
-        public void heard(int nodeId, Peers.Kind kind, byte[] body) {
-            if (kind == Peers.Kind.LOOK) {
-                lookout.lookedAt();
+        public void broadcastReceived(int nodeId, ConsolePeers.Kind kind, byte[] body) {
+            if (kind == ConsolePeers.Kind.POLL) {
+                poller.pollReceived();
             } else if (feed.isWatched()) {
-                lookout.reported(nodeId, JsonBytes.read(body, NodeReport.class));
+                poller.reportReceived(nodeId, JsonBytes.read(body, NodeReport.class));
             }
         }
 
         @Override
-        public byte[] answer(int nodeId, Peers.Kind kind, byte[] body) {
+        public byte[] handle(int nodeId, ConsolePeers.Kind kind, byte[] body) {
             return switch (kind) {
-                case DETAILS -> JsonBytes.of(ownDetails());
-                case FORECAST -> JsonBytes.of(acts.forecast(JsonBytes.read(body, Act.class)));
-                case EVIDENCE -> evidence.piece(nodeId, JsonBytes.read(body, Integer.class));
+                case DETAILS -> JsonBytes.of(localDetails());
+                case PREVIEW -> JsonBytes.of(actions.preview(JsonBytes.read(body, Action.class)));
+                case DIAGNOSTICS -> diagnostics.chunk(nodeId, JsonBytes.read(body, Integer.class));
                 case PERFORM -> {
-                    acts.perform(JsonBytes.read(body, Act.Signed.class), nodeId);
-                    yield NOTHING;
+                    actions.perform(JsonBytes.read(body, Action.Signed.class), nodeId);
+                    yield EMPTY;
                 }
-                default -> throw new Refusal(kind + " is no call.");
+                default -> throw new ConsoleException(kind + " is no call.");
             };
         }
     }

@@ -1,6 +1,10 @@
 package carousel.console.internal;
 
 import carousel.api.log.Priority;
+import carousel.console.internal.action.Action;
+import carousel.console.internal.support.ConsoleException;
+import carousel.console.internal.support.JsonBytes;
+import carousel.console.internal.web.RequestAuthenticator;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -27,13 +31,13 @@ final class ConsoleServlet extends HttpServlet {
             "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' blob:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
 
     private final ClusterConsole console;
-    private final Gate gate;
+    private final RequestAuthenticator authenticator;
     private final Path archive;
 
-    ConsoleServlet(ClusterConsole console, Gate gate) {
+    ConsoleServlet(ClusterConsole console, RequestAuthenticator authenticator) {
         this.console = console;
-        this.gate = gate;
-        archive = console.stateFolder().resolve("incident-of-console.zip");
+        this.authenticator = authenticator;
+        archive = console.stateDirectory().resolve("incident-of-console.zip");
     }
 
     @Override
@@ -43,11 +47,11 @@ final class ConsoleServlet extends HttpServlet {
         response.setHeader("Cache-Control", "no-store");
         try {
             try {
-                gate.requireOwnSite(request);
+                authenticator.requireSameOrigin(request);
                 route(request, response);
-            } catch (Refusal e) {
+            } catch (ConsoleException e) {
                 response.setStatus(e.httpStatus());
-                answer(response, JsonBytes.of(Map.of("error", Refusal.sentence(e))));
+                respond(response, JsonBytes.of(Map.of("error", ConsoleException.messageOf(e))));
             }
         } catch (IOException e) {
             LOG.debug("A page has gone: {}", e.toString());
@@ -61,32 +65,35 @@ final class ConsoleServlet extends HttpServlet {
         String call = request.getMethod() + " " + request.getRequestURI();
         switch (call) {
             case "POST /api/login" ->
-                answer(
+                respond(
                         response,
-                        JsonBytes.of(Map.of("token", gate.logIn(request, body(request, Gate.Credentials.class)))));
-            case "POST /api/logout" -> gate.logOut(request);
-            case "GET /api/user" -> answer(response, JsonBytes.of(gate.viewer(request)));
+                        JsonBytes.of(Map.of(
+                                "token",
+                                authenticator.logIn(request, body(request, RequestAuthenticator.Credentials.class)))));
+            case "POST /api/logout" -> authenticator.logOut(request);
+            case "GET /api/user" -> respond(response, JsonBytes.of(authenticator.requireViewer(request)));
             case "GET /api/views" -> {
-                BooleanSupplier lasting = gate.lasting(request);
+                BooleanSupplier sessionValid = authenticator.sessionCheck(request);
                 response.setContentType("application/x-ndjson");
-                console.stream(response.getOutputStream(), lasting);
+                console.stream(response.getOutputStream(), sessionValid);
             }
             case "POST /api/details" -> {
-                gate.viewer(request);
-                answer(response, console.details(body(request, Integer.class)));
+                authenticator.requireViewer(request);
+                respond(response, console.details(body(request, Integer.class)));
             }
             case "POST /api/forecast" -> {
-                gate.operator(request);
-                answer(response, console.forecast(body(request, Act.class)));
+                authenticator.requireOperator(request);
+                respond(response, console.preview(body(request, Action.class)));
             }
-            case "POST /api/act" -> act(gate.operator(request), body(request, Act.Confirmed.class));
+            case "POST /api/act" ->
+                perform(authenticator.requireOperator(request), body(request, Action.Confirmed.class));
             case "POST /api/incident" -> {
-                String who = gate.operator(request);
-                LOG.info(Priority.NOTICE, "{} collects an incident", who);
-                answer(response, JsonBytes.of(console.collect(archive)));
+                String user = authenticator.requireOperator(request);
+                LOG.info(Priority.NOTICE, "{} collects an incident", user);
+                respond(response, JsonBytes.of(console.collect(archive)));
             }
             case "GET /api/incident" -> {
-                gate.operator(request);
+                authenticator.requireOperator(request);
                 download(response);
             }
             case "GET /", "HEAD /" -> file("GET /index.html", response);
@@ -94,14 +101,14 @@ final class ConsoleServlet extends HttpServlet {
         }
     }
 
-    private void act(String who, Act.Confirmed confirmed) {
-        LOG.info(Priority.NOTICE, "{} asks for: {}", who, confirmed.act());
-        console.perform(confirmed, who);
+    private void perform(String user, Action.Confirmed confirmed) {
+        LOG.info(Priority.NOTICE, "{} asks for: {}", user, confirmed.act());
+        console.perform(confirmed, user);
     }
 
     private void download(HttpServletResponse response) throws IOException {
         if (!Files.isReadable(archive)) {
-            throw new Refusal(HttpServletResponse.SC_NOT_FOUND, "No incident was collected.");
+            throw new ConsoleException(HttpServletResponse.SC_NOT_FOUND, "No incident was collected.");
         }
         response.setContentType("application/zip");
         Files.copy(archive, response.getOutputStream());
@@ -112,7 +119,7 @@ final class ConsoleServlet extends HttpServlet {
         try (InputStream content =
                 name.matches() ? ConsoleServlet.class.getResourceAsStream("/page/" + name.group(1)) : null) {
             if (content == null) {
-                throw new Refusal(HttpServletResponse.SC_NOT_FOUND, "There is nothing at this address.");
+                throw new ConsoleException(HttpServletResponse.SC_NOT_FOUND, "There is nothing at this address.");
             }
             response.setContentType(TYPES.get(name.group(2)) + ";charset=utf-8");
             content.transferTo(response.getOutputStream());
@@ -121,17 +128,17 @@ final class ConsoleServlet extends HttpServlet {
 
     private static <T> T body(HttpServletRequest request, Class<T> type) throws IOException {
         if (!String.valueOf(request.getContentType()).startsWith("application/json")) {
-            throw new Refusal(HttpServletResponse.SC_UNSUPPORTED_MEDIA_TYPE, "Expected application/json.");
+            throw new ConsoleException(HttpServletResponse.SC_UNSUPPORTED_MEDIA_TYPE, "Expected application/json.");
         }
         byte[] json = request.getInputStream().readNBytes(MAX_BODY_BYTES + 1);
         if (json.length > MAX_BODY_BYTES) {
-            throw new Refusal(
+            throw new ConsoleException(
                     HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE, "Expected at most " + MAX_BODY_BYTES + " bytes.");
         }
         return JsonBytes.read(json, type);
     }
 
-    private static void answer(HttpServletResponse response, byte[] json) throws IOException {
+    private static void respond(HttpServletResponse response, byte[] json) throws IOException {
         response.setContentType("application/json");
         response.getOutputStream().write(json);
     }

@@ -1,5 +1,6 @@
 package carousel.console.internal;
 
+import carousel.console.internal.support.ConsoleException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -38,20 +39,20 @@ public final class IncidentCommand {
 
     /** Runs the command. */
     @Descriptor(USAGE)
-    public String incident(CommandSession session, String[] words) {
-        if (words.length == 1 && words[0].matches("-h|--help")) {
+    public String incident(CommandSession session, String[] arguments) {
+        if (arguments.length == 1 && arguments[0].matches("-h|--help")) {
             return USAGE;
         }
-        if (words.length > 1 || (words.length == 1 && words[0].startsWith("-"))) {
-            throw new Refusal("Expected: " + USAGE);
+        if (arguments.length > 1 || (arguments.length == 1 && arguments[0].startsWith("-"))) {
+            throw new ConsoleException("Expected: " + USAGE);
         }
         // The shell client passes the caller's directory when it runs as a standalone tool.
-        Path folder = Path.of(Objects.toString(
-                session.get("tool_directory"), console.stateFolder().toString()));
-        Path place = words.length == 0 ? console.stateFolder() : folder.resolve(words[0]);
-        Path file = Files.isDirectory(place) ? place.resolve(NAME.format(Instant.now())) : place;
+        Path directory = Path.of(Objects.toString(
+                session.get("tool_directory"), console.stateDirectory().toString()));
+        Path target = arguments.length == 0 ? console.stateDirectory() : directory.resolve(arguments[0]);
+        Path file = Files.isDirectory(target) ? target.resolve(NAME.format(Instant.now())) : target;
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            throw new Refusal(file + " exists already; name another file.");
+            throw new ConsoleException(file + " exists already; name another file.");
         }
         return console.collect(file).text() + "Written to " + file;
     }

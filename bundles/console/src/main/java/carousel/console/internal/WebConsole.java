@@ -1,5 +1,12 @@
 package carousel.console.internal;
 
+import carousel.console.internal.support.Blocking;
+import carousel.console.internal.support.ConsoleException;
+import carousel.console.internal.web.ConsoleSettings;
+import carousel.console.internal.web.Logins;
+import carousel.console.internal.web.RequestAuthenticator;
+import carousel.console.internal.web.ServerNames;
+import carousel.console.internal.web.WebServer;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Map;
@@ -26,7 +33,7 @@ import org.slf4j.event.Level;
 @Requirement(namespace = "osgi.implementation", name = "osgi.http", version = "2.0")
 public final class WebConsole {
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
-    private static final long START_SECONDS = 60;
+    private static final long START_TIMEOUT_SECONDS = 60;
     private static final String USAGE = """
             console                              where the page is
             console login [NAME]                 a link that logs in as an operator, once; the log names NAME
@@ -47,7 +54,7 @@ public final class WebConsole {
         this.console = console;
         serving = CompletableFuture.supplyAsync(
                 () -> serve(context, properties, servers),
-                task -> Waiting.threads("start").newThread(task).start());
+                task -> Blocking.threads("start").newThread(task).start());
     }
 
     /** A page is not worth a node: what is wrong is told, and the rest goes on. */
@@ -58,7 +65,7 @@ public final class WebConsole {
                     ConsoleSettings.of(properties, Path.of(Objects.toString(context.getProperty("carousel.etc"), "")));
             if (!settings.enabled()) {
                 level = Level.INFO;
-                throw new Refusal("http.enabled is false in " + ConsoleSettings.FILE + ".");
+                throw new ConsoleException("http.enabled is false in " + ConsoleSettings.FILE + ".");
             }
             Logins logins = new Logins(settings.accounts(), InstantSource.system());
             ServerNames names = ServerNames.of(settings);
@@ -67,49 +74,50 @@ public final class WebConsole {
                     servers,
                     settings,
                     names,
-                    new ConsoleServlet(console, new Gate(settings, names, logins, InstantSource.system())));
+                    new ConsoleServlet(
+                            console, new RequestAuthenticator(settings, names, logins, InstantSource.system())));
             LOG.info("The console is at {}", server.url());
             return new Serving(server, logins);
         } catch (RuntimeException e) {
-            String sentence = "This node serves no page: " + Refusal.sentence(e);
-            LOG.atLevel(level).log("{}", sentence);
-            throw new Refusal(sentence);
+            String message = "This node serves no page: " + ConsoleException.messageOf(e);
+            LOG.atLevel(level).log("{}", message);
+            throw new ConsoleException(message);
         }
     }
 
     @Deactivate
     void deactivate() {
-        Serving started = serving.exceptionally(told -> null).join();
+        Serving started = serving.exceptionally(failure -> null).join();
         if (started != null) {
-            console.endStreams();
+            console.closeStreams();
             started.server().close();
         }
     }
 
     /** The command {@code carousel:console}. Who has the shell may do everything already. */
     @Descriptor(USAGE)
-    public String console(String[] words) {
-        String line = String.join(" ", words);
+    public String console(String[] arguments) {
+        String line = String.join(" ", arguments);
         if (line.isEmpty()) {
             return started().server().url();
         }
         if (line.matches("login( " + ConsoleSettings.USER_NAME + ")?")) {
-            String name = words.length > 1 ? words[1] : System.getProperty("user.name");
+            String name = arguments.length > 1 ? arguments[1] : System.getProperty("user.name");
             return started().server().url() + "#ticket="
                     + started().logins().ticket(new Logins.User(name + " (shell)", true));
         }
-        if (words.length == 3 && line.matches("user " + ConsoleSettings.USER_NAME + " (viewer|operator)")) {
+        if (arguments.length == 3 && line.matches("user " + ConsoleSettings.USER_NAME + " (viewer|operator)")) {
             String password = Logins.newSecret();
-            return "Password: " + password + "\nAdd this line to " + ConsoleSettings.FILE + ":\nuser." + words[1]
-                    + " = " + words[2] + ":" + Logins.hash(password);
+            return "Password: " + password + "\nAdd this line to " + ConsoleSettings.FILE + ":\nuser." + arguments[1]
+                    + " = " + arguments[2] + ":" + Logins.hash(password);
         }
         if (line.matches("-h|--help")) {
             return USAGE;
         }
-        throw new Refusal("Expected one of these, with a NAME of letters, digits and _.@-\n" + USAGE);
+        throw new ConsoleException("Expected one of these, with a NAME of letters, digits and _.@-\n" + USAGE);
     }
 
     private Serving started() {
-        return Waiting.result(serving, START_SECONDS, "The web server");
+        return Blocking.result(serving, START_TIMEOUT_SECONDS, "The web server");
     }
 }

@@ -42,12 +42,12 @@ public final class BrokenJarReport implements ArtifactInstaller {
 
     @Override
     public boolean canHandle(File file) {
-        return file.getName().endsWith(".jar") && file.isFile() && refusal(file) != null;
+        return file.getName().endsWith(".jar") && file.isFile() && rejectionReason(file) != null;
     }
 
     @Override
     public void install(File file) {
-        LOGGER.error("{} is not deployed: {}", file, refusal(file));
+        LOGGER.error("{} is not deployed: {}", file, rejectionReason(file));
     }
 
     @Override
@@ -60,7 +60,7 @@ public final class BrokenJarReport implements ArtifactInstaller {
         // nothing was installed
     }
 
-    private @Nullable String refusal(File file) {
+    private @Nullable String rejectionReason(File file) {
         String problem = problem(file);
         if (problem != null || check == null) {
             return problem;

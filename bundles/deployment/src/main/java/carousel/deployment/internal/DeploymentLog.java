@@ -36,9 +36,9 @@ public final class DeploymentLog implements BundleListener {
 
     @Override
     public void bundleChanged(BundleEvent event) {
-        String sentence = sentence(event);
-        if (!sentence.isEmpty()) {
-            LOGGER.info("{}", sentence);
+        String message = message(event);
+        if (!message.isEmpty()) {
+            LOGGER.info("{}", message);
         }
     }
 
@@ -46,7 +46,7 @@ public final class DeploymentLog implements BundleListener {
      * Returns the log message for an event, or an empty string if it is not logged. The distribution's own bundles,
      * which are installed by reference, are not logged.
      */
-    static String sentence(BundleEvent event) {
+    static String message(BundleEvent event) {
         Bundle bundle = event.getBundle();
         if (bundle.getLocation().startsWith("reference:") || bundle.getBundleId() == 0) {
             return "";

@@ -30,9 +30,9 @@ import org.slf4j.LoggerFactory;
         immediate = true)
 public final class StartWatch implements SynchronousBundleListener {
     /** The start timeout, measured with {@code ownNanos}. A normal start takes milliseconds. */
-    static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private static final long LOOK_MILLIS = 1000;
+    private static final long POLL_MILLIS = 1000;
 
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
@@ -44,20 +44,20 @@ public final class StartWatch implements SynchronousBundleListener {
     private @Nullable ScheduledExecutorService timer;
 
     private final BundleContext context;
-    private final LongSupplier ownNanos;
+    private final LongSupplier loadAwareNanos;
 
     /**
      * Starts listening for bundle events.
      *
-     * @param ownNanos a clock that stops while the process waits for a CPU, so that a busy machine causes no timeout
+     * @param loadAwareNanos a clock that stops while the process waits for a CPU, so that a busy machine causes no timeout
      */
     @Activate
     public StartWatch(
             BundleContext context,
             @Reference(target = "(carousel.time=own)", cardinality = ReferenceCardinality.OPTIONAL) @Nullable
-                    LongSupplier ownNanos) {
+                    LongSupplier loadAwareNanos) {
         this.context = context;
-        this.ownNanos = ownNanos == null ? System::nanoTime : ownNanos;
+        this.loadAwareNanos = loadAwareNanos == null ? System::nanoTime : loadAwareNanos;
         context.addBundleListener(this);
     }
 
@@ -75,21 +75,21 @@ public final class StartWatch implements SynchronousBundleListener {
         Bundle bundle = event.getBundle();
         long id = bundle.getBundleId();
         if (event.getType() == BundleEvent.STARTING && !bundle.getLocation().startsWith("reference:") && id != 0) {
-            watched.put(id, new Start(bundle, Thread.currentThread(), ownNanos.getAsLong()));
-            lookFromNowOn();
+            watched.put(id, new Start(bundle, Thread.currentThread(), loadAwareNanos.getAsLong()));
+            startPolling();
         } else if (event.getType() == BundleEvent.STARTED || event.getType() == BundleEvent.STOPPED) {
             watched.remove(id);
         }
     }
 
     /** Interrupts every start that has timed out. */
-    synchronized void look() {
+    synchronized void interruptTimedOutStarts() {
         if (watched.isEmpty()) {
             return;
         }
-        long nowNanos = ownNanos.getAsLong();
+        long nowNanos = loadAwareNanos.getAsLong();
         watched.forEach((id, start) -> {
-            if (nowNanos - start.beginNanos >= PATIENCE_NANOS && watched.remove(id, start)) {
+            if (nowNanos - start.beginNanos >= TIMEOUT_NANOS && watched.remove(id, start)) {
                 interrupt(start);
             }
         });
@@ -101,19 +101,20 @@ public final class StartWatch implements SynchronousBundleListener {
                 "bundle {} {} hangs in its start for {} s{}: it is interrupted, the node goes on without it",
                 start.bundle.getSymbolicName(),
                 start.bundle.getVersion(),
-                TimeUnit.NANOSECONDS.toSeconds(PATIENCE_NANOS),
+                TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NANOS),
                 stack.length == 0 ? "" : ", at " + stack[0]);
         start.starter.interrupt();
     }
 
-    private synchronized void lookFromNowOn() {
+    private synchronized void startPolling() {
         if (timer == null) {
             timer = Executors.newSingleThreadScheduledExecutor(task -> {
                 Thread thread = new Thread(task, "carousel-start-watch");
                 thread.setDaemon(true);
                 return thread;
             });
-            var unused = timer.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            var unused = timer.scheduleWithFixedDelay(
+                    this::interruptTimedOutStarts, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 }

@@ -37,27 +37,27 @@ class BrokenJarReportTest {
     }
 
     @Test
-    void plainJarIsNoBundle() throws Exception {
+    void rejectsJarThatIsNotABundle() throws Exception {
         File plain = jar();
         assertTrue(report.canHandle(plain));
         assertEquals("its manifest has no Bundle-SymbolicName, so it is not a bundle", BrokenJarReport.problem(plain));
     }
 
     @Test
-    void textIsNoJar() throws Exception {
+    void rejectsFileThatIsNotAJar() throws Exception {
         File text = Files.writeString(folder.resolve("text.jar"), "text").toFile();
         assertTrue(report.canHandle(text));
         assertTrue(String.valueOf(BrokenJarReport.problem(text)).startsWith("it is not a jar"));
     }
 
     @Test
-    void otherFilesAreNotLookedAt() throws Exception {
+    void ignoresOtherFiles() throws Exception {
         assertFalse(report.canHandle(
                 Files.writeString(folder.resolve("README"), "text").toFile()));
     }
 
     @Test
-    void aBundleWhoseSignatureDoesNotDoIsTakenAway() throws Exception {
+    void claimsBundleWithRejectedSignature() throws Exception {
         BrokenJarReport strict = new BrokenJarReport(file -> file.endsWith("a.jar") ? "it is not signed" : "");
         assertTrue(strict.canHandle(jar("Bundle-SymbolicName", "a")));
         BrokenJarReport content = new BrokenJarReport(file -> "");

@@ -15,8 +15,8 @@ import org.osgi.framework.Version;
 
 /** Bundles that start on the test's thread, by a time of its own. */
 class StartWatchTest {
-    private final AtomicLong ownNanos = new AtomicLong();
-    private final StartWatch watch = new StartWatch(fake(BundleContext.class, ""), ownNanos::get);
+    private final AtomicLong nowNanos = new AtomicLong();
+    private final StartWatch watch = new StartWatch(fake(BundleContext.class, ""), nowNanos::get);
 
     private static <T> T fake(Class<T> type, String location) {
         return type.cast(Proxy.newProxyInstance(
@@ -36,7 +36,7 @@ class StartWatchTest {
         };
     }
 
-    private void tell(int event, String location) {
+    private void fireEvent(int event, String location) {
         watch.bundleChanged(new BundleEvent(event, fake(Bundle.class, location)));
     }
 
@@ -46,25 +46,25 @@ class StartWatchTest {
     }
 
     @Test
-    void startThatHadItsTimeIsInterruptedOnce() {
-        tell(BundleEvent.STARTING, "file:deploy/slow.jar");
-        ownNanos.addAndGet(StartWatch.PATIENCE_NANOS - 1);
-        watch.look();
+    void interruptsTimedOutStartOnce() {
+        fireEvent(BundleEvent.STARTING, "file:deploy/slow.jar");
+        nowNanos.addAndGet(StartWatch.TIMEOUT_NANOS - 1);
+        watch.interruptTimedOutStarts();
         assertFalse(Thread.interrupted(), "the process had less time than that");
-        ownNanos.addAndGet(1);
-        watch.look();
+        nowNanos.addAndGet(1);
+        watch.interruptTimedOutStarts();
         assertTrue(Thread.interrupted());
-        watch.look();
+        watch.interruptTimedOutStarts();
         assertFalse(Thread.interrupted());
     }
 
     @Test
-    void othersAreLeftAlone() {
-        tell(BundleEvent.STARTING, "reference:file:bundles/slow.jar");
-        tell(BundleEvent.STARTING, "file:deploy/slow.jar");
-        tell(BundleEvent.STARTED, "file:deploy/slow.jar");
-        ownNanos.addAndGet(2 * StartWatch.PATIENCE_NANOS);
-        watch.look();
+    void doesNotInterruptOtherStarts() {
+        fireEvent(BundleEvent.STARTING, "reference:file:bundles/slow.jar");
+        fireEvent(BundleEvent.STARTING, "file:deploy/slow.jar");
+        fireEvent(BundleEvent.STARTED, "file:deploy/slow.jar");
+        nowNanos.addAndGet(2 * StartWatch.TIMEOUT_NANOS);
+        watch.interruptTimedOutStarts();
         assertFalse(Thread.interrupted());
     }
 }

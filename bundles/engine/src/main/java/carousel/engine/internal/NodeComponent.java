@@ -10,6 +10,8 @@ import carousel.api.node.NodeStatus;
 import carousel.api.node.RingDatagram;
 import carousel.api.service.ClusterService;
 import carousel.api.totem.TotemFactory;
+import carousel.engine.internal.process.ProcessExit;
+import carousel.engine.internal.ring.MembershipTrace;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -49,7 +51,7 @@ public final class NodeComponent implements Node {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
     private final BundleContext bundle;
-    private final NodeLife life;
+    private final NodeLifecycle lifecycle;
 
     @Activate
     public NodeComponent(
@@ -57,12 +59,13 @@ public final class NodeComponent implements Node {
             @Reference EventLoop loop,
             @Reference KnetFactory knet,
             @Reference TotemFactory totem,
-            @Reference(target = "(" + ReplaceableConfigurationReader.LASTING + "=true)") ConfigurationReader reader,
+            @Reference(target = "(" + ReplaceableConfigurationReader.PROXY_PROPERTY + "=true)")
+                    ConfigurationReader reader,
             @Reference ProcessEnvironment environment,
             @Reference(target = "(carousel.exit=true)", cardinality = ReferenceCardinality.OPTIONAL) @Nullable
                     IntConsumer exit) {
         this.bundle = bundle;
-        this.life = new NodeLife(
+        this.lifecycle = new NodeLifecycle(
                 bundle,
                 new NodeRegistration(bundle, this),
                 loop,
@@ -70,7 +73,7 @@ public final class NodeComponent implements Node {
                 totem,
                 reader,
                 environment,
-                new ProcessEnd(exit));
+                new ProcessExit(exit));
     }
 
     /** Starts the node. The available services are already bound at this point, so the first ring includes them. */
@@ -81,13 +84,13 @@ public final class NodeComponent implements Node {
             LOG.warn("No node starts: the framework property carousel.conf names no corosync.conf");
             return;
         }
-        life.start(Path.of(file));
+        lifecycle.start(Path.of(file));
     }
 
     /** Leaves the ring cleanly. */
     @Deactivate
     void deactivate() {
-        life.leave();
+        lifecycle.leave();
     }
 
     @Reference(
@@ -95,11 +98,11 @@ public final class NodeComponent implements Node {
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.MULTIPLE)
     void bindService(ClusterService service) {
-        life.attach(service);
+        lifecycle.attach(service);
     }
 
     void unbindService(ClusterService service) {
-        life.detach(service);
+        lifecycle.detach(service);
     }
 
     @Reference(
@@ -107,40 +110,41 @@ public final class NodeComponent implements Node {
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.OPTIONAL)
     void bindDirectLinks(DirectLinksFactory factory) {
-        life.directLinks = factory;
+        lifecycle.directLinks = factory;
     }
 
     /** Forgets the factory. A running node keeps the links that it already has. */
     void unbindDirectLinks(DirectLinksFactory factory) {
-        if (factory.equals(life.directLinks)) {
-            life.directLinks = null;
+        if (factory.equals(lifecycle.directLinks)) {
+            lifecycle.directLinks = null;
         }
     }
 
     @Override
     public CompletableFuture<NodeStatus> status() {
-        return life.ask(ClusterNode::status);
+        return lifecycle.query(NodeEngine::status);
     }
 
     @Override
     public CompletableFuture<ClusterConfiguration> configuration() {
-        return life.ask(ClusterNode::configuration);
+        return lifecycle.query(NodeEngine::configuration);
     }
 
     @Override
-    public void startsWith(CompletionStage<?> part) {
-        life.startsWith(part);
+    public void delayStartUntil(CompletionStage<?> part) {
+        lifecycle.startsWith(part);
     }
 
     @Override
     public CompletableFuture<List<RingDatagram>> membershipDatagrams() {
-        return life.ask(node -> node.ring().trace().snapshot(Instant.now()))
+        return lifecycle
+                .query(node -> node.ring().trace().snapshot(Instant.now()))
                 .thenApplyAsync(MembershipTrace.Snapshot::describe);
     }
 
     @Override
     public CompletableFuture<Void> setLinkEnabled(int linkNumber, boolean enabled) {
-        return life.ask(node -> {
+        return lifecycle.query(node -> {
             node.ring().setLinkEnabled(linkNumber, enabled);
             return null;
         });

@@ -6,11 +6,13 @@ import carousel.api.service.SchedulingMiss;
 import carousel.api.service.ServiceTraffic;
 import carousel.api.totem.RingCounter;
 import carousel.api.totem.Totem;
+import carousel.engine.internal.process.SchedulingMonitor;
+import carousel.engine.internal.service.ServiceTable;
 import java.util.List;
 import java.util.Map;
 
 /** Exposes the statistics of a node's components. */
-record NodeCounters(Knet knet, Totem totem, ServiceTable services, SchedulingWatch schedulingWatch)
+record NodeCounters(Knet knet, Totem totem, ServiceTable services, SchedulingMonitor schedulingWatch)
         implements NodeStatistics {
     @Override
     public Map<RingCounter, Long> ring() {

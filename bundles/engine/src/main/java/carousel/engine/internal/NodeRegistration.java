@@ -25,9 +25,9 @@ final class NodeRegistration {
     /**
      * Registers the node.
      *
-     * @param running returns false if the node has stopped in the meantime; it must do so before {@link #end} is called
+     * @param running returns false if the node has stopped in the meantime; it must do so before {@link #unregister} is called
      */
-    void begin(BooleanSupplier running) {
+    void register(BooleanSupplier running) {
         ServiceRegistration<Node> made = bundle.registerService(Node.class, node, null);
         synchronized (this) {
             if (running.getAsBoolean()) {
@@ -39,7 +39,7 @@ final class NodeRegistration {
     }
 
     /** Publishes the service property that marks startup as complete. Service listeners run within this call. */
-    void tellReady() {
+    void publishReady() {
         ServiceRegistration<Node> registered;
         synchronized (this) {
             registered = registration;
@@ -53,7 +53,7 @@ final class NodeRegistration {
         }
     }
 
-    void end() {
+    void unregister() {
         ServiceRegistration<Node> registered;
         synchronized (this) {
             registered = registration;

@@ -7,6 +7,8 @@ import carousel.api.log.LogTargets;
 import carousel.api.loop.EventLoop;
 import carousel.api.os.LocalDatagrams;
 import carousel.api.os.ProcessControl;
+import carousel.engine.internal.process.RealTimeSetup;
+import carousel.engine.internal.process.SystemdNotifier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutionException;
@@ -55,8 +57,8 @@ public final class ProcessEnvironment {
             cardinality = ReferenceCardinality.OPTIONAL)
     private volatile @Nullable Runnable residentCode;
 
-    private final ServiceManager serviceManager =
-            new ServiceManager(System.getenv(ServiceManager.ADDRESS_VARIABLE), () -> datagrams);
+    private final SystemdNotifier serviceManager =
+            new SystemdNotifier(System.getenv(SystemdNotifier.ADDRESS_VARIABLE), () -> datagrams);
 
     // All guarded by this.
     private @Nullable LogTargets targets;
@@ -83,7 +85,7 @@ public final class ProcessEnvironment {
     }
 
     /** Asks for real time and locked memory, once for the life of the process. What is refused is told, and the node runs without. */
-    synchronized void run(SystemConfiguration settings) {
+    synchronized void applySystemSettings(SystemConfiguration settings) {
         system = settings;
         if (process == null) {
             LOG.info(
@@ -161,9 +163,9 @@ public final class ProcessEnvironment {
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.OPTIONAL)
     synchronized void bindProcess(ProcessControl service) {
-        boolean wasThere = process != null;
+        boolean wasBound = process != null;
         process = service;
-        if (system != null && !wasThere) {
+        if (system != null && !wasBound) {
             new RealTimeSetup(service, loop).apply(system);
         }
     }

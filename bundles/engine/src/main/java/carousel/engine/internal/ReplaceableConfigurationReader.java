@@ -37,7 +37,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
         immediate = true)
 public final class ReplaceableConfigurationReader implements ConfigurationReader {
     /** The service property that identifies this proxy. */
-    static final String LASTING = "carousel.lasting";
+    static final String PROXY_PROPERTY = "carousel.lasting";
 
     private final BundleContext context;
 
@@ -55,7 +55,7 @@ public final class ReplaceableConfigurationReader implements ConfigurationReader
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.OPTIONAL,
-            target = "(!(" + LASTING + "=true))")
+            target = "(!(" + PROXY_PROPERTY + "=true))")
     void bindReader(ConfigurationReader bound) {
         boolean isFirst;
         synchronized (this) {
@@ -63,8 +63,8 @@ public final class ReplaceableConfigurationReader implements ConfigurationReader
             isFirst = registration == null;
         }
         if (isFirst) {
-            Dictionary<String, Object> properties =
-                    FrameworkUtil.asDictionary(Map.of(LASTING, true, Constants.SERVICE_RANKING, Integer.MIN_VALUE));
+            Dictionary<String, Object> properties = FrameworkUtil.asDictionary(
+                    Map.of(PROXY_PROPERTY, true, Constants.SERVICE_RANKING, Integer.MIN_VALUE));
             ServiceRegistration<ConfigurationReader> made =
                     context.registerService(ConfigurationReader.class, this, properties);
             synchronized (this) {

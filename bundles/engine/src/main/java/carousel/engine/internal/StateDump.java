@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class StateDump implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
-    private static final long PATIENCE_SECONDS = 5;
+    private static final long TIMEOUT_SECONDS = 5;
 
     private final Node node;
 
@@ -37,11 +37,11 @@ public final class StateDump implements Runnable {
     @Override
     public void run() {
         try {
-            lines(node.status().get(PATIENCE_SECONDS, TimeUnit.SECONDS)).forEach(LOG::info);
+            lines(node.status().get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).forEach(LOG::info);
         } catch (ExecutionException e) {
             LOG.info("State dump: {}", String.valueOf(e.getCause()));
         } catch (TimeoutException e) {
-            LOG.warn("State dump: the event loop did not answer within {} s", PATIENCE_SECONDS);
+            LOG.warn("State dump: the event loop did not answer within {} s", TIMEOUT_SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

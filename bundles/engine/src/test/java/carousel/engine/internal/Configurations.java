@@ -27,11 +27,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Configurations as the reader would make them. */
-final class Configurations {
+public final class Configurations {
     private Configurations() {}
 
     /** Node 1 of three, on two links. */
-    static ClusterConfiguration threeNodes(Path stateDirectory) {
+    public static ClusterConfiguration threeNodes(Path stateDirectory) {
         return with(stateDirectory, node(1, 2), node(2, 2), node(3, 2));
     }
 
@@ -41,7 +41,7 @@ final class Configurations {
     }
 
     /** What changes when node 1 of three reads another file: the differences are as the reader would work them out. */
-    static ReloadPlan plan(ClusterConfiguration running, ClusterConfiguration next, LinkChange... links) {
+    public static ReloadPlan plan(ClusterConfiguration running, ClusterConfiguration next, LinkChange... links) {
         SortedSet<String> totemKeys = new TreeSet<>();
         if (!running.totem().equals(next.totem())) {
             totemKeys.add("totem.token");
@@ -63,7 +63,7 @@ final class Configurations {
     }
 
     /** The same with other settings and nodes. */
-    static ClusterConfiguration changed(
+    public static ClusterConfiguration changed(
             ClusterConfiguration before,
             TotemSettings totem,
             KnetSettings knet,
@@ -109,7 +109,7 @@ final class Configurations {
                 List.of());
     }
 
-    static NodeConfiguration node(int id, int links) {
+    public static NodeConfiguration node(int id, int links) {
         SortedMap<Integer, InetAddress> addresses = new TreeMap<>();
         for (int link = 0; link < links; link++) {
             try {

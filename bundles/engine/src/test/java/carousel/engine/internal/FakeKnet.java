@@ -19,24 +19,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Links that write down what they are asked. */
-final class FakeKnet implements Knet, KnetFactory {
+public final class FakeKnet implements Knet, KnetFactory {
     private final List<String> log;
     private @Nullable KnetListener listener;
 
     /** What is refused, by how it begins. */
-    @Nullable
-    String refused;
+    public @Nullable String rejected;
 
     /** What {@link #links} answers. */
     List<LinkStatus> links = List.of();
 
-    FakeKnet(List<String> log) {
+    public FakeKnet(List<String> log) {
         this.log = log;
     }
 
-    private void note(String what) {
+    private void record(String what) {
         log.add(what);
-        if (refused != null && what.startsWith(refused)) {
+        if (rejected != null && what.startsWith(rejected)) {
             throw new IllegalArgumentException(what + " is refused");
         }
     }
@@ -111,12 +110,12 @@ final class FakeKnet implements Knet, KnetFactory {
 
     @Override
     public void setCompression(@Nullable CompressionSettings settings) {
-        note("compression " + settings);
+        record("compression " + settings);
     }
 
     @Override
     public void setCrypto(int slot, @Nullable CryptoSettings settings) {
-        note("crypto " + slot + " " + settings);
+        record("crypto " + slot + " " + settings);
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A service that writes down what it is asked, and throws where the test wants it. */
-final class FakeService implements GroupService {
+public final class FakeService implements GroupService {
     private final int id;
     private final String name;
     private final List<String> log;
@@ -22,20 +22,19 @@ final class FakeService implements GroupService {
 
     GroupService.@Nullable Sender group;
 
-    @Nullable
-    String fails;
+    public @Nullable String fails;
 
-    boolean goodbye;
+    boolean sendsOnDetach;
     boolean unwanted;
-    boolean isOnItsOwn;
+    boolean skipsSynchronisation;
 
-    FakeService(int id, String name, List<String> log) {
+    public FakeService(int id, String name, List<String> log) {
         this.id = id;
         this.name = name;
         this.log = log;
     }
 
-    private void note(String what) {
+    private void record(String what) {
         log.add(name + " " + what);
         if (what.equals(fails)) {
             throw new IllegalStateException("as the test wants");
@@ -43,7 +42,7 @@ final class FakeService implements GroupService {
     }
 
     /** An executive message without content. */
-    boolean say() {
+    boolean send() {
         ServiceContext attached = context;
         ByteBuffer header = ByteBuffer.allocate(RequestHeader.LENGTH).order(ByteOrder.LITTLE_ENDIAN);
         RequestHeader.put(header, id << 16, RequestHeader.LENGTH);
@@ -67,27 +66,27 @@ final class FakeService implements GroupService {
 
     @Override
     public boolean needsSynchronisation() {
-        return !isOnItsOwn;
+        return !skipsSynchronisation;
     }
 
     @Override
     public void attach(ServiceContext newContext) {
         context = newContext;
-        note("attach");
+        record("attach");
     }
 
     @Override
     public void detach() {
-        if (goodbye) {
-            log.add(name + (say() ? " goodbye" : " goodbye refused"));
+        if (sendsOnDetach) {
+            log.add(name + (send() ? " goodbye" : " goodbye refused"));
         }
         context = null;
-        note("detach");
+        record("detach");
     }
 
     @Override
     public void deliver(int function, int senderNodeId, ByteBuffer message) {
-        note("deliver");
+        record("deliver");
     }
 
     @Override
@@ -102,37 +101,37 @@ final class FakeService implements GroupService {
 
     @Override
     public void deliverToGroup(int senderNodeId, ByteBuffer message) {
-        note("group message of " + senderNodeId);
+        record("group message of " + senderNodeId);
     }
 
     @Override
     public void syncInit(List<Integer> transitional, List<Integer> members, RingId ring) {
-        note("init " + transitional + " " + members);
+        record("init " + transitional + " " + members);
     }
 
     @Override
     public boolean syncProcess() {
-        note("process");
+        record("process");
         return true;
     }
 
     @Override
     public void syncActivate() {
-        note("activate");
+        record("activate");
     }
 
     @Override
     public void syncAbort() {
-        note("abort");
+        record("abort");
     }
 
     @Override
     public void synchronised() {
-        note("synchronised");
+        record("synchronised");
     }
 
     @Override
     public void sendQueueAvailable() {
-        note("queue");
+        record("queue");
     }
 }

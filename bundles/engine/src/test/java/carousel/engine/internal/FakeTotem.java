@@ -14,6 +14,7 @@ import carousel.api.totem.TotemFactory;
 import carousel.api.totem.TotemListener;
 import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
+import carousel.engine.internal.service.SyncMessages;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -22,7 +23,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** A ring member that writes down what it is asked and does what the test says. */
-final class FakeTotem implements Totem, TotemFactory {
+public final class FakeTotem implements Totem, TotemFactory {
     private final List<String> log;
     private @Nullable TotemListener listener;
     private @Nullable RingStore store;
@@ -35,10 +36,9 @@ final class FakeTotem implements Totem, TotemFactory {
     @Nullable
     Runnable whenLeft;
 
-    @Nullable
-    RuntimeException refusal;
+    public @Nullable RuntimeException error;
 
-    FakeTotem(List<String> log) {
+    public FakeTotem(List<String> log) {
         this.log = log;
     }
 
@@ -49,7 +49,7 @@ final class FakeTotem implements Totem, TotemFactory {
             TotemNetwork network,
             RingStore ringStore,
             TotemListener totemListener) {
-        RuntimeException e = refusal;
+        RuntimeException e = error;
         if (e != null) {
             throw e;
         }
@@ -171,7 +171,7 @@ final class FakeTotem implements Totem, TotemFactory {
     @Override
     public void update(TotemSettings settings) {
         log.add("totem update " + settings.tokenMillis());
-        RuntimeException e = refusal;
+        RuntimeException e = error;
         if (e != null) {
             throw e;
         }

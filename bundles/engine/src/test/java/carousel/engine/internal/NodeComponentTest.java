@@ -56,7 +56,7 @@ class NodeComponentTest {
     private final List<Integer> exits = new ArrayList<>();
     private Consumer<NodeComponent> whenRegistered = node -> {};
     private @Nullable NodeComponent registered;
-    private final CompletableFuture<@Nullable Object> told = new CompletableFuture<>();
+    private final CompletableFuture<@Nullable Object> notifications = new CompletableFuture<>();
     private final DirectLoop loop = new DirectLoop();
     private final FakeKnet knet = new FakeKnet(log);
     private final FakeTotem totem = new FakeTotem(log);
@@ -79,7 +79,7 @@ class NodeComponentTest {
     private BundleContext bundle(@Nullable String file) {
         ServiceRegistration<?> registration = fake(ServiceRegistration.class, (method, argument) -> {
             if (method.equals("setProperties")) {
-                told.complete(argument); // on another thread
+                notifications.complete(argument); // on another thread
             } else {
                 log.add(method);
             }
@@ -138,7 +138,7 @@ class NodeComponentTest {
     }
 
     @Test
-    void nodeIsReadyWhenAllBundlesAreThereAndTheRingKnowsWhatTheyOffer() throws Exception {
+    void isReadyWhenBundlesStartedAndServicesSynchronised() throws Exception {
         Levels levels = new Levels();
         NodeComponent component = startBefore(levels, (file, host) -> Configurations.threeNodes(state));
         component.bindService(two);
@@ -149,15 +149,15 @@ class NodeComponentTest {
         component.bindService(three);
         levels.reach();
         totem.form(new RingId(1, 12), List.of(1), List.of(1));
-        assertFalse(told.isDone());
+        assertFalse(notifications.isDone());
         totem.synchronise(new RingId(1, 12), 2, 3);
-        assertEquals(Map.of("carousel.ready", true), FrameworkUtil.asMap((Dictionary<?, ?>) told.get()));
+        assertEquals(Map.of("carousel.ready", true), FrameworkUtil.asMap((Dictionary<?, ?>) notifications.get()));
     }
 
     @Test
-    void ringWaitsForPartsOfThoseThatStartWithTheNode() {
+    void ringWaitsForRegisteredStartupTasks() {
         CompletableFuture<Void> sockets = new CompletableFuture<>();
-        whenRegistered = node -> node.startsWith(sockets);
+        whenRegistered = node -> node.delayStartUntil(sockets);
         start();
         loop.advanceMillis(1000);
         assertEquals("register", log.get(log.size() - 1));
@@ -168,7 +168,7 @@ class NodeComponentTest {
     @Test
     void exitsWithoutJoiningARingWhenARequiredPartFails() {
         CompletableFuture<Void> sockets = new CompletableFuture<>();
-        whenRegistered = node -> node.startsWith(sockets.thenRun(() -> {}));
+        whenRegistered = node -> node.delayStartUntil(sockets.thenRun(() -> {}));
         start();
         sockets.completeExceptionally(new CorosyncException(CorosyncStatus.FAILED_OPERATION, "no epoll"));
         loop.advanceMillis(1000);
@@ -200,9 +200,9 @@ class NodeComponentTest {
 
     /** Either alone may be meant: several nodes on one machine, or a port that is free soon. */
     @Test
-    void nodeEndsWhenAnotherEngineHasItsSocketsAndItsAddress() {
+    void exitsWhenAnotherEngineUsesSocketsAndAddress() {
         CorosyncException exist = new CorosyncException(CorosyncStatus.EXIST, "the sockets are taken");
-        whenRegistered = node -> node.startsWith(CompletableFuture.failedFuture(exist));
+        whenRegistered = node -> node.delayStartUntil(CompletableFuture.failedFuture(exist));
         knet.links = List.of(link("10.0.0.1:5405: Cannot assign requested address"));
         start();
         loop.advanceMillis(1000);
@@ -214,13 +214,13 @@ class NodeComponentTest {
         loop.advanceMillis(1000);
         assertEquals(List.of(18), exits);
         assertFalse(log.contains("totem start"), log::toString);
-        whenRegistered = node -> node.startsWith(CompletableFuture.failedFuture(new IOException("no matter")));
+        whenRegistered = node -> node.delayStartUntil(CompletableFuture.failedFuture(new IOException("no matter")));
         start();
         assertEquals(List.of(18), exits);
     }
 
     @Test
-    void statusIsNotGivenOnTheLoop() throws Exception {
+    void completesStatusOffTheLoop() throws Exception {
         NodeComponent component = start();
         List<CompletableFuture<Thread>> threads = new ArrayList<>();
         loop.execute(() -> threads.add(component.status().thenApply(status -> Thread.currentThread())));
@@ -243,7 +243,7 @@ class NodeComponentTest {
     }
 
     @Test
-    void badConfigurationStartsNoNodeAndEndsTheProcess() {
+    void exitsOnInvalidConfiguration() {
         NodeComponent component = start((file, host) -> {
             throw new ConfigurationException(
                     8, List.of(new ConfigurationProblem("corosync.conf", 3, "Line too long", "")));
@@ -311,7 +311,7 @@ class NodeComponentTest {
     }
 
     @Test
-    void configurationThatLacksAProviderIsReadAgainWhenDeployedBundlesHaveHadTheirStart() {
+    void retriesMissingProviderAfterDeployedBundlesStart() {
         Levels levels = new Levels();
         NodeComponent component = startBefore(levels, (file, host) -> {
             if (levels.reached < 30) {
@@ -332,7 +332,7 @@ class NodeComponentTest {
     }
 
     @Test
-    void processEndsWhenTheProviderDoesNotComeWithThem() {
+    void exitsWhenProviderIsStillMissing() {
         Levels levels = new Levels();
         startBefore(levels, (file, host) -> {
             throw awaitingProvider();
@@ -370,7 +370,7 @@ class NodeComponentTest {
     }
 
     @Test
-    void ringIdThatCannotBeStoredIsStatus21AndTheNodeServiceGoes() throws IOException {
+    void exitsWith21AndUnregistersWhenRingIdCannotBeStored() throws IOException {
         Files.createDirectories(state.resolve("ringid_1").resolve("in the way"));
         NodeComponent component = start();
         component.bindService(two);
@@ -402,7 +402,7 @@ class NodeComponentTest {
     }
 
     @Test
-    void targetsThatComeLaterAreToldTheSettings() {
+    void lateLogTargetsReceiveSettings() {
         start();
         List<LoggingConfiguration> applied = new ArrayList<>();
         environment.bindTargets(new LogTargets() {
@@ -434,7 +434,7 @@ class NodeComponentTest {
     }
 
     @Test
-    void halfStartedNodeIsTakenApart() {
+    void cleansUpPartlyStartedNode() {
         NodeComponent component = start((file, host) -> Configurations.unequalNodes(state));
         assertEquals(List.of(15), exits);
         assertEquals("knet close", log.get(log.size() - 1));

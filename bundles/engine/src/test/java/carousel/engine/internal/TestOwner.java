@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps what a node failed by. */
-record TestOwner(List<Throwable> failures) implements ClusterNode.Owner {
+record TestOwner(List<Throwable> failures) implements NodeEngine.Owner {
     @Override
     public ConfigurationDraft draft(ClusterConfiguration running, String key, @Nullable CmapValue value) {
         throw new AssertionError("no key is set");

@@ -3,7 +3,7 @@ package carousel.knet.internal;
 import carousel.api.knet.KnetSettings;
 
 /** Holds the current settings of a handle. Callers read them on every use and do not cache them. */
-final class CurrentSettings {
+public final class CurrentSettings {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private KnetSettings settings;
@@ -13,7 +13,7 @@ final class CurrentSettings {
         this.settings = settings;
     }
 
-    KnetSettings get() {
+    public KnetSettings get() {
         return settings;
     }
 
@@ -23,11 +23,11 @@ final class CurrentSettings {
         settings = changed;
     }
 
-    boolean isMtuManual() {
+    public boolean isMtuManual() {
         return settings.manualMtuBytes() != 0;
     }
 
-    long pmtudIntervalNanos() {
+    public long pmtudIntervalNanos() {
         return settings.pmtudIntervalMillis() * NANOS_PER_MILLI;
     }
 }

@@ -3,14 +3,14 @@ package carousel.knet.internal;
 import carousel.api.knet.DurationStatistics;
 
 /** Tracks the minimum, mean and maximum duration of an operation. Use it on the event loop only. */
-final class DurationCounter {
+public final class DurationCounter {
     private long count;
     private long sumNanos;
     private long minNanos;
     private long maxNanos;
 
     /** Records {@code times} operations that took {@code nanos} in total. */
-    void add(long nanos, int times) {
+    public void add(long nanos, int times) {
         long each = nanos / times;
         minNanos = count == 0 ? each : Math.min(minNanos, each);
         maxNanos = Math.max(maxNanos, each);

@@ -7,27 +7,27 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /** The counters of a handle. Use them on the event loop only. */
-final class HandleCounters {
+public final class HandleCounters {
     private static final DropReason[] REASONS = DropReason.values();
 
-    long txUncompressedPackets;
-    long txCompressedPackets;
-    long txCompressedOriginalBytes;
-    long txCompressedSizeBytes;
-    final DurationCounter txCompressTime = new DurationCounter();
-    long rxCompressedPackets;
-    long rxCompressedOriginalBytes;
-    long rxCompressedSizeBytes;
-    final DurationCounter rxCompressTime = new DurationCounter();
-    long txCryptPackets;
-    long txCryptByteOverhead;
-    final DurationCounter txCryptTime = new DurationCounter();
-    long rxCryptPackets;
-    final DurationCounter rxCryptTime = new DurationCounter();
+    public long txUncompressedPackets;
+    public long txCompressedPackets;
+    public long txCompressedOriginalBytes;
+    public long txCompressedSizeBytes;
+    public final DurationCounter txCompressTime = new DurationCounter();
+    public long rxCompressedPackets;
+    public long rxCompressedOriginalBytes;
+    public long rxCompressedSizeBytes;
+    public final DurationCounter rxCompressTime = new DurationCounter();
+    public long txCryptPackets;
+    public long txCryptByteOverhead;
+    public final DurationCounter txCryptTime = new DurationCounter();
+    public long rxCryptPackets;
+    public final DurationCounter rxCryptTime = new DurationCounter();
 
     private final long[] dropped = new long[REASONS.length];
 
-    void drop(DropReason reason) {
+    public void drop(DropReason reason) {
         dropped[index(reason)]++;
     }
 

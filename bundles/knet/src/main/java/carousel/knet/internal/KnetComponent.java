@@ -9,6 +9,8 @@ import carousel.api.knet.KnetSettings;
 import carousel.api.loop.EventLoop;
 import carousel.api.node.Node;
 import carousel.api.transport.TransportProvider;
+import carousel.knet.internal.endpoint.InterfaceNumbers;
+import carousel.knet.internal.endpoint.SystemInterfaceNumbers;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -53,7 +55,7 @@ public final class KnetComponent implements KnetFactory {
             loop.execute(() -> handle.start(providers()));
         }
         if (readyNode.get() != null) {
-            loop.execute(handle::startIsOver);
+            loop.execute(handle::startupFinished);
         }
         return handle;
     }
@@ -66,7 +68,7 @@ public final class KnetComponent implements KnetFactory {
     void bindReadyNode(Node node) {
         readyNode.set(node);
         for (KnetHandle handle : handles) {
-            var unused = handle.loop().tryExecute(handle::startIsOver);
+            var unused = handle.loop().tryExecute(handle::startupFinished);
         }
     }
 
@@ -89,12 +91,12 @@ public final class KnetComponent implements KnetFactory {
             policyOption = ReferencePolicyOption.GREEDY)
     public void bindTransport(TransportProvider provider, Map<String, Object> properties) {
         transports.add(provider, properties);
-        providersCame();
+        providerAdded();
     }
 
     void unbindTransport(TransportProvider provider) {
         transports.remove(provider);
-        providersLeft();
+        providerRemoved();
     }
 
     /** A compression model came. */
@@ -104,12 +106,12 @@ public final class KnetComponent implements KnetFactory {
             policyOption = ReferencePolicyOption.GREEDY)
     public void bindCompression(CompressionProvider provider, Map<String, Object> properties) {
         compressions.add(provider, properties);
-        providersCame();
+        providerAdded();
     }
 
     void unbindCompression(CompressionProvider provider) {
         compressions.remove(provider);
-        providersLeft();
+        providerRemoved();
     }
 
     /** A crypto model came. */
@@ -119,19 +121,19 @@ public final class KnetComponent implements KnetFactory {
             policyOption = ReferencePolicyOption.GREEDY)
     public void bindCrypto(CryptoProvider provider, Map<String, Object> properties) {
         cryptos.add(provider, properties);
-        providersCame();
+        providerAdded();
     }
 
     void unbindCrypto(CryptoProvider provider) {
         cryptos.remove(provider);
-        providersLeft();
+        providerRemoved();
     }
 
     private ProviderSet providers() {
         return new ProviderSet(transports.bestFirst(), compressions.bestFirst(), cryptos.bestFirst());
     }
 
-    private void providersCame() {
+    private void providerAdded() {
         for (KnetHandle handle : handles) {
             try {
                 handle.loop().execute(() -> handle.useProviders(providers()));
@@ -142,7 +144,7 @@ public final class KnetComponent implements KnetFactory {
     }
 
     /** Returns when no link manager uses what left, so that its bundle can stop in peace. */
-    private void providersLeft() {
+    private void providerRemoved() {
         for (KnetHandle handle : handles) {
             runAndWait(handle, () -> handle.useProviders(providers()));
         }

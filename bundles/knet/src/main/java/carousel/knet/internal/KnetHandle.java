@@ -14,6 +14,26 @@ import carousel.api.knet.LinkSettings;
 import carousel.api.knet.LinkStatus;
 import carousel.api.loop.EventLoop;
 import carousel.api.transport.LinkKeys;
+import carousel.knet.internal.compression.Compression;
+import carousel.knet.internal.crypto.CryptoMismatch;
+import carousel.knet.internal.crypto.CryptoOverhead;
+import carousel.knet.internal.crypto.CryptoSlots;
+import carousel.knet.internal.data.Channels;
+import carousel.knet.internal.data.FragmentWriter;
+import carousel.knet.internal.data.Loopback;
+import carousel.knet.internal.data.ReassemblyPool;
+import carousel.knet.internal.data.Receiver;
+import carousel.knet.internal.data.SequenceNumbers;
+import carousel.knet.internal.data.Transmitter;
+import carousel.knet.internal.endpoint.Endpoints;
+import carousel.knet.internal.endpoint.InterfaceNumbers;
+import carousel.knet.internal.link.ControlSender;
+import carousel.knet.internal.link.Heartbeat;
+import carousel.knet.internal.link.Host;
+import carousel.knet.internal.link.HostTable;
+import carousel.knet.internal.link.Link;
+import carousel.knet.internal.link.LinkStates;
+import carousel.knet.internal.link.PathMtuDiscovery;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -74,7 +94,7 @@ public final class KnetHandle implements Knet {
         if (cryptoSettings != null) {
             crypto.configure(1, cryptoSettings);
             crypto.useForTransmit(1);
-            crypto.allowClear(false);
+            crypto.allowUnencrypted(false);
         }
         SequenceNumbers sequence = new SequenceNumbers();
         compression = new Compression(loop, settings.compression(), counters, missingProviders);
@@ -104,7 +124,7 @@ public final class KnetHandle implements Knet {
                 counters,
                 listener,
                 channels,
-                new SealingMismatch(loop, hosts, logger));
+                new CryptoMismatch(loop, hosts, logger));
         endpoints = new Endpoints(loop, receiver, linkStates, crypto, interfaces, settings.ipDscp());
         heartbeat = new Heartbeat(loop, hosts, linkStates, control, compression);
     }
@@ -126,15 +146,15 @@ public final class KnetHandle implements Knet {
         CryptoOverhead before = crypto.overhead();
         crypto.useProviders(providers.cryptos());
         if (!crypto.overhead().equals(before)) {
-            linkStates.searchMtusAnew();
+            linkStates.rediscoverMtus();
         }
         endpoints.useProviders(providers.transports());
         reportMissingProviders();
     }
 
     /** Notes that all bundles have started, so that a provider that is missing now is a fault. */
-    void startIsOver() {
-        missingProviders.startIsOver();
+    void startupFinished() {
+        missingProviders.startupFinished();
         if (!closed) {
             reportMissingProviders();
         }
@@ -173,7 +193,7 @@ public final class KnetHandle implements Knet {
             removeLink(hostId, number);
         }
         hosts.remove(host);
-        host.forget();
+        host.reset();
     }
 
     @Override
@@ -194,7 +214,7 @@ public final class KnetHandle implements Knet {
         linkStates.switchTo(added, true);
         linkStates.usableLinksChanged(host);
         endpoints.add(added);
-        heartbeat.begin(added);
+        heartbeat.sendFirstPing(added);
         reportMissingProviders();
     }
 
@@ -256,7 +276,7 @@ public final class KnetHandle implements Knet {
     public void setPathMtu(long intervalMillis, int manualMtuBytes) {
         settings.set(settings.get().withPathMtu(intervalMillis, manualMtuBytes));
         logManualMtu(manualMtuBytes);
-        linkStates.searchMtusAnew();
+        linkStates.rediscoverMtus();
     }
 
     /** Logs a manual MTU, in libknet's words. */
@@ -286,12 +306,12 @@ public final class KnetHandle implements Knet {
     @Override
     public void useCrypto(int slot) {
         crypto.useForTransmit(slot);
-        linkStates.searchMtusAnew();
+        linkStates.rediscoverMtus();
     }
 
     @Override
     public void setClearTrafficAllowed(boolean allowed) {
-        crypto.allowClear(allowed);
+        crypto.allowUnencrypted(allowed);
     }
 
     @Override

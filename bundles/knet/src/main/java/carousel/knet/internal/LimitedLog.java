@@ -5,7 +5,7 @@ import java.net.InetSocketAddress;
 import org.slf4j.Logger;
 
 /** Logs at most one dropped packet per second, together with the number of suppressed lines. */
-final class LimitedLog {
+public final class LimitedLog {
     private static final long PERIOD_NANOS = 1_000_000_000L;
 
     private final EventLoop loop;
@@ -14,13 +14,13 @@ final class LimitedLog {
     private long loggedNanos;
     private long unlogged;
 
-    LimitedLog(EventLoop loop, Logger logger) {
+    public LimitedLog(EventLoop loop, Logger logger) {
         this.loop = loop;
         this.logger = logger;
     }
 
     /** Logs a dropped packet. */
-    void dropped(String reason, Object source) {
+    public void dropped(String reason, Object source) {
         if (logger.isDebugEnabled() && takeLine()) {
             logger.debug("rx: Packet from {} dropped: {} ({} more since the last such line)", source, reason, unlogged);
             unlogged = 0;
@@ -30,7 +30,7 @@ final class LimitedLog {
     /**
      * Logs a packet that the access list rejected. It may come from an unconfigured machine or from a wrong address.
      */
-    void rejected(InetSocketAddress source) {
+    public void rejected(InetSocketAddress source) {
         if (takeLine()) {
             logger.warn(
                     "rx: Packet rejected from {}:{} ({} more since the last such line)",

@@ -9,26 +9,26 @@ import org.slf4j.Logger;
  * Logs providers that the configuration needs and that are missing, once for each absence. Logs nothing while the node
  * starts, because the bundles of providers may start after the engine.
  */
-final class MissingProviders {
+public final class MissingProviders {
     private final Logger logger;
     private Set<String> logged = Set.of();
-    private boolean isStartOver;
+    private boolean isStartupFinished;
 
     MissingProviders(Logger logger) {
         this.logger = logger;
     }
 
-    void startIsOver() {
-        isStartOver = true;
+    void startupFinished() {
+        isStartupFinished = true;
     }
 
-    boolean isStartOver() {
-        return isStartOver;
+    public boolean isStartupFinished() {
+        return isStartupFinished;
     }
 
     /** Logs the messages that the previous call did not have. */
     void report(List<String> errors, List<String> warnings) {
-        if (!isStartOver) {
+        if (!isStartupFinished) {
             return;
         }
         Set<String> current = new HashSet<>();

@@ -4,10 +4,11 @@ import carousel.api.knet.CompressionSettings;
 import carousel.api.knet.Knet;
 import carousel.api.knet.KnetSettings;
 import carousel.api.knet.LinkSettings;
+import carousel.knet.internal.link.HostTable;
 import java.net.InetSocketAddress;
 
 /** Rejects settings that are out of range, naming the setting in the error (knet-wire 7.1). */
-final class SettingsCheck {
+public final class SettingsCheck {
     private static final long MIN_PMTUD_INTERVAL_MILLIS = 1000;
     private static final long MAX_PMTUD_INTERVAL_MILLIS = 86_400_000;
 
@@ -57,7 +58,7 @@ final class SettingsCheck {
         }
     }
 
-    static void checkRange(String name, long value, long min, long max) {
+    public static void checkRange(String name, long value, long min, long max) {
         if (value < min || value > max) {
             throw new IllegalArgumentException(name + " is " + value + ", expected " + min + " to " + max + ".");
         }

@@ -94,11 +94,11 @@ class AllocationTest {
                 }
                 if (Header.type(copy, 0) == Header.TYPE_PMTUD) {
                     copy.limit(MtuProbe.HEADER_BYTES);
-                    Header.answer(copy, 0, Header.TYPE_PMTUD_REPLY, 2);
+                    Header.convertToResponse(copy, 0, Header.TYPE_PMTUD_REPLY, 2);
                 } else if (Header.type(copy, 0) == Header.TYPE_PING) {
-                    Header.answer(copy, 0, Header.TYPE_PONG, 2);
+                    Header.convertToResponse(copy, 0, Header.TYPE_PONG, 2);
                 } else {
-                    Header.answer(copy, 0, Header.TYPE_DATA, 2);
+                    Header.convertToResponse(copy, 0, Header.TYPE_DATA, 2);
                 }
                 target.received(copy, PEER);
             }

@@ -57,7 +57,7 @@ class ClusterTest {
     }
 
     @Test
-    void nodesComeUpAfterPongCountPlusOneRoundTripsAndTalkBothWays() {
+    void linksComeUpAfterPongCountPlusOneRoundTrips() {
         cluster(3);
         assertTrue(nodes.get(0).reachability.isEmpty());
         clock.runMillis(1000);
@@ -77,7 +77,7 @@ class ClusterTest {
     }
 
     @Test
-    void pathMtuIsFoundForTheInterfaceMtu() {
+    void discoversTheInterfaceMtu() {
         cluster(2);
         assertEquals(482, nodes.get(0).handle.dataMtuBytes());
         clock.runMillis(3000);
@@ -86,7 +86,7 @@ class ClusterTest {
     }
 
     @Test
-    void longestMessagesPassWhole() {
+    void deliversMessagesOfMaximumLength() {
         cluster(2);
         clock.runMillis(3000);
         byte[] longest = Payloads.random(7, 65_536);
@@ -99,16 +99,16 @@ class ClusterTest {
     }
 
     @Test
-    void pulledCableTakesTheLinkDownAndComesBack() {
+    void linkGoesDownAndRecoversAfterACableFault() {
         cluster(2);
         clock.runMillis(15_000);
-        network.pulled.add(TestNode.address(2, 0).getAddress());
+        network.disconnected.add(TestNode.address(2, 0).getAddress());
         clock.runMillis(900);
         assertTrue(nodes.get(0).status(2, 0).connected());
         clock.runMillis(1300);
         assertFalse(nodes.get(0).status(2, 0).connected());
         assertEquals(List.of("2 up", "2 down"), nodes.get(0).reachability);
-        network.pulled.clear();
+        network.disconnected.clear();
         clock.runMillis(3000);
         assertEquals(List.of("2 up", "2 down", "2 up"), nodes.get(0).reachability);
         LinkStatus status = nodes.get(0).status(2, 0);
@@ -118,7 +118,7 @@ class ClusterTest {
     }
 
     @Test
-    void loopbackIsNeverDeliveredWithinTheCallAndLaterMessagesWaitForTheNextTurn() {
+    void deliversLoopbackMessagesInALaterIteration() {
         TestNode node = start(1);
         byte[] message = Payloads.text(3, 30);
         int[] deliveriesDuringCallback = new int[1];
@@ -139,7 +139,7 @@ class ClusterTest {
     }
 
     @Test
-    void leavingTransportCutsAtOnceAndTheNextOneBringsTheLinkBack() {
+    void linkGoesDownWithItsTransportAndRecoversWithTheNext() {
         cluster(2);
         clock.runMillis(3000);
         TestNode node = nodes.get(0);
@@ -160,7 +160,7 @@ class ClusterTest {
     }
 
     @Test
-    void addressThatCannotBeOpenedIsTriedAgainEachSecond() {
+    void retriesAFailedAddressEverySecond() {
         TestNode node = start(1);
         start(2).peer(1, 1);
         transports.get(0).failure = new IOException("10.0.0.1:5405: Cannot assign requested address");
@@ -207,7 +207,7 @@ class ClusterTest {
     }
 
     @Test
-    void messagesOfWrongLengthAndWrongPeersAreRefused() {
+    void rejectsInvalidMessageLengthsAndPeers() {
         TestNode node = start(1);
         assertThrows(IllegalArgumentException.class, () -> node.handle.broadcast(ByteBuffer.allocate(0), true));
         assertThrows(IllegalArgumentException.class, () -> node.handle.broadcast(ByteBuffer.allocate(65_537), true));

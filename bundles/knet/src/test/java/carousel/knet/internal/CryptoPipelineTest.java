@@ -13,7 +13,7 @@ import carousel.itest.doubles.VirtualClock;
 import carousel.itest.doubles.VirtualNetwork;
 import carousel.knet.internal.wire.Header;
 import carousel.knet.internal.wire.KnetPacket;
-import carousel.knet.internal.wire.Verdict;
+import carousel.knet.internal.wire.PacketCheck;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,11 +50,11 @@ class CryptoPipelineTest {
         return providers;
     }
 
-    private void assertNothingWasSentInClear() {
+    private void assertNothingWasSentUnencrypted() {
         for (VirtualNetwork.Sent sent : network.sent) {
             ByteBuffer packet = ByteBuffer.wrap(sent.bytes());
             assertFalse(
-                    Header.validate(packet, 0, sent.bytes().length) == Verdict.ACCEPTED
+                    Header.validate(packet, 0, sent.bytes().length) == PacketCheck.ACCEPTED
                             && Header.node(packet, 0) <= nodes.size(),
                     KnetPacket.describe(packet, 0, sent.bytes().length));
         }
@@ -62,7 +62,7 @@ class CryptoPipelineTest {
     }
 
     @Test
-    void everythingIsSealedAndTheMtuLeavesRoomForIt() {
+    void encryptsAllPacketsAndSubtractsTheOverheadFromTheMtu() {
         cluster(2);
         assertEquals(421, nodes.get(0).handle.dataMtuBytes());
         clock.runMillis(3000);
@@ -71,11 +71,11 @@ class CryptoPipelineTest {
         nodes.get(0).broadcast(message);
         clock.runMillis(1);
         assertArrayEquals(message, nodes.get(1).received.get(0).bytes());
-        assertNothingWasSentInClear();
+        assertNothingWasSentUnencrypted();
     }
 
     @Test
-    void eachPacketIsSealedOnceForAllDestinations() {
+    void encryptsEachPacketOnceForAllDestinations() {
         List<TestCrypto> providers = cluster(4);
         clock.runMillis(3000);
         int before = providers.get(0).sealed;
@@ -89,7 +89,7 @@ class CryptoPipelineTest {
     }
 
     @Test
-    void withoutProviderNothingIsSentInClearAndLinksGoDownByHeartbeatAndComeBack() {
+    void sendsNothingWhileTheProviderIsMissing() {
         List<TestCrypto> providers = cluster(2);
         TestNode node = nodes.get(0);
         clock.runMillis(15_000);
@@ -114,7 +114,7 @@ class CryptoPipelineTest {
         node.broadcast(Payloads.text(3, 100));
         clock.runMillis(1);
         assertArrayEquals(Payloads.text(3, 100), nodes.get(1).received.get(1).bytes());
-        assertNothingWasSentInClear();
+        assertNothingWasSentUnencrypted();
 
         // the wanted model takes over from the stand-in without a break
         TestCrypto wanted = new TestCrypto("nss");
@@ -126,7 +126,7 @@ class CryptoPipelineTest {
     }
 
     @Test
-    void providerThatRefusesIsPassedOver() {
+    void skipsAProviderThatRejectsTheSettings() {
         TestCrypto wanted = new TestCrypto("nss", true);
         TestCrypto other = new TestCrypto("openssl");
         start(1, 2, TestCrypto.settings("nss", 1), wanted, other);
@@ -137,7 +137,7 @@ class CryptoPipelineTest {
     }
 
     @Test
-    void anotherKeyIsNotAuthentic() {
+    void dropsPacketsWithADifferentKey() {
         start(1, 2, TestCrypto.settings("nss", 1), new TestCrypto("nss"));
         start(2, 2, TestCrypto.settings("nss", 2), new TestCrypto("nss"));
         clock.runMillis(5000);
@@ -146,7 +146,7 @@ class CryptoPipelineTest {
     }
 
     @Test
-    void providerThatComesLateStartsTheLinksWithItsOverhead() {
+    void usesTheOverheadOfALateProvider() {
         start(1, 2, TestCrypto.settings("nss", 1));
         start(2, 2, TestCrypto.settings("nss", 1), new TestCrypto("nss"));
         clock.runMillis(5000);

@@ -54,7 +54,7 @@ class KnetComponentTest {
 
                 @Override
                 public TransportLink connect(InetSocketAddress remote) {
-                    return new Nowhere(remote);
+                    return new DiscardingLink(remote);
                 }
 
                 @Override
@@ -65,7 +65,7 @@ class KnetComponentTest {
         }
     }
 
-    private record Nowhere(InetSocketAddress remoteAddress) implements TransportLink {
+    private record DiscardingLink(InetSocketAddress remoteAddress) implements TransportLink {
         @Override
         public boolean isConnected() {
             return true;
@@ -87,7 +87,7 @@ class KnetComponentTest {
     }
 
     @AfterEach
-    void endLoop() {
+    void stopLoop() {
         loop.close();
     }
 
@@ -105,7 +105,7 @@ class KnetComponentTest {
     }
 
     @Test
-    void transportThatIsThereOrComesIsUsed() throws Exception {
+    void usesExistingAndNewTransports() throws Exception {
         CountingTransport transport = new CountingTransport();
         component.bindTransport(transport, Map.of());
         assertTrue(isEnabled(openWithLink()));
@@ -141,7 +141,7 @@ class KnetComponentTest {
     }
 
     @Test
-    void providerThatLeftBeforeTheLoopHeardOfItIsNeverUsed() throws Exception {
+    void ignoresAProviderThatIsRemovedBeforeTheLoopRuns() throws Exception {
         CountingTransport transport = new CountingTransport();
         Knet knet = openWithLink();
         CountDownLatch busy = new CountDownLatch(1);
@@ -176,7 +176,7 @@ class KnetComponentTest {
     }
 
     @Test
-    void deactivationClosesWhatIsOpen() throws Exception {
+    void deactivationClosesOpenHandles() throws Exception {
         CountingTransport transport = new CountingTransport();
         component.bindTransport(transport, Map.of());
         openWithLink();
@@ -185,7 +185,7 @@ class KnetComponentTest {
     }
 
     @Test
-    void loopThatEndedDoesNotHoldUpProviders() throws Exception {
+    void stoppedLoopDoesNotBlockProviderChanges() throws Exception {
         CountingTransport transport = new CountingTransport();
         component.bindTransport(transport, Map.of());
         openWithLink();
@@ -196,7 +196,7 @@ class KnetComponentTest {
     }
 
     @Test
-    void settingsOutOfRangeAreRefusedByName() {
+    void namesTheSettingThatIsOutOfRange() {
         KnetSettings badMtu = KnetSettings.defaults(1).withPathMtu(30_000, 65_536);
         IllegalArgumentException problem =
                 assertThrows(IllegalArgumentException.class, () -> component.open(badMtu, loop, new Deaf()));

@@ -59,7 +59,7 @@ class LinkChangesTest {
     }
 
     @Test
-    void linkThatIsSwitchedOffIsSilentAndTheOthersGoOn() {
+    void disabledLinkSendsNothingWhileTheOthersContinue() {
         pair(2);
         assertEquals(List.of(0), linksOfOneMessage(1));
         a.handle.setLinkEnabled(2, 0, false);
@@ -83,7 +83,7 @@ class LinkChangesTest {
     }
 
     @Test
-    void dataOnItsWayArrivesOverALinkThatWasJustSwitchedOff() {
+    void acceptsDataInFlightOnADisabledLink() {
         pair(2);
         a.unicast(2, Payloads.text(1, 100));
         b.handle.setLinkEnabled(1, 0, false);
@@ -92,7 +92,7 @@ class LinkChangesTest {
     }
 
     @Test
-    void priorityMovesTheBestLinkAtOnce() {
+    void priorityChangeSelectsAnotherLinkImmediately() {
         pair(3);
         assertEquals(List.of(0), linksOfOneMessage(1));
         a.handle.updateLink(2, TestNode.link(1, 2, 2, "udp", 7));
@@ -120,7 +120,7 @@ class LinkChangesTest {
 
     /** Fewer pings at once, so more patience at once: the new interval is beyond the old timeout. */
     @Test
-    void aLinkThatIsPingedLessOftenStaysUp() {
+    void linkStaysUpWhenThePingIntervalGrows() {
         pair(1);
         for (int offsetMillis = 0; offsetMillis < 1000; offsetMillis += 70) {
             a.handle.updateLink(2, TestNode.link(1, 2, 0, "udp", 1).withHeartbeat(100, 200, 100, 3));
@@ -133,7 +133,7 @@ class LinkChangesTest {
     }
 
     @Test
-    void newTimersCountFromTheNextAdjustmentOn() {
+    void newTimersApplyAtTheNextAdjustment() {
         pair(1);
         clock.runMillis(20_000);
         LinkSettings slow = TestNode.link(1, 2, 0, "udp", 1).withHeartbeat(200, 10_000, 100, 3);
@@ -146,7 +146,7 @@ class LinkChangesTest {
                         && (sent.bytes()[Header.TYPE_OFFSET] & 0xff) == Header.TYPE_PING)
                 .count();
         assertEquals(10, pings);
-        network.pulled.add(TestNode.address(2, 0).getAddress());
+        network.disconnected.add(TestNode.address(2, 0).getAddress());
         clock.runMillis(9500);
         assertTrue(a.status(2, 0).connected());
         clock.runMillis(1000);
@@ -177,7 +177,7 @@ class LinkChangesTest {
     }
 
     @Test
-    void linksOfAnyNumberComeAndGoWhileTheOthersCarryTheLoad() {
+    void addsAndRemovesLinksUnderLoad() {
         pair(1);
         for (int number = 1; number < Knet.MAX_LINKS; number++) {
             a.handle.addLink(2, TestNode.link(1, 2, number, "udp", number));
@@ -226,9 +226,9 @@ class LinkChangesTest {
     }
 
     @Test
-    void messagesThatTheListenerRefusesAreCounted() {
+    void countsMessagesThatTheListenerRejects() {
         pair(1);
-        b.refuseAll = true;
+        b.rejectAll = true;
         a.unicast(2, Payloads.text(1, 100));
         clock.runMillis(1);
         assertTrue(b.received.isEmpty());
@@ -266,7 +266,7 @@ class LinkChangesTest {
     }
 
     @Test
-    void dynamicLinkIsSilentUntilItsPeerSpeaksAndThenLikeAnyOther() {
+    void dynamicLinkWaitsForTheFirstPacketOfItsPeer() {
         a.handle.addHost(2, "b");
         a.handle.addLink(2, dynamicLink(1, 0));
         a.handle.setAccessLists(false);
@@ -283,13 +283,13 @@ class LinkChangesTest {
         assertEquals(List.of(0), linksOfOneMessage(1));
         assertEquals(1446, a.handle.dataMtuBytes());
 
-        network.pulled.add(TestNode.address(2, 0).getAddress());
+        network.disconnected.add(TestNode.address(2, 0).getAddress());
         clock.runMillis(30_000);
         assertFalse(a.status(2, 0).dynamicConnected());
         network.sent.clear();
         clock.runMillis(5000);
         assertTrue(network.sent.stream().noneMatch(sent -> sent.from().equals(TestNode.address(1, 0))));
-        network.pulled.clear();
+        network.disconnected.clear();
         clock.runMillis(5000);
         assertEquals(List.of(0), linksOfOneMessage(2));
     }
@@ -314,7 +314,7 @@ class LinkChangesTest {
     }
 
     @Test
-    void accessListOfADynamicLinkDecidesWhoIsHeard() {
+    void dynamicLinkAppliesItsAccessList() {
         dynamicPair();
         clock.runMillis(5000);
         assertFalse(a.status(2, 0).dynamicConnected());
@@ -341,7 +341,7 @@ class LinkChangesTest {
     }
 
     @Test
-    void staticLinkHearsItsPeerOnlyAndHasNoListToChange() {
+    void staticLinkAcceptsOnlyItsPeerAndRejectsAccessLists() {
         pair(1);
         List<AccessRule> rules = List.of(AccessRule.address(Action.ACCEPT, address("10.9.9.9")));
         assertEquals(

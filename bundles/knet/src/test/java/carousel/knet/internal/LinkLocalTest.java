@@ -15,6 +15,7 @@ import carousel.api.transport.TransportProvider;
 import carousel.api.transport.TransportSettings;
 import carousel.itest.doubles.VirtualClock;
 import carousel.itest.doubles.VirtualNetwork;
+import carousel.knet.internal.endpoint.SystemInterfaceNumbers;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -87,7 +88,7 @@ class LinkLocalTest {
     }
 
     @Test
-    void linkFollowsAnInterfaceThatComesBack() {
+    void reopensLinksOnARecreatedInterface() {
         interfaces.put("if0", 3);
         connect();
         clock.runMillis(5000);
@@ -104,7 +105,7 @@ class LinkLocalTest {
 
     /** An open address stays with its interface, and goes by the new name when it is told. */
     @Test
-    void renamedInterfaceCarriesOn() {
+    void linkSurvivesARenamedInterface() {
         interfaces.put("if0", 3);
         connect();
         clock.runMillis(5000);
@@ -139,7 +140,7 @@ class LinkLocalTest {
         "fe80::5, 26",
         "fe80::6, 0",
     })
-    void numbersOfInterfaces(String text, int number) throws UnknownHostException {
+    void findsTheInterfaceIndex(String text, int number) throws UnknownHostException {
         List<String> lines = List.of(
                 "00000000000000000000000000000001 01 80 10 80       lo",
                 "fe800000000000000000000000000001 03 40 20 80      if0",

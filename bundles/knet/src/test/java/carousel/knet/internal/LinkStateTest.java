@@ -11,6 +11,8 @@ import carousel.api.knet.LinkPolicy;
 import carousel.api.knet.LinkStatus;
 import carousel.itest.doubles.VirtualClock;
 import carousel.itest.doubles.VirtualNetwork;
+import carousel.knet.internal.crypto.CryptoSlots;
+import carousel.knet.internal.data.FragmentWriter;
 import carousel.knet.internal.wire.Ping;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,7 +45,7 @@ class LinkStateTest {
     }
 
     @Test
-    void dataAfterTheFirstPongBringsTheLinkUpAtOnce() throws IOException {
+    void dataAfterTheFirstPongBringsTheLinkUp() throws IOException {
         TestNode node = start(1, LinkPolicy.PASSIVE);
         ScriptedPeer peer = new ScriptedPeer(clock, network, 2, 1);
         peer.setAnswers(false);
@@ -64,7 +66,7 @@ class LinkStateTest {
     }
 
     @Test
-    void newLinkProvesItselfInAFewRoundTrips() throws IOException {
+    void newLinkComesUpInAFewRoundTrips() throws IOException {
         TestNode node = start(1, LinkPolicy.PASSIVE);
         ScriptedPeer peer = new ScriptedPeer(clock, network, 2, 1);
         node.peer(2, 1);
@@ -76,7 +78,7 @@ class LinkStateTest {
     }
 
     @Test
-    void whoWasThereFirstPingsANewcomerAtOnce() {
+    void runningNodePingsANewPeerImmediately() {
         TestNode node = start(1, LinkPolicy.PASSIVE);
         node.peer(2, 1);
         clock.runMillis(250);
@@ -88,7 +90,7 @@ class LinkStateTest {
     }
 
     @Test
-    void pingsToANewLinkStayFew() throws IOException {
+    void limitsTheRateOfEarlyPings() throws IOException {
         TestNode node = start(1, LinkPolicy.PASSIVE);
         ScriptedPeer peer = new ScriptedPeer(clock, network, 2, 1);
         peer.setAnswers(false);
@@ -104,7 +106,7 @@ class LinkStateTest {
     }
 
     @Test
-    void linkThatFailedProvesItselfOverTime() throws IOException {
+    void failedLinkNeedsSeveralPingIntervalsToRecover() throws IOException {
         TestNode node = start(1, LinkPolicy.PASSIVE);
         ScriptedPeer peer = new ScriptedPeer(clock, network, 2, 1);
         node.peer(2, 1);
@@ -121,7 +123,7 @@ class LinkStateTest {
     }
 
     @Test
-    void silenceOfTheConfiguredLengthEndsALink() throws IOException {
+    void linkGoesDownAfterThePingTimeout() throws IOException {
         TestNode node = start(1, LinkPolicy.PASSIVE);
         ScriptedPeer peer = new ScriptedPeer(clock, network, 2, 1);
         node.peer(2, 1);
@@ -141,7 +143,7 @@ class LinkStateTest {
     }
 
     @Test
-    void restartedPeerIsHeardThoughItsNumbersBeginAgain() {
+    void acceptsTheSequenceNumbersOfARestartedPeer() {
         TestNode node = start(1, LinkPolicy.PASSIVE);
         TestNode peer = start(2, LinkPolicy.PASSIVE);
         node.peer(2, 1);
@@ -201,15 +203,15 @@ class LinkStateTest {
             assertEquals(10_000 + 7 * 14, status.statistics().data().txBytes());
             assertEquals(7, peer.status(1, link).statistics().data().rxPackets());
         }
-        network.pulled.add(TestNode.address(2, 0).getAddress());
-        network.pulled.add(TestNode.address(2, 2).getAddress());
+        network.disconnected.add(TestNode.address(2, 0).getAddress());
+        network.disconnected.add(TestNode.address(2, 2).getAddress());
         node.broadcast(message);
         clock.runMillis(1);
         assertEquals(2, peer.received.size());
     }
 
     @Test
-    void roundRobinTurnsPerMessage() {
+    void roundRobinRotatesPerMessage() {
         TestNode node = start(1, LinkPolicy.RR);
         TestNode peer = start(2, LinkPolicy.RR);
         node.peer(2, 2);
@@ -228,10 +230,10 @@ class LinkStateTest {
     void packetsFromAnotherAddressThanTheLinksAreDropped() throws IOException {
         TestNode node = start(1, LinkPolicy.PASSIVE);
         ScriptedPeer peer = new ScriptedPeer(clock, network, 2, 1);
-        ScriptedPeer stranger = new ScriptedPeer(clock, network, 7, 1);
+        ScriptedPeer unlisted = new ScriptedPeer(clock, network, 7, 1);
         node.peer(2, 1);
         clock.runMillis(3000);
-        stranger.send(data(2, 1, Payloads.text(1, 50)));
+        unlisted.send(data(2, 1, Payloads.text(1, 50)));
         clock.runMillis(1);
         assertTrue(node.received.isEmpty());
         assertEquals(1, node.handle.statistics().dropped(DropReason.UNKNOWN_LINK));

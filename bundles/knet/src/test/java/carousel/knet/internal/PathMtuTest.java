@@ -52,7 +52,7 @@ class PathMtuTest {
     }
 
     @Test
-    void pathThatSwallowsLongPacketsIsBisectedAsRecorded() {
+    void searchesABlackHolePathAsLibknetDoes() {
         VectorFile file = VectorFile.read("pmtud-blackhole");
         List<Integer> recorded = file.datagrams().stream()
                 .filter(datagram -> datagram.get("dir").asText().equals("A>B")
@@ -72,7 +72,7 @@ class PathMtuTest {
     }
 
     @Test
-    void refusalWithoutSizeIsBisectedWithoutWaiting() {
+    void continuesImmediatelyAfterAnErrorWithoutASize() {
         network.isMtuReported = false;
         pair(0, null);
         clock.runMillis(3000);
@@ -80,7 +80,7 @@ class PathMtuTest {
     }
 
     @Test
-    void swallowingPathIsFoundSoonWithCryptoToo() {
+    void searchesABlackHolePathQuicklyWithEncryption() {
         network.pathMtuBytes = 1228;
         pair(0, TestCrypto.settings("nss", 1));
         clock.runMillis(3000);
@@ -90,7 +90,7 @@ class PathMtuTest {
     }
 
     @Test
-    void slowPeerIsGivenTimeBeforeASizeIsGivenUp() {
+    void waitsTheFullTimeoutForASlowPeer() {
         pair(0, null);
         clock.runMillis(3000);
         assertEquals(1446, nodes.get(0).handle.dataMtuBytes());
@@ -103,7 +103,7 @@ class PathMtuTest {
     }
 
     @Test
-    void routerThatTellsWhatItRefusesSparesTheBisection() {
+    void usesTheMtuThatARouterReports() {
         network.pathMtuBytes = 1300;
         network.isPathMtuReported = true;
         pair(0, null);
@@ -113,7 +113,7 @@ class PathMtuTest {
     }
 
     @Test
-    void searchThatWasSetToManualAndBackFindsItsWay() {
+    void resumesDiscoveryAfterAManualMtuIsRemoved() {
         pair(0, null);
         clock.runMillis(3000);
         nodes.get(0).handle.setPathMtu(30_000, 1000);
@@ -125,7 +125,7 @@ class PathMtuTest {
     }
 
     @Test
-    void refusedDataFallsBackToTheSafeMinimumUntilTheNextSearch() {
+    void usesTheSafeMinimumAfterADataPacketWasTooLong() {
         network.interfaceMtuBytes = 9000;
         pair(0, null);
         clock.runMillis(3000);
@@ -142,8 +142,8 @@ class PathMtuTest {
     }
 
     @Test
-    void refusalThatIsToldTwiceDoesNotBeginAnotherSearch() {
-        network.refusalReports = 2;
+    void ignoresADuplicateErrorReport() {
+        network.tooLongReports = 2;
         pair(0, null);
         clock.runMillis(20_000);
         assertEquals(List.of(1500), probes());
@@ -151,7 +151,7 @@ class PathMtuTest {
     }
 
     @Test
-    void refusedDataDoesNotOverruleTheManualMtu() {
+    void keepsTheManualMtuAfterADataPacketWasTooLong() {
         network.interfaceMtuBytes = 1300;
         pair(1400, null);
         clock.runMillis(3000);

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** The payload generators of the vectors. */
-final class Payloads {
+public final class Payloads {
     private Payloads() {}
 
     static byte[] text(int seed, int length) {
@@ -15,7 +15,7 @@ final class Payloads {
         return Arrays.copyOf(text.toString().getBytes(StandardCharsets.US_ASCII), length);
     }
 
-    static byte[] random(int seed, int length) {
+    public static byte[] random(int seed, int length) {
         byte[] bytes = new byte[length];
         long x = seed;
         for (int i = 0; i < length; i++) {

@@ -30,7 +30,7 @@ class ProviderChangesTest {
     }
 
     @Test
-    void compressionLeavesAndReturnsUnderTraffic() {
+    void removesAndRestoresCompressionUnderLoad() {
         TestZlib zlib = new TestZlib();
         TestZlib peerZlib = new TestZlib();
         TestNode node = compressing(1, zlib);
@@ -75,7 +75,7 @@ class ProviderChangesTest {
     }
 
     @Test
-    void nodeThatCannotReadWhatOthersCompressIsGoneForThemUntilItCan() {
+    void linksStayDownWhileTheDecompressorIsMissing() {
         TestNode node = compressing(1, new TestZlib());
         TestNode peer = compressing(2, new TestZlib());
         clock.runMillis(3000);
@@ -97,7 +97,7 @@ class ProviderChangesTest {
     }
 
     @Test
-    void compressionThatIsReplacedQuicklyCutsNoLink() {
+    void linksStayUpDuringAQuickCompressionSwap() {
         TestNode node = compressing(1, new TestZlib());
         TestNode peer = compressing(2, new TestZlib());
         clock.runMillis(3000);
@@ -111,7 +111,7 @@ class ProviderChangesTest {
     }
 
     @Test
-    void oneTransportLeavesAndTrafficStaysOnTheOther() {
+    void trafficContinuesWhenOneOfTwoTransportsIsRemoved() {
         TransportProvider udp = network.provider("udp");
         TransportProvider sctp = network.provider("sctp");
         TestNode node = new TestNode(clock, KnetSettings.defaults(1), TestNode.transports(udp, sctp));
@@ -157,7 +157,7 @@ class ProviderChangesTest {
     }
 
     @Test
-    void betterTransportOfTheSameNameDoesNotCutTheOneInUse() {
+    void keepsTheTransportInUseWhenAHigherRankedOneAppears() {
         VirtualNetwork.Provider first = network.provider("udp");
         VirtualNetwork.Provider better = network.provider("udp");
         TestNode node = new TestNode(clock, KnetSettings.defaults(1), TestNode.transports(first));

@@ -86,17 +86,17 @@ class RandomPacketsTest {
 
     @ParameterizedTest
     @CsvSource({"1, PASSIVE, false", "2, ACTIVE, true", "3, RR, false", "4, PASSIVE, true"})
-    void badNetworkDeliversEachMessageAtMostOnceAndWhole(long seed, LinkPolicy policy, boolean isSealed) {
+    void deliversEachMessageIntactAndAtMostOnceOnAFaultyNetwork(long seed, LinkPolicy policy, boolean isEncrypted) {
         VirtualNetwork bad = new VirtualNetwork(clock, seed);
         List<TestNode> nodes = new ArrayList<>();
         for (int id = 1; id <= 2; id++) {
-            List<CryptoProvider> cryptos = isSealed ? List.of(new TestCrypto("nss")) : List.of();
+            List<CryptoProvider> cryptos = isEncrypted ? List.of(new TestCrypto("nss")) : List.of();
             TestNode node = new TestNode(
                     clock,
                     KnetSettings.defaults(id)
                             .withPolicy(policy)
                             .withPathMtu(30_000, 1500)
-                            .withCrypto(isSealed ? TestCrypto.settings("nss", 1) : null),
+                            .withCrypto(isEncrypted ? TestCrypto.settings("nss", 1) : null),
                     new ProviderSet(List.of(bad.provider("udp")), List.of(), cryptos));
             node.peer(3 - id, 2);
             nodes.add(node);

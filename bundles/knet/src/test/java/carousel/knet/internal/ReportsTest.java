@@ -129,7 +129,7 @@ class ReportsTest {
         clock.runMillis(3000);
         node.useCryptos(new TestCrypto("nss"));
         node.useCompressions(new TestZlib());
-        node.loop.run(node.handle::startIsOver);
+        node.loop.run(node.handle::startupFinished);
         assertLog(node);
         assertEquals(0, node.handle.statistics().dropped(DropReason.NOT_AUTHENTIC));
     }
@@ -140,7 +140,7 @@ class ReportsTest {
         String compression = "WARN compress: No provider for model zlib";
         String transport = "WARN transport: No provider for udp";
         TestNode node = startWithoutProviders();
-        node.loop.run(node.handle::startIsOver);
+        node.loop.run(node.handle::startupFinished);
         node.use(ProviderSet.NONE);
         assertLog(node, crypto, compression, transport);
         node.use(allProviders());

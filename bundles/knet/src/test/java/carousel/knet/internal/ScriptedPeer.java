@@ -49,15 +49,15 @@ final class ScriptedPeer implements TransportListener {
         pings++;
         if (answers > 0) {
             answers--;
-            Header.answer(packet, packet.position(), Header.TYPE_PONG, id);
+            Header.convertToResponse(packet, packet.position(), Header.TYPE_PONG, id);
             link.send(packet, packet.remaining());
             pongs++;
         }
     }
 
     @Override
-    public void packetTooLong(TransportLink refused, int packetSizeBytes, int pathMtuBytes) {}
+    public void packetTooLong(TransportLink failedLink, int packetSizeBytes, int pathMtuBytes) {}
 
     @Override
-    public void unreachable(TransportLink refused, String reason) {}
+    public void unreachable(TransportLink failedLink, String reason) {}
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A link takes the same packets as libknet 1.35 does (knet-wire 3.1, 3.2). */
 class SenderCheckTest {
     private static final int PEER = 2;
-    private static final int STRANGER = 9;
+    private static final int UNLISTED = 9;
 
     /** All that carry a link number. */
     private static final int[] CONTROL_TYPES = {
@@ -45,7 +45,7 @@ class SenderCheckTest {
             return bytes;
         }
         Ping.put(buffer, 0, PEER, linkNumber, 0, 1, true);
-        Header.answer(buffer, 0, type, PEER);
+        Header.convertToResponse(buffer, 0, type, PEER);
         return bytes;
     }
 
@@ -54,7 +54,7 @@ class SenderCheckTest {
     }
 
     /** Packets that the links of the peer have taken, by type and link. */
-    private String taken() {
+    private String acceptedPackets() {
         StringBuilder text = new StringBuilder();
         node.handle.links().forEach(link -> {
             var counted = link.statistics();
@@ -85,44 +85,44 @@ class SenderCheckTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void staticLinkTakesNothingFromAStrangerWhateverTheSwitchSays(boolean accessLists) throws IOException {
+    void staticLinkAlwaysRejectsUnlistedAddresses(boolean accessLists) throws IOException {
         node.handle.setAccessLists(accessLists);
         node.peer(PEER, 1);
-        String before = taken();
+        String before = acceptedPackets();
         for (int type : CONTROL_TYPES) {
-            send(STRANGER, packet(type, 0));
+            send(UNLISTED, packet(type, 0));
         }
-        send(STRANGER, packet(Header.TYPE_DATA, 0));
+        send(UNLISTED, packet(Header.TYPE_DATA, 0));
         assertEquals(CONTROL_TYPES.length, dropped(DropReason.NOT_ALLOWED));
         assertEquals(1, dropped(DropReason.UNKNOWN_LINK), "data finds its link by the address");
-        assertEquals(before, taken());
+        assertEquals(before, acceptedPackets());
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void peerMayNotSpeakForAnotherLinkThanTheOneOfItsAddress(boolean accessLists) throws IOException {
+    void rejectsALinkNumberThatDoesNotMatchTheSourceAddress(boolean accessLists) throws IOException {
         node.handle.setAccessLists(accessLists);
         node.peer(PEER, 2);
-        String before = taken();
+        String before = acceptedPackets();
         send(PEER, packet(Header.TYPE_PING, 1));
         assertEquals(1, dropped(DropReason.NOT_ALLOWED));
-        assertEquals(before, taken());
+        assertEquals(before, acceptedPackets());
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 7, 8, 248, 255})
-    void numbersOfNoLinkAreCounted(int linkNumber) throws IOException {
+    void countsUnknownLinkNumbers(int linkNumber) throws IOException {
         node.peer(PEER, 1);
-        String before = taken();
+        String before = acceptedPackets();
         for (int type : CONTROL_TYPES) {
             send(PEER, packet(type, linkNumber));
         }
         assertEquals(CONTROL_TYPES.length, dropped(DropReason.UNKNOWN_LINK));
-        assertEquals(before, taken());
+        assertEquals(before, acceptedPackets());
     }
 
     @Test
-    void strangersDoNotBringAStaticLinkUp() throws IOException {
+    void unlistedSendersDoNotBringAStaticLinkUp() throws IOException {
         node.handle.setAccessLists(false);
         node.peer(PEER, 1);
         for (int i = 0; i < 10; i++) {
@@ -130,8 +130,8 @@ class SenderCheckTest {
             byte[] bytes = packet(Header.TYPE_PONG, 0);
             ByteBuffer pong = ByteBuffer.wrap(bytes);
             Ping.put(pong, 0, PEER, 0, clock.nanoTime(), 0, true);
-            Header.answer(pong, 0, Header.TYPE_PONG, PEER);
-            send(STRANGER, bytes);
+            Header.convertToResponse(pong, 0, Header.TYPE_PONG, PEER);
+            send(UNLISTED, bytes);
         }
         clock.runMillis(1);
         assertEquals("", String.join(", ", node.reachability));
@@ -139,19 +139,19 @@ class SenderCheckTest {
     }
 
     @Test
-    void dynamicLinkHearsEverybodyOnlyWithoutAccessLists() throws IOException {
+    void dynamicLinkAcceptsAnySenderOnlyWithoutAccessLists() throws IOException {
         node.handle.addHost(PEER, "peer");
         node.handle.addLink(PEER, new LinkSettings(0, "udp", TestNode.address(1, 0), null, 1, 750, 1500, 2048, 2));
         for (int i = 0; i < CONTROL_TYPES.length; i++) {
             node.handle.setAccessLists(true);
             String before = node.status(PEER, 0).remoteAddress();
-            send(STRANGER + i, packet(CONTROL_TYPES[i], 0));
+            send(UNLISTED + i, packet(CONTROL_TYPES[i], 0));
             assertEquals(i + 1, dropped(DropReason.NOT_ALLOWED));
             assertEquals(before, node.status(PEER, 0).remoteAddress());
             node.handle.setAccessLists(false);
-            send(STRANGER + i, packet(CONTROL_TYPES[i], 0));
+            send(UNLISTED + i, packet(CONTROL_TYPES[i], 0));
             assertEquals(
-                    "10.0.0." + (STRANGER + i) + ":5405", node.status(PEER, 0).remoteAddress());
+                    "10.0.0." + (UNLISTED + i) + ":5405", node.status(PEER, 0).remoteAddress());
         }
     }
 

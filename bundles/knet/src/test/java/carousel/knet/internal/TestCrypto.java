@@ -16,7 +16,7 @@ final class TestCrypto implements CryptoProvider {
     static final int BLOCK_BYTES = 16;
 
     private final String model;
-    private final boolean refuses;
+    private final boolean rejectsSettings;
     int sealed;
     int open;
 
@@ -24,9 +24,9 @@ final class TestCrypto implements CryptoProvider {
         this(model, false);
     }
 
-    TestCrypto(String model, boolean refuses) {
+    TestCrypto(String model, boolean rejectsSettings) {
         this.model = model;
-        this.refuses = refuses;
+        this.rejectsSettings = rejectsSettings;
     }
 
     static CryptoSettings settings(String model, int seed) {
@@ -40,7 +40,7 @@ final class TestCrypto implements CryptoProvider {
 
     @Override
     public PacketCrypto newPacketCrypto(CryptoSettings settings) {
-        if (refuses) {
+        if (rejectsSettings) {
             throw new IllegalArgumentException("Cipher " + settings.cipher() + " is not offered.");
         }
         open++;

@@ -9,6 +9,7 @@ import carousel.api.knet.LinkStatus;
 import carousel.api.transport.TransportProvider;
 import carousel.itest.doubles.VirtualClock;
 import carousel.itest.doubles.VirtualLoop;
+import carousel.knet.internal.endpoint.InterfaceNumbers;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -32,7 +33,7 @@ final class TestNode implements KnetListener {
     final List<Message> received = new ArrayList<>();
     final List<String> reachability = new ArrayList<>();
     private final Queue<SubstituteLoggingEvent> logged = new ArrayDeque<>();
-    boolean refuseAll;
+    boolean rejectAll;
     private ProviderSet providers;
     private Runnable whenReceived = () -> {};
 
@@ -127,7 +128,7 @@ final class TestNode implements KnetListener {
 
     @Override
     public boolean accepts(int sourceHostId, ByteBuffer message) {
-        return !refuseAll;
+        return !rejectAll;
     }
 
     @Override

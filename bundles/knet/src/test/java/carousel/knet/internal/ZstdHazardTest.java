@@ -13,6 +13,9 @@ import carousel.api.transport.TransportSettings;
 import carousel.itest.doubles.VirtualClock;
 import carousel.itest.doubles.VirtualLoop;
 import carousel.itest.doubles.VirtualNetwork;
+import carousel.knet.internal.compression.Compression;
+import carousel.knet.internal.crypto.CryptoSlots;
+import carousel.knet.internal.data.FragmentWriter;
 import carousel.knet.internal.wire.Data;
 import carousel.knet.internal.wire.Header;
 import carousel.knet.internal.wire.Ping;
@@ -63,7 +66,7 @@ class ZstdHazardTest {
         @Override
         public void received(ByteBuffer packet, InetSocketAddress source) {
             if (Header.type(packet, packet.position()) == Header.TYPE_PING && answers) {
-                Header.answer(packet, packet.position(), Header.TYPE_PONG, id);
+                Header.convertToResponse(packet, packet.position(), Header.TYPE_PONG, id);
                 link.send(packet, packet.remaining());
             } else if (Header.type(packet, packet.position()) == Header.TYPE_DATA
                     && Data.fragmentNumber(packet, packet.position()) <= 1) {
@@ -93,7 +96,7 @@ class ZstdHazardTest {
     }
 
     @Test
-    void zstdIsHeldBackFromLibknetUntilItSendsZstdItself() throws IOException {
+    void sendsZstdToLibknetOnlyAfterReceivingZstd() throws IOException {
         TestNode node = node(1);
         Libknet peer = new Libknet(2);
         node.peer(2, 1);
@@ -127,7 +130,7 @@ class ZstdHazardTest {
     }
 
     @Test
-    void restartedPeerHasToShowItAnew() throws IOException {
+    void restartedPeerMustSendZstdAgain() throws IOException {
         TestNode node = node(1);
         Libknet peer = new Libknet(2);
         node.peer(2, 1);
@@ -144,7 +147,7 @@ class ZstdHazardTest {
     }
 
     @Test
-    void oneLibknetHoldsBackBroadcastsOnly() throws IOException {
+    void oneLibknetPeerPreventsZstdOnlyForBroadcasts() throws IOException {
         TestNode node = node(1);
         TestNode carousel = node(3);
         Libknet peer = new Libknet(2);

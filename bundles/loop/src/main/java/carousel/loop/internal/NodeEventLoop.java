@@ -49,7 +49,7 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
     private static final String THREAD_NAME = "carousel-loop";
     /** How long {@link #close} waits for a stuck task, not counting time in which the process waits for a CPU. */
-    private static final long END_SECONDS = 3;
+    private static final long STOP_TIMEOUT_SECONDS = 3;
 
     /** Corosync's exit status for a fatal error that is not caused by the configuration (config reference 3). */
     private static final int FATAL_STATUS = 15;
@@ -68,8 +68,8 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
     private final boolean epoll;
     private final EventLoopGroup group;
     private final io.netty.channel.EventLoop netty;
-    private final LongSupplier ownNanos;
-    private final Pulse pulse;
+    private final LongSupplier loadAwareNanos;
+    private final LoopLivenessProbe livenessProbe;
     private volatile boolean closing;
 
     /** Creates a loop on epoll, or on NIO if epoll is unavailable. If the loop dies, this is only logged. */
@@ -81,15 +81,15 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
      * Creates a loop on epoll, or on NIO if epoll is unavailable.
      *
      * @param exit terminates the process if the loop dies; otherwise the process would keep running outside any ring
-     * @param ownNanos a clock that pauses while the process waits for a CPU; the default is {@link System#nanoTime}
+     * @param loadAwareNanos a clock that pauses while the process waits for a CPU; the default is {@link System#nanoTime}
      */
     @Activate
     public NodeEventLoop(
             @Reference(target = "(carousel.exit=true)", cardinality = ReferenceCardinality.OPTIONAL) @Nullable
                     IntConsumer exit,
             @Reference(target = "(carousel.time=own)", cardinality = ReferenceCardinality.OPTIONAL) @Nullable
-                    LongSupplier ownNanos) {
-        this(Epoll.isAvailable(), exit, ownNanos == null ? System::nanoTime : ownNanos);
+                    LongSupplier loadAwareNanos) {
+        this(Epoll.isAvailable(), exit, loadAwareNanos == null ? System::nanoTime : loadAwareNanos);
         if (epoll) {
             LOGGER.info("The event loop runs on epoll.");
         } else {
@@ -98,14 +98,14 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
         }
     }
 
-    private NodeEventLoop(boolean epoll, @Nullable IntConsumer exit, LongSupplier ownNanos) {
+    private NodeEventLoop(boolean epoll, @Nullable IntConsumer exit, LongSupplier loadAwareNanos) {
         this.epoll = epoll;
-        this.ownNanos = ownNanos;
+        this.loadAwareNanos = loadAwareNanos;
         IoHandlerFactory handlers = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         group = new LoopGroup(NodeEventLoop::newThread, handlers);
         netty = group.next();
-        pulse = new Pulse(netty, ownNanos);
-        group.terminationFuture().addListener(ended -> {
+        livenessProbe = new LoopLivenessProbe(netty, loadAwareNanos);
+        group.terminationFuture().addListener(terminated -> {
             if (!closing) {
                 LOGGER.error("The event loop has died.");
                 if (exit != null) {
@@ -121,8 +121,8 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
         return onNio(null, System::nanoTime);
     }
 
-    static NodeEventLoop onNio(@Nullable IntConsumer exit, LongSupplier ownNanos) {
-        return new NodeEventLoop(false, exit, ownNanos);
+    static NodeEventLoop onNio(@Nullable IntConsumer exit, LongSupplier loadAwareNanos) {
+        return new NodeEventLoop(false, exit, loadAwareNanos);
     }
 
     /**
@@ -133,11 +133,12 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
     @Deactivate
     public void close() {
         closing = true;
-        Future<?> ended = group.shutdownGracefully(0, END_SECONDS, TimeUnit.SECONDS);
-        long beginNanos = ownNanos.getAsLong();
-        while (!netty.inEventLoop() && !ended.awaitUninterruptibly(1, TimeUnit.SECONDS)) {
-            if (ownNanos.getAsLong() - beginNanos >= TimeUnit.SECONDS.toNanos(END_SECONDS)) {
-                LOGGER.warn("The event loop still runs a task and could not be ended within {} s.", END_SECONDS);
+        Future<?> terminated = group.shutdownGracefully(0, STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        long beginNanos = loadAwareNanos.getAsLong();
+        while (!netty.inEventLoop() && !terminated.awaitUninterruptibly(1, TimeUnit.SECONDS)) {
+            if (loadAwareNanos.getAsLong() - beginNanos >= TimeUnit.SECONDS.toNanos(STOP_TIMEOUT_SECONDS)) {
+                LOGGER.warn(
+                        "The event loop still runs a task and could not be ended within {} s.", STOP_TIMEOUT_SECONDS);
                 return;
             }
         }
@@ -161,7 +162,7 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
 
     @Override
     public boolean isAlive() {
-        return !netty.isTerminated() && pulse.isThere();
+        return !netty.isTerminated() && livenessProbe.isResponsive();
     }
 
     @Override

@@ -50,7 +50,7 @@ class NettyTimerTest {
     }
 
     @Test
-    void aLaterDeadlineHoldsAlthoughTheEarlierOneWasQueued() throws Exception {
+    void postponesQueuedDeadline() throws Exception {
         CompletableFuture<Long> fired = new CompletableFuture<>();
         long restarted = onLoop(() -> {
             LoopTimer timer = loop.newTimer(() -> fired.complete(loop.nanoTime()));
@@ -64,7 +64,7 @@ class NettyTimerTest {
     }
 
     @Test
-    void anEarlierDeadlineHoldsAlthoughALaterOneWasQueued() throws Exception {
+    void advancesQueuedDeadline() throws Exception {
         CompletableFuture<Long> fired = new CompletableFuture<>();
         onLoop(() -> {
             LoopTimer timer = loop.newTimer(() -> fired.complete(loop.nanoTime()));
@@ -120,7 +120,7 @@ class NettyTimerTest {
     }
 
     @Test
-    void useOnAnotherThreadIsRefused() {
+    void rejectsUseFromOtherThread() {
         LoopTimer timer = loop.newTimer(() -> {});
         assertThrows(IllegalStateException.class, () -> timer.start(1));
         assertThrows(IllegalStateException.class, timer::cancel);

@@ -72,7 +72,7 @@ class NodeEventLoopTest {
     }
 
     @Test
-    void aLoopThatDiesEndsTheNodeWith15() throws Exception {
+    void exitsWithStatus15IfLoopDies() throws Exception {
         CompletableFuture<Integer> status = new CompletableFuture<>();
         Pipe pipe = Pipe.open();
         try (NodeEventLoop loop = NodeEventLoop.onNio(status::complete, System::nanoTime)) {
@@ -87,7 +87,7 @@ class NodeEventLoopTest {
     }
 
     @Test
-    void aLoopThatIsClosedEndsNothing() throws Exception {
+    void closeDoesNotExitProcess() throws Exception {
         CompletableFuture<Integer> status = new CompletableFuture<>();
         NodeEventLoop loop = NodeEventLoop.onNio(status::complete, System::nanoTime);
         loop.close();
@@ -98,7 +98,7 @@ class NodeEventLoopTest {
 
     /** A turn of the loop that lasts long, beside time that the test lets pass. */
     @Test
-    void whoWaitsGivesUpWhenTheLoopHangsByTheProcesssOwnTimeOrHasEnded() throws Exception {
+    void isNotAliveIfStuckOrTerminated() throws Exception {
         AtomicLong ownNanos = new AtomicLong();
         CountDownLatch turn = new CountDownLatch(1);
         CountDownLatch done = new CountDownLatch(1);
@@ -108,7 +108,7 @@ class NodeEventLoopTest {
         for (int look = 0; look < 100; look++) {
             assertTrue(loop.isAlive(), "nothing is known against it");
         }
-        ownNanos.set(Pulse.PATIENCE_NANOS);
+        ownNanos.set(LoopLivenessProbe.TIMEOUT_NANOS);
         assertFalse(loop.isAlive());
         assertFalse(loop.await(done));
         CompletableFuture<Void> caughtUp = CompletableFuture.runAsync(() -> {}, loop);
@@ -122,7 +122,7 @@ class NodeEventLoopTest {
     }
 
     @Test
-    void aTaskThatThrowsDoesNotEndTheLoop() throws Exception {
+    void survivesTaskThatThrows() throws Exception {
         try (NodeEventLoop loop = new NodeEventLoop()) {
             CompletableFuture<Thread> before = new CompletableFuture<>();
             CompletableFuture<Thread> after = new CompletableFuture<>();
@@ -139,7 +139,7 @@ class NodeEventLoopTest {
     }
 
     @Test
-    void closingEndsTheThreadAndRefusesTasks() throws Exception {
+    void closeStopsThreadAndRejectsTasks() throws Exception {
         NodeEventLoop loop = new NodeEventLoop();
         CompletableFuture<Thread> thread = new CompletableFuture<>();
         loop.execute(() -> thread.complete(Thread.currentThread()));
@@ -164,7 +164,7 @@ class NodeEventLoopTest {
     }
 
     @Test
-    void channelsAreOfTheLoopsKind() throws Exception {
+    void createsChannelsThatMatchLoop() throws Exception {
         try (NodeEventLoop loop = new NodeEventLoop();
                 NodeEventLoop nio = NodeEventLoop.onNio()) {
             DatagramChannel channel = loop.newDatagramChannel(SocketProtocolFamily.INET);

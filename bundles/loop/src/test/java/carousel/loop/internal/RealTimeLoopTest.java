@@ -55,7 +55,7 @@ class RealTimeLoopTest {
     }
 
     @Test
-    void itDoesNotWaitForAThreadThatItHasInterrupted() throws Exception {
+    void doesNotSpinOnPreemptedProducer() throws Exception {
         try (NodeEventLoop loop = new NodeEventLoop()) {
             String loopThread = CompletableFuture.supplyAsync(RealTimeLoopTest::threadId, loop)
                     .get();

@@ -45,22 +45,25 @@ final class HaClusterCollector implements MultiCollector {
     @Override
     public MetricSnapshots collect() {
         MetricSnapshots.Builder snapshots = MetricSnapshots.builder();
-        Quorum decided = quorum.get();
+        Quorum currentQuorum = quorum.get();
         Votequorum votes = votequorum.get();
-        VotequorumInfo info = votes == null ? null : Answer.to(votes.info(0), "votes");
-        if (decided != null) {
+        VotequorumInfo info = votes == null ? null : NodeQueries.await(votes.info(0), "votes");
+        if (currentQuorum != null) {
             snapshots.metricSnapshot(gauge("ha_cluster_corosync_quorate", "Whether or not the cluster is quorate")
-                    .dataPoint(point(Labels.EMPTY, decided.state().quorate() ? 1 : 0))
+                    .dataPoint(point(Labels.EMPTY, currentQuorum.state().quorate() ? 1 : 0))
                     .build());
         }
         if (votes != null && info != null) {
             snapshots.metricSnapshot(votes(info));
-            List<NodeVotes> nodes = Answer.to(votes.nodes(), "nodes");
+            List<NodeVotes> nodes = NodeQueries.await(votes.nodes(), "nodes");
             if (nodes != null) {
                 snapshots.metricSnapshot(members(nodes, info));
             }
-            if (decided != null) {
-                addRings(snapshots, info.node().nodeId(), decided.state().ring().toString());
+            if (currentQuorum != null) {
+                addRings(
+                        snapshots,
+                        info.node().nodeId(),
+                        currentQuorum.state().ring().toString());
             }
         }
         return snapshots.build();
@@ -121,7 +124,7 @@ final class HaClusterCollector implements MultiCollector {
     }
 
     private SortedMap<String, CmapValue> entries(CmapMap map, String prefix) {
-        SortedMap<String, CmapValue> entries = Answer.to(cmap.entries(map, prefix), prefix + "*");
+        SortedMap<String, CmapValue> entries = NodeQueries.await(cmap.entries(map, prefix), prefix + "*");
         return entries == null ? new TreeMap<>() : entries;
     }
 

@@ -23,7 +23,8 @@ final class HttpExporter implements AutoCloseable {
      * @param hosts further names that requests may use
      * @throws IOException when it cannot listen there, for instance because another does
      */
-    HttpExporter(List<MultiCollector> collectors, Readiness readiness, String address, int port, List<String> hosts)
+    HttpExporter(
+            List<MultiCollector> collectors, ReadinessCheck readiness, String address, int port, List<String> hosts)
             throws IOException {
         PrometheusRegistry registry = new PrometheusRegistry();
         collectors.forEach(registry::register);
@@ -38,7 +39,8 @@ final class HttpExporter implements AutoCloseable {
     }
 
     /** Starts a server on each port that is free. Metrics are not worth a node, so a failure is only logged. */
-    static List<HttpExporter> startAll(List<MultiCollector> collectors, Readiness readiness, MetricsSettings settings) {
+    static List<HttpExporter> startAll(
+            List<MultiCollector> collectors, ReadinessCheck readiness, MetricsSettings settings) {
         List<HttpExporter> started = new ArrayList<>();
         String address = settings.httpAddress();
         for (int port : settings.httpPorts()) {

@@ -60,7 +60,7 @@ final class MaglevMetrics {
             gauge(BACKEND + "active_flows", "backend_known_flows", "Flows that are remembered", "pool", "backend"),
             gauge(BACKEND + "weight", "backend_weight", "Share of new flows", "pool", "backend"),
             gauge(BACKEND + "state", "backend_up", "1 when the backend gets new flows", "pool", "backend")
-                    .withWords(Map.of("up", 1.0, "draining", 0.0, "down", 0.0)),
+                    .withStringValues(Map.of("up", 1.0, "draining", 0.0, "down", 0.0)),
             counter(
                     CHECK + "probe_(ok|fail)",
                     "probes",

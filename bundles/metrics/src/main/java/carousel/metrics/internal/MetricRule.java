@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param perUnit the divisor that converts a value to the unit
  * @param help the one-line description
  * @param labels the label names, one for each group
- * @param words the numeric value of each string, for keys with string values
+ * @param stringValues the numeric value of each string, for keys with string values
  */
 record MetricRule(
         CmapMap map,
@@ -31,7 +31,7 @@ record MetricRule(
         double perUnit,
         String help,
         List<String> labels,
-        Map<String, Double> words) {
+        Map<String, Double> stringValues) {
 
     /** Kinds of metrics. */
     enum Kind {
@@ -50,11 +50,11 @@ record MetricRule(
     }
 
     MetricRule in(Unit newUnit, double newPerUnit) {
-        return new MetricRule(map, key, kind, name, newUnit, newPerUnit, help, labels, words);
+        return new MetricRule(map, key, kind, name, newUnit, newPerUnit, help, labels, stringValues);
     }
 
-    MetricRule withWords(Map<String, Double> newWords) {
-        return new MetricRule(map, key, kind, name, unit, perUnit, help, labels, newWords);
+    MetricRule withStringValues(Map<String, Double> newStringValues) {
+        return new MetricRule(map, key, kind, name, unit, perUnit, help, labels, newStringValues);
     }
 
     /** Returns the labels for a key, or null if the rule does not match it. */

@@ -27,15 +27,15 @@ final class MetricTable {
     private static final double MICROS = 1e6;
     private static final double NANOS = 1e9;
     /** The value that libknet and Corosync report as a minimum before the first sample. */
-    private static final long NEVER_32 = 0xffff_ffffL;
+    private static final long NO_SAMPLE_32 = 0xffff_ffffL;
 
-    private static final long NEVER_64 = -1;
+    private static final long NO_SAMPLE_64 = -1;
 
     private static final String LINK = "stats\\.knet\\.node(\\d+)\\.link(\\d+)\\.";
     private static final String HANDLE = "stats\\.knet\\.handle\\.";
     private static final String SRP = "stats\\.srp\\.";
     private static final String VOTES = "runtime\\.votequorum\\.";
-    private static final String WAY = "direction";
+    private static final String DIRECTION = "direction";
 
     private static final List<MetricRule> RULES = List.of(
             MetricRule.counter(
@@ -44,7 +44,7 @@ final class MetricTable {
                     "corosync_totem_messages",
                     "Messages of the ring protocol by type; tokens are counted where they are made, not where they are passed on",
                     "type",
-                    WAY),
+                    DIRECTION),
             MetricRule.counter(
                     STATS,
                     SRP + "mcast_retx",
@@ -182,7 +182,7 @@ final class MetricTable {
                     "Packets by type",
                     "node",
                     "link",
-                    WAY,
+                    DIRECTION,
                     "type"),
             MetricRule.counter(
                             STATS,
@@ -191,7 +191,7 @@ final class MetricTable {
                             "Bytes by type; sent ones as they are on the wire, received ones without encryption",
                             "node",
                             "link",
-                            WAY,
+                            DIRECTION,
                             "type")
                     .in(Unit.BYTES, 1),
             MetricRule.counter(
@@ -215,21 +215,21 @@ final class MetricTable {
                     HANDLE + "(tx|rx)_(compressed|uncompressed|crypt)_packets",
                     "corosync_knet_packets",
                     "Packets by what was done with them",
-                    WAY,
+                    DIRECTION,
                     "kind"),
             MetricRule.counter(
                             STATS,
                             HANDLE + "(tx|rx)_compressed_original_bytes",
                             "corosync_knet_compression_original",
                             "Bytes before compression",
-                            WAY)
+                            DIRECTION)
                     .in(Unit.BYTES, 1),
             MetricRule.counter(
                             STATS,
                             HANDLE + "(tx|rx)_compressed_size_bytes",
                             "corosync_knet_compression_compressed",
                             "Bytes behind compression",
-                            WAY)
+                            DIRECTION)
                     .in(Unit.BYTES, 1),
             MetricRule.counter(
                             STATS,
@@ -242,7 +242,7 @@ final class MetricTable {
                             HANDLE + "(tx|rx)_(compress|crypt)_time_ave",
                             "corosync_knet_work",
                             "Mean time for a packet",
-                            WAY,
+                            DIRECTION,
                             "kind")
                     .in(Unit.SECONDS, NANOS),
             MetricRule.gauge(
@@ -250,7 +250,7 @@ final class MetricTable {
                             HANDLE + "(tx|rx)_(compress|crypt)_time_min",
                             "corosync_knet_work_min",
                             "Smallest time for a packet",
-                            WAY,
+                            DIRECTION,
                             "kind")
                     .in(Unit.SECONDS, NANOS),
             MetricRule.gauge(
@@ -258,7 +258,7 @@ final class MetricTable {
                             HANDLE + "(tx|rx)_(compress|crypt)_time_max",
                             "corosync_knet_work_max",
                             "Largest time for a packet",
-                            WAY,
+                            DIRECTION,
                             "kind")
                     .in(Unit.SECONDS, NANOS),
             MetricRule.gauge(
@@ -274,7 +274,7 @@ final class MetricTable {
                             "carousel_sam_running",
                             "1 when the application works",
                             "application")
-                    .withWords(Map.of(
+                    .withStringValues(Map.of(
                             "running", 1.0,
                             "stopped", 0.0,
                             "starting", 0.0,
@@ -295,14 +295,14 @@ final class MetricTable {
                     "Ordered messages of a service by the number of its function",
                     "service",
                     "function",
-                    WAY),
+                    DIRECTION),
             MetricRule.gauge(
                             ICMAP,
                             "runtime\\.members\\.(\\d+)\\.status",
                             "corosync_member_joined",
                             "1 when the node is in this node's ring, 0 when it has left",
                             "node")
-                    .withWords(Map.of("joined", 1.0, "left", 0.0)),
+                    .withStringValues(Map.of("joined", 1.0, "left", 0.0)),
             MetricRule.counter(
                     ICMAP,
                     "runtime\\.members\\.(\\d+)\\.join_count",
@@ -398,13 +398,16 @@ final class MetricTable {
     /** Converts a value to a number. Returns NaN if it should be omitted. */
     private static double number(MetricRule rule, String key, CmapValue value) {
         if (value instanceof IntegerValue integer) {
-            boolean never = key.endsWith("_min") && (integer.number() == NEVER_32 || integer.number() == NEVER_64);
-            return never ? Double.NaN : unsigned(integer);
+            boolean hasNoSample =
+                    key.endsWith("_min") && (integer.number() == NO_SAMPLE_32 || integer.number() == NO_SAMPLE_64);
+            return hasNoSample ? Double.NaN : unsigned(integer);
         }
         if (value instanceof DecimalValue decimal) {
             return decimal.number();
         }
-        return value instanceof StringValue text ? rule.words().getOrDefault(text.text(), Double.NaN) : Double.NaN;
+        return value instanceof StringValue text
+                ? rule.stringValues().getOrDefault(text.text(), Double.NaN)
+                : Double.NaN;
     }
 
     private static double unsigned(IntegerValue integer) {

@@ -53,7 +53,7 @@ public final class MetricsComponent {
                 new MapCollector(cmap),
                 new QuorumCollector(() -> quorum, () -> votequorum),
                 new HaClusterCollector(cmap, () -> quorum, () -> votequorum));
-        exporters = HttpExporter.startAll(collectors, new Readiness(node, () -> quorum), settings);
+        exporters = HttpExporter.startAll(collectors, new ReadinessCheck(node, () -> quorum), settings);
         String name = bundle.getProperty("carousel.node");
         beans = settings.isJmxEnabled()
                 ? new StatisticsBeans(cmap, ManagementFactory.getPlatformMBeanServer(), name == null ? "" : name)

@@ -28,25 +28,25 @@ record MetricsSettings(String httpAddress, List<Integer> httpPorts, List<String>
 
     /** @param problems receives a message for each mistake; the other settings still apply */
     static MetricsSettings of(Map<String, ?> properties, Consumer<String> problems) {
-        Map<String, String> texts = SettingsFile.texts(properties);
-        texts.keySet().stream()
+        Map<String, String> values = SettingsFile.texts(properties);
+        values.keySet().stream()
                 .filter(key -> !KEYS.contains(key))
                 .forEach(key -> problems.accept(SettingsFile.unknownKey(key, KEYS)));
-        List<Integer> ports = ports(texts, problems);
+        List<Integer> ports = ports(values, problems);
         return new MetricsSettings(
-                texts.getOrDefault("http.address", "127.0.0.1"),
-                isEnabled(texts, "http.enabled", problems) ? ports : List.of(),
-                hosts(texts.getOrDefault("http.hosts", ""), problems),
-                isEnabled(texts, "jmx.enabled", problems));
+                values.getOrDefault("http.address", "127.0.0.1"),
+                isEnabled(values, "http.enabled", problems) ? ports : List.of(),
+                hosts(values.getOrDefault("http.hosts", ""), problems),
+                isEnabled(values, "jmx.enabled", problems));
     }
 
     /** An invalid value must not open a port that its author may have meant to close. */
-    private static boolean isEnabled(Map<String, String> texts, String key, Consumer<String> problems) {
-        return !texts.containsKey(key) || SettingsFile.flag(texts, key, false, problems);
+    private static boolean isEnabled(Map<String, String> values, String key, Consumer<String> problems) {
+        return !values.containsKey(key) || SettingsFile.flag(values, key, false, problems);
     }
 
-    private static List<Integer> ports(Map<String, String> texts, Consumer<String> problems) {
-        String text = texts.get("http.port");
+    private static List<Integer> ports(Map<String, String> values, Consumer<String> problems) {
+        String text = values.get("http.port");
         if (text == null) {
             return List.of(DEFAULT_PORT, LEGACY_PORT);
         }
@@ -60,11 +60,11 @@ record MetricsSettings(String httpAddress, List<Integer> httpPorts, List<String>
 
     private static List<String> hosts(String text, Consumer<String> problems) {
         List<String> hosts = new ArrayList<>();
-        for (String word : text.toLowerCase(Locale.ROOT).split("[\\s,]+", -1)) {
-            if (word.matches("\\*|[\\w.-]+")) {
-                hosts.add(word);
-            } else if (!word.isEmpty()) {
-                problems.accept("http.hosts has \"" + word + "\", expected a host name without a port, or *");
+        for (String host : text.toLowerCase(Locale.ROOT).split("[\\s,]+", -1)) {
+            if (host.matches("\\*|[\\w.-]+")) {
+                hosts.add(host);
+            } else if (!host.isEmpty()) {
+                problems.accept("http.hosts has \"" + host + "\", expected a host name without a port, or *");
             }
         }
         return hosts;

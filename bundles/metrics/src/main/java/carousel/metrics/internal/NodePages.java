@@ -10,15 +10,15 @@ final class NodePages implements HttpHandler {
     private static final int OK = 200;
     private static final int NOT_FOUND = 404;
     private static final int UNAVAILABLE = 503;
-    private static final String ADDRESSES = """
+    private static final String ENDPOINTS = """
             /metrics     metrics for Prometheus
             /-/ready     200 when the node is in a ring, synchronised and quorate, else 503 with the reason
             /-/healthy   200 as long as this server runs
             """;
 
-    private final Readiness readiness;
+    private final ReadinessCheck readiness;
 
-    NodePages(Readiness readiness) {
+    NodePages(ReadinessCheck readiness) {
         this.readiness = readiness;
     }
 
@@ -26,25 +26,22 @@ final class NodePages implements HttpHandler {
     public void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
             switch (exchange.getRequestURI().getPath()) {
-                case "/" -> answer(exchange, OK, ADDRESSES);
+                case "/" -> respond(exchange, OK, ENDPOINTS);
                 case "/-/ready" -> {
-                    String obstacle = readiness.obstacle();
-                    answer(
-                            exchange,
-                            obstacle == null ? OK : UNAVAILABLE,
-                            (obstacle == null ? "ready" : obstacle) + "\n");
+                    String reason = readiness.reasonNotReady();
+                    respond(exchange, reason == null ? OK : UNAVAILABLE, (reason == null ? "ready" : reason) + "\n");
                 }
-                default -> answer(exchange, NOT_FOUND, "There is no such page. There are:\n" + ADDRESSES);
+                default -> respond(exchange, NOT_FOUND, "There is no such page. There are:\n" + ENDPOINTS);
             }
         }
     }
 
-    private static void answer(HttpExchange exchange, int status, String text) throws IOException {
+    private static void respond(HttpExchange exchange, int status, String text) throws IOException {
         byte[] body = text.getBytes(StandardCharsets.UTF_8);
         exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
-        boolean isAskedForHead = "HEAD".equals(exchange.getRequestMethod());
-        exchange.sendResponseHeaders(status, isAskedForHead ? -1 : body.length);
-        if (!isAskedForHead) {
+        boolean isHeadRequest = "HEAD".equals(exchange.getRequestMethod());
+        exchange.sendResponseHeaders(status, isHeadRequest ? -1 : body.length);
+        if (!isHeadRequest) {
             exchange.getResponseBody().write(body);
         }
     }

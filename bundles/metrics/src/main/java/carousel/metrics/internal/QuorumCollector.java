@@ -37,7 +37,7 @@ final class QuorumCollector implements MultiCollector {
                     .build());
         }
         Votequorum votes = votequorum.get();
-        VotequorumInfo info = votes == null ? null : Answer.to(votes.info(0), "votes");
+        VotequorumInfo info = votes == null ? null : NodeQueries.await(votes.info(0), "votes");
         if (info != null) {
             snapshots.metricSnapshot(GaugeSnapshot.builder()
                     .name("corosync_quorum_votes")

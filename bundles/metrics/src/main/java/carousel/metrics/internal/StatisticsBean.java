@@ -25,7 +25,7 @@ import javax.management.ReflectionException;
  * OrfTokenTx}. Values are read on demand.
  */
 final class StatisticsBean implements DynamicMBean {
-    private static final long PATIENCE_SECONDS = 5;
+    private static final long TIMEOUT_SECONDS = 5;
 
     private final Cmap cmap;
     private final String prefix;
@@ -64,7 +64,7 @@ final class StatisticsBean implements DynamicMBean {
 
     private Map<String, CmapValue> read() throws MBeanException {
         try {
-            return cmap.entries(CmapMap.STATS, prefix).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return cmap.entries(CmapMap.STATS, prefix).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new MBeanException(e, "The node does not tell its statistics: " + e.getMessage());
         } catch (InterruptedException e) {

@@ -27,17 +27,17 @@ final class StatisticsBeans implements AutoCloseable {
             "stats.knet.handle.", "type=Knet",
             "stats.ipcs.global.", "type=Ipc");
 
-    private record Place(String prefix, String properties) {}
+    private record Section(String prefix, String properties) {}
 
     private final Cmap cmap;
     private final MBeanServer server;
     private final String node;
     private final CmapTrack track;
     /** Adds the keys that already exist. It fails if no node is running yet; the track then reports the keys later. */
-    private final CompletableFuture<Void> firstLook;
+    private final CompletableFuture<Void> initialRead;
 
     /** Guarded by this. */
-    private final Map<Place, StatisticsBean> beans = new HashMap<>();
+    private final Map<Section, StatisticsBean> beans = new HashMap<>();
 
     /** Guarded by this. */
     private boolean closed;
@@ -53,7 +53,7 @@ final class StatisticsBeans implements AutoCloseable {
         this.node = node;
         track = cmap.trackAll(
                 CmapMap.STATS, "stats.", Set.of(CmapEvent.Kind.ADD, CmapEvent.Kind.DELETE), this::changed);
-        firstLook = cmap.entries(CmapMap.STATS, "stats.")
+        initialRead = cmap.entries(CmapMap.STATS, "stats.")
                 .thenAccept(entries -> entries.keySet().forEach(this::add));
     }
 
@@ -65,62 +65,62 @@ final class StatisticsBeans implements AutoCloseable {
         }
     }
 
-    private static @Nullable Place place(String key) {
+    private static @Nullable Section section(String key) {
         Matcher link = LINK.matcher(key);
         if (link.matches()) {
-            return new Place(link.group(1), "type=Link,peer=" + link.group(2) + ",link=" + link.group(3));
+            return new Section(link.group(1), "type=Link,peer=" + link.group(2) + ",link=" + link.group(3));
         }
         for (Map.Entry<String, String> other : OTHERS.entrySet()) {
             if (key.startsWith(other.getKey())) {
-                return new Place(other.getKey(), other.getValue());
+                return new Section(other.getKey(), other.getValue());
             }
         }
         return null; // short-lived keys, such as those of each client, get no MBean
     }
 
     private synchronized void add(String key) {
-        Place place = place(key);
-        if (place == null || closed) {
+        Section section = section(key);
+        if (section == null || closed) {
             return;
         }
-        StatisticsBean bean = beans.get(place);
+        StatisticsBean bean = beans.get(section);
         if (bean == null) {
-            bean = new StatisticsBean(cmap, place.prefix());
-            beans.put(place, bean);
+            bean = new StatisticsBean(cmap, section.prefix());
+            beans.put(section, bean);
             try {
-                server.registerMBean(bean, name(place));
+                server.registerMBean(bean, name(section));
             } catch (JMException e) {
-                LOG.warn("No JMX bean for {}: {}", place.prefix(), e.getMessage());
+                LOG.warn("No JMX bean for {}: {}", section.prefix(), e.getMessage());
             }
         }
         bean.add(key);
     }
 
     private synchronized void remove(String key) {
-        Place place = place(key);
-        StatisticsBean bean = place == null ? null : beans.get(place);
-        if (place != null && bean != null && !bean.remove(key)) {
-            beans.remove(place);
-            unregister(place);
+        Section section = section(key);
+        StatisticsBean bean = section == null ? null : beans.get(section);
+        if (section != null && bean != null && !bean.remove(key)) {
+            beans.remove(section);
+            unregister(section);
         }
     }
 
-    private ObjectName name(Place place) throws JMException {
-        return new ObjectName("carousel:node=" + ObjectName.quote(node) + "," + place.properties());
+    private ObjectName name(Section section) throws JMException {
+        return new ObjectName("carousel:node=" + ObjectName.quote(node) + "," + section.properties());
     }
 
-    private void unregister(Place place) {
+    private void unregister(Section section) {
         try {
-            server.unregisterMBean(name(place));
+            server.unregisterMBean(name(section));
         } catch (JMException e) {
-            LOG.debug("The JMX bean for {} was gone already", place.prefix(), e);
+            LOG.debug("The JMX bean for {} was gone already", section.prefix(), e);
         }
     }
 
     @Override
     public void close() {
         track.close();
-        firstLook.cancel(false);
+        initialRead.cancel(false);
         synchronized (this) {
             closed = true;
             beans.keySet().forEach(this::unregister);

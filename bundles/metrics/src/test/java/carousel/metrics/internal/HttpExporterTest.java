@@ -30,13 +30,13 @@ import org.junit.jupiter.api.Test;
 class HttpExporterTest {
     private static final String OPEN_METRICS = "application/openmetrics-text; version=1.0.0; charset=utf-8";
 
-    private final MapOfKeys keys = new MapOfKeys();
+    private final InMemoryCmap keys = new InMemoryCmap();
     private @Nullable FixedQuorum quorum;
     private List<MultiCollector> collectors =
             List.of(new MapCollector(keys), new QuorumCollector(() -> quorum, () -> quorum));
 
     private final FixedNode node = new FixedNode();
-    private final Readiness readiness = new Readiness(node, () -> quorum);
+    private final ReadinessCheck readiness = new ReadinessCheck(node, () -> quorum);
 
     private HttpResponse<String> scrape(HttpExporter exporter) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + exporter.port() + "/metrics"))
@@ -59,7 +59,7 @@ class HttpExporterTest {
     }
 
     @Test
-    void countersOfTheRing() throws Exception {
+    void exportsRingCounters() throws Exception {
         keys.with("stats.srp.orf_token_rx", CmapValue.unsigned64(7))
                 .with("stats.srp.mcast_retx", CmapValue.unsigned64(3))
                 .with("stats.srp.gather_token_lost", CmapValue.unsigned64(2))
@@ -74,7 +74,7 @@ class HttpExporterTest {
     }
 
     @Test
-    void linksWithTheirUnits() throws Exception {
+    void exportsLinksWithUnits() throws Exception {
         keys.with("stats.knet.node2.link0.connected", CmapValue.unsigned8(1))
                 .with("stats.knet.node2.link0.latency_ave", CmapValue.unsigned32(150))
                 .with("stats.knet.node2.link1.rx_data_bytes", CmapValue.unsigned64(-1))
@@ -91,7 +91,7 @@ class HttpExporterTest {
     }
 
     @Test
-    void quorumAndVotes() throws Exception {
+    void exportsQuorumAndVotes() throws Exception {
         quorum = new FixedQuorum(new VotequorumInfo(
                 new NodeVotes(1, NodeVotes.State.MEMBER, 1, 5, NodeVotes.DeviceFlags.NONE),
                 5,
@@ -113,7 +113,7 @@ class HttpExporterTest {
 
     /** As the exporter's own specification has them. */
     @Test
-    void namesOfClusterLabsExporter() throws Exception {
+    void exportsTheMetricsOfClusterLabsExporter() throws Exception {
         quorum = new FixedQuorum(new VotequorumInfo(
                 new NodeVotes(1, NodeVotes.State.MEMBER, 1, 5, NodeVotes.DeviceFlags.NONE), 6, 4, 3, Set.of(), 0, ""));
         keys.with("nodelist.node.0.nodeid", CmapValue.unsigned32(1))
@@ -141,7 +141,7 @@ class HttpExporterTest {
     }
 
     @Test
-    void nodeThatIsOffIsNoRingErrorAndTheQuorumDeviceIsAMember() throws Exception {
+    void stoppedNodeIsNoRingErrorAndQuorumDeviceIsAMember() throws Exception {
         NodeVotes.DeviceFlags voting = new NodeVotes.DeviceFlags(true, true, true, false);
         quorum = new FixedQuorum(new VotequorumInfo(
                 new NodeVotes(1, NodeVotes.State.MEMBER, 1, 5, voting), 6, 4, 3, Set.of(), 2, "Qdevice"));
@@ -189,7 +189,7 @@ class HttpExporterTest {
     }
 
     @Test
-    void membersAndServices() throws Exception {
+    void exportsMembersAndServices() throws Exception {
         keys.with("runtime.members.3.status", CmapValue.of("left"))
                 .with("runtime.members.1.status", CmapValue.of("joined"))
                 .with("runtime.members.1.join_count", CmapValue.unsigned32(4))
@@ -205,7 +205,7 @@ class HttpExporterTest {
     }
 
     @Test
-    void applications() throws Exception {
+    void exportsSupervisedApplications() throws Exception {
         keys.with("stats.sam.shop.v2.state", CmapValue.of("running"))
                 .with("stats.sam.shop.v2.restarts", CmapValue.unsigned64(2))
                 .with("stats.sam.clock.state", CmapValue.of("waiting_for_quorum"));
@@ -218,7 +218,7 @@ class HttpExporterTest {
     }
 
     @Test
-    void loadBalancer() throws Exception {
+    void exportsLoadBalancerMetrics() throws Exception {
         keys.with("stats.maglev.vip.web.packets", CmapValue.unsigned64(5))
                 .with("stats.maglev.vip.web.bytes", CmapValue.unsigned64(500))
                 .with("stats.maglev.vip.web.conn_hit", CmapValue.unsigned64(4))
@@ -250,7 +250,7 @@ class HttpExporterTest {
     }
 
     @Test
-    void withoutANodeThereAreNoMetrics() throws Exception {
+    void exportsNothingWithoutANode() throws Exception {
         keys.isNodeThere = false;
         assertEquals(List.of(), samples());
     }
@@ -263,7 +263,7 @@ class HttpExporterTest {
     }
 
     @Test
-    void aNodeIsReadyInASynchronisedAndQuorateRing() throws Exception {
+    void isReadyOnlyInASynchronisedQuorateRing() throws Exception {
         try (HttpExporter exporter = new HttpExporter(collectors, readiness, "127.0.0.1", 0, List.of())) {
             assertEquals("503 the node is in no ring yet", get(exporter, "/-/ready"));
             node.ring = new RingId(1, 4);
@@ -289,7 +289,7 @@ class HttpExporterTest {
     }
 
     @Test
-    void addressInUseIsRefused() throws Exception {
+    void failsIfThePortIsInUse() throws Exception {
         try (HttpExporter exporter = new HttpExporter(collectors, readiness, "127.0.0.1", 0, List.of())) {
             assertThrows(
                     IOException.class,

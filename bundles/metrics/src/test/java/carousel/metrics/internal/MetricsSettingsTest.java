@@ -15,7 +15,7 @@ class MetricsSettingsTest {
     }
 
     @Test
-    void fileIsReadAsPeopleSaveIt() {
+    void ignoresByteOrderMarkAndWhitespace() {
         assertEquals(
                 new MetricsSettings("127.0.0.1", List.of(9666, 9664), List.of(), true),
                 read(Map.of("service.pid", "carousel.metrics", "osgi.ds.satisfying.condition.target", "(a=b)")));
@@ -32,7 +32,7 @@ class MetricsSettingsTest {
     }
 
     @Test
-    void whatCannotBeUsedIsTold() {
+    void reportsInvalidSettings() {
         assertEquals(List.of(), read(Map.of("http.port", "97x")).httpPorts());
         assertEquals(List.of(9666, 9664), read(Map.of("http.prot", "9700")).httpPorts());
         assertEquals(List.of(), read(Map.of("http.enabled", "flase")).httpPorts());

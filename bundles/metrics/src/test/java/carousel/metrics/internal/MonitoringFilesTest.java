@@ -23,14 +23,14 @@ class MonitoringFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"alerts.yml", "dashboard.json"})
-    void metricsExist(String file) throws IOException {
-        Set<String> asked = METRIC.matcher(Files.readString(Path.of("../../docs/monitoring", file)))
+    void usesOnlyExportedMetrics(String file) throws IOException {
+        Set<String> used = METRIC.matcher(Files.readString(Path.of("../../docs/monitoring", file)))
                 .results()
                 .map(MatchResult::group)
                 .collect(Collectors.toCollection(TreeSet::new));
-        assertFalse(asked.isEmpty());
-        asked.removeAll(served());
-        assertEquals(Set.of(), asked);
+        assertFalse(used.isEmpty());
+        used.removeAll(served());
+        assertEquals(Set.of(), used);
     }
 
     private static Set<String> served() {

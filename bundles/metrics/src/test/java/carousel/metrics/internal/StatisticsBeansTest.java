@@ -22,12 +22,12 @@ class StatisticsBeansTest {
     private static final String TOTEM = "carousel:node=\"node1\",type=Totem";
 
     private final MBeanServer server = MBeanServerFactory.newMBeanServer();
-    private final MapOfKeys keys = new MapOfKeys().with("stats.srp.orf_token_rx", CmapValue.unsigned64(7));
+    private final InMemoryCmap keys = new InMemoryCmap().with("stats.srp.orf_token_rx", CmapValue.unsigned64(7));
     private final StatisticsBeans beans = new StatisticsBeans(keys, server, "node1");
 
     @AfterEach
     void close() {
-        if (keys.isFollowed()) {
+        if (keys.isTracked()) {
             beans.close();
         }
     }
@@ -43,7 +43,7 @@ class StatisticsBeansTest {
     }
 
     @Test
-    void valuesAreReadWhenTheyAreAskedFor() throws Exception {
+    void readsValuesOnDemand() throws Exception {
         assertEquals(7L, attribute(TOTEM, "OrfTokenRx"));
         keys.with("stats.srp.orf_token_rx", CmapValue.unsigned64(8));
         assertEquals(8L, attribute(TOTEM, "OrfTokenRx"));
@@ -56,7 +56,7 @@ class StatisticsBeansTest {
     }
 
     @Test
-    void beansComeAndGoWithTheirKeys() throws Exception {
+    void registersAndUnregistersBeansWithTheirKeys() throws Exception {
         keys.with("stats.knet.node2.link0.up_count", CmapValue.unsigned32(1));
         keys.with("stats.knet.node2.link0.mtu", CmapValue.unsigned32(1446));
         assertEquals(Set.of(TOTEM, LINK), names());
@@ -68,15 +68,15 @@ class StatisticsBeansTest {
     }
 
     @Test
-    void withoutANodeAReadSaysSo() {
+    void readFailsWithoutANode() {
         keys.isNodeThere = false;
         assertThrows(MBeanException.class, () -> attribute(TOTEM, "OrfTokenRx"));
     }
 
     @Test
-    void nothingIsLeftAtTheEnd() throws Exception {
+    void closeUnregistersAllBeans() throws Exception {
         beans.close();
         assertEquals(Set.of(), names());
-        assertFalse(keys.isFollowed());
+        assertFalse(keys.isTracked());
     }
 }

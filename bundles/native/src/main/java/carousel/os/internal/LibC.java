@@ -33,8 +33,8 @@ final class LibC {
         if (!Platform.isLinux() || Native.POINTER_SIZE != SUPPORTED_POINTER_BYTES) {
             throw new UnsatisfiedLinkError("only 64-bit Linux is supported");
         }
-        if (!Machine.isKnown(Machine.name())) {
-            throw new UnsatisfiedLinkError("the numbers of Linux on " + Machine.name() + " are not known");
+        if (!CpuArchitecture.isSupported(CpuArchitecture.name())) {
+            throw new UnsatisfiedLinkError("the numbers of Linux on " + CpuArchitecture.name() + " are not known");
         }
         Native.register(LibC.class, NativeLibrary.getProcess());
         loaded = true;

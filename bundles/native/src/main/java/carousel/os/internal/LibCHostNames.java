@@ -65,7 +65,7 @@ final class LibCHostNames implements HostNames {
             hints.setInt(PROTOCOL_OFFSET, IPPROTO_UDP);
             int failure = LibC.getaddrinfo(name, Pointer.NULL, hints, result);
             if (failure != 0) {
-                throw refusal(failure);
+                throw toException(failure);
             }
             Pointer first = result.getPointer(0);
             try {
@@ -95,18 +95,19 @@ final class LibCHostNames implements HostNames {
     @Override
     public String name(InetAddress address) throws IOException {
         byte[] socketAddress = socketAddress(address);
-        try (Memory asked = new Memory(socketAddress.length);
+        try (Memory request = new Memory(socketAddress.length);
                 Memory name = new Memory(NAME_BYTES)) {
-            asked.write(0, socketAddress, 0, socketAddress.length);
-            int failure = LibC.getnameinfo(asked, socketAddress.length, name, NAME_BYTES, Pointer.NULL, 0, NI_NAMEREQD);
+            request.write(0, socketAddress, 0, socketAddress.length);
+            int failure =
+                    LibC.getnameinfo(request, socketAddress.length, name, NAME_BYTES, Pointer.NULL, 0, NI_NAMEREQD);
             if (failure != 0) {
-                throw refusal(failure);
+                throw toException(failure);
             }
             return name.getString(0);
         }
     }
 
-    private static IOException refusal(int failure) {
+    private static IOException toException(int failure) {
         String reason = LibC.gai_strerror(failure);
         return failure == EAI_AGAIN ? new IOException(reason) : new UnknownHostException(reason);
     }

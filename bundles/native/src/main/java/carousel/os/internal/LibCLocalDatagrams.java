@@ -38,9 +38,9 @@ final class LibCLocalDatagrams implements LocalDatagrams {
             throw LibC.failure();
         }
         if (LibC.connect(descriptor, target, target.length) != 0) {
-            SystemCallException refusal = LibC.failure();
+            SystemCallException failure = LibC.failure();
             LibC.close(descriptor);
-            throw refusal;
+            throw failure;
         }
         return new Socket(descriptor);
     }
@@ -74,9 +74,9 @@ final class LibCLocalDatagrams implements LocalDatagrams {
                 throw new SystemCallException(LibC.strerror(EBADF), EBADF);
             }
             while (LibC.send(descriptor, datagram, datagram.length, MSG_DONTWAIT | MSG_NOSIGNAL) < 0) {
-                SystemCallException refusal = LibC.failure();
-                if (refusal.errno() != LibC.EINTR) {
-                    throw refusal;
+                SystemCallException failure = LibC.failure();
+                if (failure.errno() != LibC.EINTR) {
+                    throw failure;
                 }
             }
         }

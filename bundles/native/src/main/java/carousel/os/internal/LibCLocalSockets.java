@@ -27,7 +27,7 @@ public final class LibCLocalSockets implements LocalSockets {
 
     private static final int MAX_PATH_BYTES = 107;
     /** Like libqb's servers, allow all users to connect and check their credentials afterwards. */
-    private static final int EVERYBODY = 0777;
+    private static final int ALL_USERS_MODE = 0777;
 
     private static final int EAGAIN = 11;
     private static final int ENAMETOOLONG = 36;
@@ -46,7 +46,7 @@ public final class LibCLocalSockets implements LocalSockets {
     public int listen(String name, int backlog) throws SystemCallException {
         int descriptor = bound(SOCK_STREAM, address(name));
         if (LibC.listen(descriptor, backlog) != 0) {
-            throw closing(descriptor);
+            throw closeAfterFailure(descriptor);
         }
         return descriptor;
     }
@@ -55,20 +55,20 @@ public final class LibCLocalSockets implements LocalSockets {
     public int listen(Path file, int backlog) throws SystemCallException {
         byte[] address = address(file);
         String path = file.toString();
-        if (isAnswered(address)) {
+        if (hasListener(address)) {
             throw LibC.failure(EADDRINUSE);
         }
         LibC.unlink(path);
         int descriptor = bound(SOCK_STREAM, address);
-        if (LibC.chmod(path, EVERYBODY) != 0 || LibC.listen(descriptor, backlog) != 0) {
-            SystemCallException refusal = closing(descriptor);
+        if (LibC.chmod(path, ALL_USERS_MODE) != 0 || LibC.listen(descriptor, backlog) != 0) {
+            SystemCallException failure = closeAfterFailure(descriptor);
             LibC.unlink(path);
-            throw refusal;
+            throw failure;
         }
         return descriptor;
     }
 
-    private static boolean isAnswered(byte[] address) throws SystemCallException {
+    private static boolean hasListener(byte[] address) throws SystemCallException {
         int descriptor = LibC.socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
         if (descriptor < 0) {
             throw LibC.failure();
@@ -81,13 +81,13 @@ public final class LibCLocalSockets implements LocalSockets {
     @Override
     public int openDatagrams(String name, int bufferBytes) throws SystemCallException {
         int descriptor = bound(SOCK_DGRAM, address(name));
-        raise(descriptor, SO_SNDBUF, bufferBytes);
-        raise(descriptor, SO_RCVBUF, bufferBytes);
+        growBuffer(descriptor, SO_SNDBUF, bufferBytes);
+        growBuffer(descriptor, SO_RCVBUF, bufferBytes);
         return descriptor;
     }
 
     /** Increases a socket buffer. A failure is ignored, because it only prevents long messages. */
-    private static void raise(int descriptor, int option, int bytes) {
+    private static void growBuffer(int descriptor, int option, int bytes) {
         int[] now = new int[1];
         if (LibC.getsockopt(descriptor, SOL_SOCKET, option, now, new int[] {Integer.BYTES}) != 0 || now[0] <= bytes) {
             LibC.setsockopt(descriptor, SOL_SOCKET, option, new int[] {bytes}, Integer.BYTES);
@@ -112,15 +112,15 @@ public final class LibCLocalSockets implements LocalSockets {
             throw LibC.failure();
         }
         if (LibC.bind(descriptor, address, address.length) != 0) {
-            throw closing(descriptor);
+            throw closeAfterFailure(descriptor);
         }
         return descriptor;
     }
 
-    private static SystemCallException closing(int descriptor) {
-        SystemCallException refusal = LibC.failure();
+    private static SystemCallException closeAfterFailure(int descriptor) {
+        SystemCallException failure = LibC.failure();
         LibC.close(descriptor);
-        return refusal;
+        return failure;
     }
 
     private static byte[] address(Path file) throws SystemCallException {

@@ -38,7 +38,7 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
     private final RootCgroup rootCgroup = new RootCgroup(Path.of("/sys/fs/cgroup"));
 
     /** Guarded by this. */
-    private @Nullable Thread compilerWatch;
+    private @Nullable Thread boosterThread;
 
     /**
      * Loads the C library.
@@ -56,9 +56,9 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
     @Override
     public void lockMemory() throws MemoryLimitException, SystemCallException {
         if (LibC.setrlimit(RLIMIT_MEMLOCK, new long[] {RLIM_INFINITY, RLIM_INFINITY}) != 0) {
-            SystemCallException refusal = LibC.failure();
+            SystemCallException failure = LibC.failure();
             if (!isUnlimited() && !hasCapability(CAP_IPC_LOCK)) {
-                throw new MemoryLimitException(refusal);
+                throw new MemoryLimitException(failure);
             }
         }
         if (LibC.mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) != 0) {
@@ -107,27 +107,27 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
         }
     }
 
-    /** Starts the {@link CompilerWatch} thread. It is real-time too, or it would starve along with the compilers. */
+    /** Starts the {@link CompilerBooster} thread. It is real-time too, or it would starve along with the compilers. */
     private synchronized void watchCompilers(int priority) {
-        if (compilerWatch != null) {
+        if (boosterThread != null) {
             return;
         }
         Thread watch = new Thread(() -> watch(priority), "carousel-compilers");
         watch.setDaemon(true);
-        compilerWatch = watch;
+        boosterThread = watch;
         watch.start();
     }
 
     private static void watch(int priority) {
         try (ProcessThreads threads = new ProcessThreads(LibCProcessControl::setCompilerRealTime)) {
-            CompilerWatch watch = new CompilerWatch(threads);
+            CompilerBooster watch = new CompilerBooster(threads);
             schedule(CALLING_THREAD, priority);
             try {
                 while (true) {
-                    Thread.sleep(watch.look(System.nanoTime()));
+                    Thread.sleep(watch.poll(System.nanoTime()));
                 }
             } catch (InterruptedException e) {
-                watch.end(); // the bundle is stopping
+                watch.endBoosts(); // the bundle is stopping
             }
         } catch (SchedulingRefusedException e) {
             LOGGER.debug("Compilers are not watched", e);
@@ -148,8 +148,8 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
     /** Stops watching the compilers. Other threads keep their scheduling. */
     @Override
     public synchronized void close() {
-        Thread watch = compilerWatch;
-        compilerWatch = null;
+        Thread watch = boosterThread;
+        boosterThread = null;
         if (watch != null) {
             watch.interrupt();
         }

@@ -16,7 +16,7 @@ public final class LibCSharedMemory implements SharedMemory {
     private static final int O_CREAT = 0x40;
     private static final int O_EXCL = 0x80;
     private static final int O_CLOEXEC = 0x80000;
-    private static final int O_NOFOLLOW = Machine.noFollow(Machine.name());
+    private static final int O_NOFOLLOW = CpuArchitecture.noFollow(CpuArchitecture.name());
     /** So that what is no file does not make the caller wait. */
     private static final int O_NONBLOCK = 0x800;
 
@@ -100,15 +100,15 @@ public final class LibCSharedMemory implements SharedMemory {
         if (!doubled) {
             return mapped(LibC.mmap(0, sizeBytes, PROT_READ_WRITE, MAP_SHARED, descriptor, 0));
         }
-        long room = mapped(LibC.mmap(0, 2 * sizeBytes, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
-        for (long at = room; at <= room + sizeBytes; at += sizeBytes) {
+        long reserved = mapped(LibC.mmap(0, 2 * sizeBytes, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
+        for (long at = reserved; at <= reserved + sizeBytes; at += sizeBytes) {
             if (LibC.mmap(at, sizeBytes, PROT_READ_WRITE, MAP_SHARED | MAP_FIXED, descriptor, 0) == MAP_FAILED) {
-                SystemCallException refusal = LibC.failure();
-                LibC.munmap(room, 2 * sizeBytes);
-                throw refusal;
+                SystemCallException failure = LibC.failure();
+                LibC.munmap(reserved, 2 * sizeBytes);
+                throw failure;
             }
         }
-        return room;
+        return reserved;
     }
 
     private static long mapped(long address) throws SystemCallException {
@@ -127,7 +127,7 @@ public final class LibCSharedMemory implements SharedMemory {
                 MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
         /** Always 0, which the compiler does not know: it would leave the array out. */
-        private static volatile int none;
+        private static volatile int zero;
 
         private final long address;
         private final long sizeBytes;
@@ -161,7 +161,7 @@ public final class LibCSharedMemory implements SharedMemory {
                     return;
                 }
                 if (LONGS.compareAndSet(bytes, offset, now, now + 1)) {
-                    tellOfFaults();
+                    raisePendingFault();
                     return;
                 }
             }
@@ -176,7 +176,7 @@ public final class LibCSharedMemory implements SharedMemory {
                     return false;
                 }
                 if (LONGS.compareAndSet(bytes, offset, now, now - 1)) {
-                    tellOfFaults();
+                    raisePendingFault();
                     return true;
                 }
             }
@@ -190,7 +190,7 @@ public final class LibCSharedMemory implements SharedMemory {
 
         private long read(int offset) {
             long value = (long) LONGS.getVolatile(bytes, offset);
-            tellOfFaults(); // else it may be anything
+            raisePendingFault(); // else it may be anything
             return value;
         }
 
@@ -199,8 +199,8 @@ public final class LibCSharedMemory implements SharedMemory {
          * next in the virtual machine itself, wherever that is. To make an array of arrays is the cheapest that always goes there; a native
          * method that comes back is not asked.
          */
-        private static void tellOfFaults() {
-            byte[][] unused = new byte[none][0];
+        private static void raisePendingFault() {
+            byte[][] unused = new byte[zero][0];
         }
 
         private void requireOpen() {

@@ -13,7 +13,7 @@ public final class LibCSocketErrors implements SocketErrors {
     private static final int MSG_ERRQUEUE = 0x2000;
     private static final Logger LOGGER = LoggerFactory.getLogger("KNET");
 
-    private final ErrorMessage message = new ErrorMessage();
+    private final ErrorQueueMessage message = new ErrorQueueMessage();
     private final Pointer pointer;
     private final long address;
 
@@ -30,16 +30,16 @@ public final class LibCSocketErrors implements SocketErrors {
 
     @Override
     public synchronized int read(int fileDescriptor, int limit, Handler handler) {
-        int taken = 0;
-        while (taken < limit) {
+        int count = 0;
+        while (count < limit) {
             message.prepare(address);
             if (LibC.recvmsg(fileDescriptor, pointer, MSG_ERRQUEUE | MSG_DONTWAIT) < 0) {
                 if (Native.getLastError() == LibC.EINTR) {
                     continue;
                 }
-                return taken;
+                return count;
             }
-            taken++;
+            count++;
             SocketError error = message.error();
             if (error == null) {
                 LOGGER.debug("An entry of an error queue is not about a packet.");
@@ -47,6 +47,6 @@ public final class LibCSocketErrors implements SocketErrors {
                 handler.failed(error);
             }
         }
-        return taken;
+        return count;
     }
 }

@@ -45,17 +45,17 @@ final class LibCVirtualInterfaces implements VirtualInterfaces {
             request.write(0, text, 0, text.length);
             request.setShort(FLAGS_OFFSET, TAP_WITHOUT_PREFIX);
             if (LibC.ioctl(device, SET_INTERFACE, Pointer.nativeValue(request)) < 0) {
-                throw closing(device);
+                throw closeAfterFailure(device);
             }
         }
-        int alarm = LibC.eventfd(0, NON_BLOCKING | CLOSE_ON_EXEC);
-        if (alarm < 0) {
-            throw closing(device);
+        int wakeupDescriptor = LibC.eventfd(0, NON_BLOCKING | CLOSE_ON_EXEC);
+        if (wakeupDescriptor < 0) {
+            throw closeAfterFailure(device);
         }
-        return new Tap(device, alarm);
+        return new Tap(device, wakeupDescriptor);
     }
 
-    private static SystemCallException closing(int device) {
+    private static SystemCallException closeAfterFailure(int device) {
         SystemCallException failure = LibC.failure();
         LibC.close(device);
         return failure;
@@ -71,7 +71,7 @@ final class LibCVirtualInterfaces implements VirtualInterfaces {
         private static final int POLL_BYTES = 8;
 
         private final int device;
-        private final int alarm;
+        private final int wakeupDescriptor;
 
         /** Two entries for poll(2): the device, and the eventfd that interrupts a wait. */
         private final Memory polled = new Memory(2 * POLL_BYTES);
@@ -89,13 +89,13 @@ final class LibCVirtualInterfaces implements VirtualInterfaces {
          */
         private boolean isReading;
 
-        Tap(int device, int alarm) {
+        Tap(int device, int wakeupDescriptor) {
             this.device = device;
-            this.alarm = alarm;
+            this.wakeupDescriptor = wakeupDescriptor;
             polled.clear();
             polled.setInt(0, device);
             polled.setShort(Integer.BYTES, READABLE);
-            polled.setInt(POLL_BYTES, alarm);
+            polled.setInt(POLL_BYTES, wakeupDescriptor);
             polled.setShort(POLL_BYTES + Integer.BYTES, READABLE);
             one.setLong(0, 1);
         }
@@ -155,7 +155,7 @@ final class LibCVirtualInterfaces implements VirtualInterfaces {
             }
             isClosed = true;
             if (isReading) {
-                LibC.write(alarm, Pointer.nativeValue(one), Long.BYTES);
+                LibC.write(wakeupDescriptor, Pointer.nativeValue(one), Long.BYTES);
             } else {
                 free();
             }
@@ -163,7 +163,7 @@ final class LibCVirtualInterfaces implements VirtualInterfaces {
 
         private void free() {
             LibC.close(device);
-            LibC.close(alarm);
+            LibC.close(wakeupDescriptor);
             polled.close();
             one.close();
         }

@@ -19,7 +19,7 @@ final class LibCWatchdogs implements Watchdogs {
     private static final int RB_POWER_OFF = 0x4321_fedc;
 
     /** Writing any byte other than the magic character is a keepalive. */
-    private static final byte[] TICKLE = {0};
+    private static final byte[] KEEPALIVE = {0};
 
     private static final byte[] MAGIC = {'V'};
 
@@ -58,8 +58,8 @@ final class LibCWatchdogs implements Watchdogs {
 
     private record Device(int descriptor, int timeoutSeconds) implements Watchdog {
         @Override
-        public void tickle() throws SystemCallException {
-            write(TICKLE);
+        public void keepAlive() throws SystemCallException {
+            write(KEEPALIVE);
         }
 
         @Override

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * return values that trigger no action. The caller polls from a real-time thread, so files are kept open and thread
  * names are cached.
  */
-final class ProcessThreads implements CompilerWatch.Threads, AutoCloseable {
+final class ProcessThreads implements CompilerBooster.Threads, AutoCloseable {
     private static final Path TASKS = Path.of("/proc/self/task");
 
     /** Changes the scheduling of a thread. A thread that has exited is ignored. */

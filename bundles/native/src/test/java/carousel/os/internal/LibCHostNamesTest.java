@@ -19,7 +19,7 @@ class LibCHostNamesTest {
     private final LibCHostNames names = new LibCHostNames();
 
     @Test
-    void nameHasAddresses() throws Exception {
+    void resolvesName() throws Exception {
         List<InetAddress> found = names.addresses("localhost");
         assertTrue(found.stream().allMatch(InetAddress::isLoopbackAddress) && !found.isEmpty(), found.toString());
         assertEquals(found.size(), Set.copyOf(found).size(), "one of each, not one a protocol");
@@ -34,13 +34,13 @@ class LibCHostNamesTest {
     }
 
     @Test
-    void addressHasAName() throws Exception {
+    void resolvesAddressToName() throws Exception {
         String name = names.name(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
         assertTrue(name.startsWith("localhost"), name);
     }
 
     @Test
-    void whatIsNoNameIsUnknown() {
+    void reportsInvalidNameAsUnknown() {
         assertThrows(UnknownHostException.class, () -> names.addresses(""));
     }
 }

@@ -39,7 +39,7 @@ class LibCLocalDatagramsTest {
     }
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final Reader reader = Native.load("c", Reader.class);
     private final LibCLocalDatagrams datagrams = new LibCLocalDatagrams();
@@ -72,7 +72,7 @@ class LibCLocalDatagramsTest {
 
     @Test
     void datagramArrivesWhole() throws Exception {
-        Path path = folder.resolve("log");
+        Path path = directory.resolve("log");
         listen(path);
         byte[] datagram = "<29>text".getBytes(StandardCharsets.UTF_8);
         try (LocalDatagramSocket socket = datagrams.connect(path.toString())) {
@@ -93,16 +93,16 @@ class LibCLocalDatagramsTest {
     }
 
     @Test
-    void absentReaderIsToldInCorosyncsForm() {
+    void reportsMissingReaderInCorosyncFormat() {
         SystemCallException refusal = assertThrows(
                 SystemCallException.class,
-                () -> datagrams.connect(folder.resolve("absent").toString()));
+                () -> datagrams.connect(directory.resolve("absent").toString()));
         assertEquals("No such file or directory (2)", refusal.getMessage());
         assertEquals(2, refusal.errno());
     }
 
     @Test
-    void longAddressIsRefused() {
+    void rejectsLongAddress() {
         SystemCallException refusal =
                 assertThrows(SystemCallException.class, () -> datagrams.connect("/" + "a".repeat(107)));
         assertEquals("File name too long (36)", refusal.getMessage());
@@ -110,7 +110,7 @@ class LibCLocalDatagramsTest {
 
     @Test
     void slowReaderNeverBlocksTheSender() throws Exception {
-        Path path = folder.resolve("log");
+        Path path = directory.resolve("log");
         listen(path);
         try (LocalDatagramSocket socket = datagrams.connect(path.toString())) {
             SystemCallException refusal = assertThrows(SystemCallException.class, () -> {
@@ -123,8 +123,8 @@ class LibCLocalDatagramsTest {
     }
 
     @Test
-    void readerThatWentAwayIsNoticed() throws Exception {
-        Path path = folder.resolve("log");
+    void detectsClosedReader() throws Exception {
+        Path path = directory.resolve("log");
         listen(path);
         try (LocalDatagramSocket socket = datagrams.connect(path.toString())) {
             reader.close(descriptor);
@@ -137,7 +137,7 @@ class LibCLocalDatagramsTest {
 
     @Test
     void closedSocketSendsNothing() throws Exception {
-        Path path = folder.resolve("log");
+        Path path = directory.resolve("log");
         listen(path);
         LocalDatagramSocket socket = datagrams.connect(path.toString());
         socket.close();

@@ -64,7 +64,7 @@ class LibCLocalSocketsTest {
     }
 
     @Test
-    void listenerHasTheNameWithAllItsZeros() throws Exception {
+    void padsAbstractNameWithZeros() throws Exception {
         served = sockets.listen(NAME, 1);
         assertEquals(0, connect(SOCK_STREAM, ADDRESS_BYTES));
         client.close(other);
@@ -72,14 +72,14 @@ class LibCLocalSocketsTest {
     }
 
     @Test
-    void takenNameIsRefused() throws Exception {
+    void rejectsNameInUse() throws Exception {
         served = sockets.listen(NAME, 1);
         SystemCallException refusal = assertThrows(SystemCallException.class, () -> sockets.listen(NAME, 1));
         assertEquals("Address already in use (98)", refusal.getMessage());
     }
 
     @Test
-    void everybodyMayConnectToAFile(@TempDir Path folder) throws Exception {
+    void allowsAllUsersToConnectToSocketFile(@TempDir Path folder) throws Exception {
         Path file = folder.resolve("socket");
         Files.writeString(file, "left by somebody");
         served = sockets.listen(file, 1);
@@ -95,7 +95,7 @@ class LibCLocalSocketsTest {
     }
 
     @Test
-    void fileThatCannotBeIsRefused(@TempDir Path folder) {
+    void rejectsInvalidSocketPath(@TempDir Path folder) {
         assertThrows(SystemCallException.class, () -> sockets.listen(folder, 1));
         assertThrows(SystemCallException.class, () -> sockets.listen(folder.resolve("x".repeat(108)), 1));
         assertThrows(SystemCallException.class, () -> sockets.listen(folder.resolve("none/socket"), 1));
@@ -103,7 +103,7 @@ class LibCLocalSocketsTest {
     }
 
     @Test
-    void datagramsGoBothWays() throws Exception {
+    void sendsDatagramsInBothDirections() throws Exception {
         served = sockets.openDatagrams(NAME, 1 << 20);
         assertEquals(0, connect(SOCK_DGRAM, ADDRESS_BYTES));
         assertEquals(2, client.send(other, new byte[] {1, 2}, 2, 0));
@@ -113,7 +113,7 @@ class LibCLocalSocketsTest {
     }
 
     @Test
-    void nobodyIsThere() throws Exception {
+    void connectFailsWithoutListener() throws Exception {
         served = sockets.openDatagrams(NAME, 4096);
         SystemCallException refusal =
                 assertThrows(SystemCallException.class, () -> sockets.connect(served, NAME + "-nobody"));

@@ -144,7 +144,7 @@ class LibCProcessControlTest {
     }
 
     /** A prefix that takes rights from root, which the classes need to be read by. */
-    private static List<String> withoutRights() {
+    private static List<String> withoutPrivileges() {
         if (!System.getProperty("user.name").equals("root") || !Files.exists(Path.of("/usr/bin/setpriv"))) {
             abort("taking rights away needs root and util-linux");
         }
@@ -154,23 +154,24 @@ class LibCProcessControlTest {
     }
 
     @Test
-    void limitOfLockedMemoryIsTold() throws Exception {
-        assertEquals(List.of("MemoryLimitException Operation not permitted (1)"), run(withoutRights(), "memory"));
+    void reportsLockedMemoryLimit() throws Exception {
+        assertEquals(List.of("MemoryLimitException Operation not permitted (1)"), run(withoutPrivileges(), "memory"));
     }
 
     @Test
-    void refusalOfRealTimeIsTold() throws Exception {
+    void reportsDeniedRealTimeScheduling() throws Exception {
         assertEquals(
-                List.of("SchedulingRefusedException Operation not permitted (1)"), run(withoutRights(), "realtime"));
+                List.of("SchedulingRefusedException Operation not permitted (1)"),
+                run(withoutPrivileges(), "realtime"));
     }
 
     @Test
-    void refusalOfUrgencyIsTold() throws Exception {
-        assertEquals(List.of("SystemCallException Permission denied (13)"), run(withoutRights(), "nice", "-20"));
+    void reportsDeniedNiceValue() throws Exception {
+        assertEquals(List.of("SystemCallException Permission denied (13)"), run(withoutPrivileges(), "nice", "-20"));
     }
 
     @Test
-    void loopAndCollectorRunInRealTimeAndNobodyElse() throws Exception {
+    void schedulesOnlyLoopAndCollectorInRealTime() throws Exception {
         List<String> told = run(List.of(), "realtime");
         if (told.get(0).startsWith("SchedulingRefusedException")) {
             abort("real-time scheduling is refused to this user: " + told);
@@ -185,7 +186,7 @@ class LibCProcessControlTest {
 
     /** 19 is the one value that every user may ask for, however nice the tests are themselves. */
     @Test
-    void niceValueIsThatOfTheThread() throws Exception {
+    void setsNiceValueOfCallingThread() throws Exception {
         assertEquals(List.of("nice 19"), run(List.of(), "nice", "19"));
     }
 }

@@ -41,36 +41,37 @@ class LibCSharedMemoryTest {
     }
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final Other other = Native.load("c", Other.class);
     private final LibCSharedMemory memory = new LibCSharedMemory();
     private final int pageBytes = memory.pageBytes();
 
     private Region create(String name, int sizeBytes, boolean doubled) throws Exception {
-        return memory.create(folder.resolve(name), sizeBytes, other.getuid(), other.getgid(), doubled);
+        return memory.create(directory.resolve(name), sizeBytes, other.getuid(), other.getgid(), doubled);
     }
 
     private MappedByteBuffer mapped(String name) throws Exception {
         try (FileChannel channel =
-                FileChannel.open(folder.resolve(name), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+                FileChannel.open(directory.resolve(name), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             return channel.map(MapMode.READ_WRITE, 0, channel.size());
         }
     }
 
     @Test
-    void othersSeeWhatIsWritten() throws Exception {
+    void sharesWritesWithOtherMappings() throws Exception {
         try (Region region = create("plain", 100, false)) {
             assertEquals(100, region.bytes().capacity());
             region.bytes().put(99, (byte) 7);
             assertEquals(7, mapped("plain").get(99));
             assertEquals(
-                    "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve("plain"))));
+                    "rw-------",
+                    PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve("plain"))));
         }
     }
 
     @Test
-    void whatRunsOverTheEndOfDoubledMemoryGoesOnAtItsBeginning() throws Exception {
+    void doubledMappingWrapsAround() throws Exception {
         try (Region region = create("doubled", pageBytes, true)) {
             region.bytes().putLong(pageBytes - Integer.BYTES, -1);
             MappedByteBuffer seen = mapped("doubled");
@@ -82,7 +83,7 @@ class LibCSharedMemoryTest {
     }
 
     @Test
-    void semaphoreIsGlibcs() throws Exception {
+    void semaphoreIsCompatibleWithGlibc() throws Exception {
         try (Region region = create("semaphore", pageBytes, false)) {
             region.openSemaphore(SEMAPHORE);
             assertFalse(region.tryTake(SEMAPHORE));
@@ -97,7 +98,7 @@ class LibCSharedMemoryTest {
     }
 
     @Test
-    void postWakesWhoWaits() throws Exception {
+    void postWakesWaiter() throws Exception {
         try (Region region = create("waited-for", pageBytes, false)) {
             region.openSemaphore(SEMAPHORE);
             Pointer semaphore = Native.getDirectBufferPointer(region.bytes()).share(SEMAPHORE);
@@ -112,7 +113,7 @@ class LibCSharedMemoryTest {
 
     /** In compiled code, too, where the virtual machine itself says it some time later. */
     @Test
-    void memoryThatItsFileLostIsToldAtOnce() throws Exception {
+    void accessToTruncatedFileFailsImmediately() throws Exception {
         try (Region intact = create("intact", pageBytes, false);
                 Region lost = create("lost", pageBytes, false)) {
             intact.openSemaphore(SEMAPHORE);
@@ -121,7 +122,7 @@ class LibCSharedMemoryTest {
                 assertEquals(1, intact.value(SEMAPHORE));
                 assertTrue(intact.tryTake(SEMAPHORE));
             }
-            Files.write(folder.resolve("lost"), new byte[0], StandardOpenOption.TRUNCATE_EXISTING);
+            Files.write(directory.resolve("lost"), new byte[0], StandardOpenOption.TRUNCATE_EXISTING);
             for (int i = 0; i < 100; i++) {
                 assertThrows(InternalError.class, () -> lost.tryTake(SEMAPHORE));
                 assertThrows(InternalError.class, () -> lost.value(SEMAPHORE));
@@ -133,12 +134,12 @@ class LibCSharedMemoryTest {
     }
 
     @Test
-    void presentFileIsRefusedAndLeftAlone() throws Exception {
-        Files.writeString(folder.resolve("present"), "text");
+    void doesNotOverwriteExistingFile() throws Exception {
+        Files.writeString(directory.resolve("present"), "text");
         SystemCallException refusal =
                 assertThrows(SystemCallException.class, () -> create("present", pageBytes, false));
         assertEquals("File exists (17)", refusal.getMessage());
-        assertEquals("text", Files.readString(folder.resolve("present")));
+        assertEquals("text", Files.readString(directory.resolve("present")));
     }
 
     @Test

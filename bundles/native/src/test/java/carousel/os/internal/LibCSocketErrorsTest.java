@@ -68,7 +68,7 @@ class LibCSocketErrorsTest {
     }
 
     @Test
-    void aClosedPortIsTold() throws Exception {
+    void reportsClosedPort() throws Exception {
         open(AF_INET, 0, 11);
         int port = closedPort("127.0.0.1");
         sendUntilRefused(address4(port));
@@ -83,7 +83,7 @@ class LibCSocketErrorsTest {
     }
 
     @Test
-    void aClosedPortOnIpv6IsTold() throws Exception {
+    void reportsClosedIpv6Port() throws Exception {
         open(AF_INET6, 41, 25);
         int port = closedPort("::1");
         sendUntilRefused(address6(port));
@@ -94,7 +94,7 @@ class LibCSocketErrorsTest {
     }
 
     @Test
-    void theMtuIsToldOfAPacketThatIsTooLong() throws Exception {
+    void reportsMtuForOversizedPacket() throws Exception {
         open(AF_INET, 0, 11);
         sockets.setsockopt(fd, 0, 10, new IntByReference(3), Integer.BYTES); // IP_MTU_DISCOVER: PROBE
         // longer than any datagram: only the local error tells
@@ -106,7 +106,7 @@ class LibCSocketErrorsTest {
     }
 
     @Test
-    void noMoreThanTheLimitIsTaken() throws Exception {
+    void readsAtMostTheLimit() throws Exception {
         open(AF_INET, 0, 11);
         byte[] address = address4(closedPort("127.0.0.1"));
         for (int count = 0; count < 3; count++) {
@@ -123,7 +123,7 @@ class LibCSocketErrorsTest {
     }
 
     @Test
-    void anEmptyQueueMakesNoGarbage() {
+    void readingEmptyQueueDoesNotAllocate() {
         open(AF_INET, 0, 11);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long bytes = Long.MAX_VALUE;

@@ -17,12 +17,12 @@ class LibCWatchdogsTest {
     Path folder;
 
     @Test
-    void deviceIsTickledAndClosedByItsMagicLetter() throws Exception {
+    void writesKeepaliveAndMagicClose() throws Exception {
         Path device = Files.createFile(folder.resolve("watchdog"));
         Watchdogs.Watchdog watchdog = new LibCWatchdogs().open(device, 10);
         assertEquals(0, watchdog.timeoutSeconds(), "a file has none");
-        watchdog.tickle();
-        watchdog.tickle();
+        watchdog.keepAlive();
+        watchdog.keepAlive();
         watchdog.close();
         assertArrayEquals(new byte[] {0, 0, 'V'}, Files.readAllBytes(device));
         assertThrows(SystemCallException.class, () -> new LibCWatchdogs().open(folder.resolve("none"), 10));

@@ -25,7 +25,7 @@ class ProcessThreadsTest {
     }
 
     @Test
-    void compilersAreAmongTheThreads() {
+    void findsCompilerThreads() {
         int[] compilers = threads.compilers();
         assertTrue(compilers.length >= 1, compilers.length + " compilers");
         assertEquals(1, ProcessThreads.named("VM Thread").length);
@@ -33,7 +33,7 @@ class ProcessThreadsTest {
     }
 
     @Test
-    void processorTimeOfAThreadGrowsWhileItRuns() throws Exception {
+    void cpuTimeGrowsWhileThreadRuns() throws Exception {
         int own = ownThread();
         assertTrue(threads.isRunnable(own));
         long before = threads.runNanos(own);
@@ -48,7 +48,7 @@ class ProcessThreadsTest {
     }
 
     @Test
-    void threadThatIsGoneWantsNothing() {
+    void exitedThreadIsNotRunnable() {
         assertFalse(Files.exists(Path.of("/proc/self/task/" + NO_THREAD)));
         assertFalse(threads.isRunnable(NO_THREAD));
         assertEquals(Long.MAX_VALUE, threads.runNanos(NO_THREAD));

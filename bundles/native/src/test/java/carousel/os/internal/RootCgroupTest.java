@@ -17,7 +17,7 @@ class RootCgroupTest {
     private Path files;
 
     @Test
-    void versionOneHasAGroupOfTheProcessor() throws Exception {
+    void entersCpuControllerOfCgroupV1() throws Exception {
         Files.createDirectory(files.resolve("cpu"));
         Files.createFile(files.resolve("cpu/cpu.rt_runtime_us"));
         Path members = Files.createFile(files.resolve("cpu/cgroup.procs"));
@@ -26,14 +26,14 @@ class RootCgroupTest {
     }
 
     @Test
-    void versionTwoHasOneGroup() throws Exception {
+    void entersRootOfCgroupV2() throws Exception {
         Path members = Files.createFile(files.resolve("cgroup.procs"));
         assertTrue(new RootCgroup(files).enter());
         assertEquals(PROCESS, Files.readString(members));
     }
 
     @Test
-    void systemWithoutGroupsIsLeftAlone() throws Exception {
+    void doesNothingWithoutCgroups() throws Exception {
         assertFalse(new RootCgroup(files).enter());
         assertFalse(new RootCgroup(files.resolve("absent")).enter());
     }

@@ -42,15 +42,15 @@ final class FlightDataFile {
         Files.deleteIfExists(file);
         Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            ByteBuffer head = ByteBuffer.allocate((HEADER.length + STATE_WORDS) * Integer.BYTES)
+            ByteBuffer header = ByteBuffer.allocate((HEADER.length + STATE_WORDS) * Integer.BYTES)
                     .order(ByteOrder.nativeOrder());
             for (int word : HEADER) {
-                head.putInt(word);
+                header.putInt(word);
             }
             if (recording != null) {
-                putState(head, recording.lengthBytes() / Integer.BYTES);
+                putState(header, recording.lengthBytes() / Integer.BYTES);
             }
-            channel.write(head.flip());
+            channel.write(header.flip());
             if (recording != null) {
                 recording.writeTo(channel);
                 long end = (long) (HEADER.length + STATE_WORDS + BUFFER_WORDS) * Integer.BYTES;
@@ -66,16 +66,17 @@ final class FlightDataFile {
     /**
      * Writes the ring buffer's state: the read position is at the start, and the write position is after the records.
      */
-    private static void putState(ByteBuffer head, int usedWords) {
-        head.putInt(BUFFER_WORDS).putInt(usedWords).putInt(0).putInt(BUFFER_VERSION);
-        head.putInt(BUFFER_WORDS + usedWords + BUFFER_VERSION); // checksum
+    private static void putState(ByteBuffer header, int usedWords) {
+        header.putInt(BUFFER_WORDS).putInt(usedWords).putInt(0).putInt(BUFFER_VERSION);
+        header.putInt(BUFFER_WORDS + usedWords + BUFFER_VERSION); // checksum
     }
 
     /** Replaces the symbolic link atomically, so that a reader always finds either the old or the new file. */
     private static void link(Path directory, Path file) throws IOException {
-        Path made = directory.resolve("." + LINK + "-" + ProcessHandle.current().pid());
-        Files.deleteIfExists(made);
-        Files.createSymbolicLink(made, file.toAbsolutePath());
-        Files.move(made, directory.resolve(LINK), StandardCopyOption.ATOMIC_MOVE);
+        Path temporary =
+                directory.resolve("." + LINK + "-" + ProcessHandle.current().pid());
+        Files.deleteIfExists(temporary);
+        Files.createSymbolicLink(temporary, file.toAbsolutePath());
+        Files.move(temporary, directory.resolve(LINK), StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -25,7 +25,7 @@ final class FlightRecord {
     /** The longest chunk. */
     static final int MAX_BYTES = 640;
 
-    private static final int MARK = 0xA1A1A1A1;
+    private static final int MAGIC = 0xA1A1A1A1;
     private static final int WORD_BYTES = 4;
     private static final int CHUNK_HEADER_BYTES = 8;
     private static final byte[] FORMAT = {'%', 's', 0};
@@ -119,7 +119,7 @@ final class FlightRecord {
         buffer.putInt(FORMAT.length + text.length + 1);
         buffer.put(FORMAT).put(text).put((byte) 0);
         buffer.putInt(0, buffer.position() - CHUNK_HEADER_BYTES);
-        buffer.putInt(WORD_BYTES, MARK);
+        buffer.putInt(WORD_BYTES, MAGIC);
         while (buffer.position() % WORD_BYTES != 0) {
             buffer.put((byte) 0);
         }

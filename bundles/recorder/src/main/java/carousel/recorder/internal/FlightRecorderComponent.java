@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
         service = {FlightRecorder.class, FlightRecorderComponent.class})
 public final class FlightRecorderComponent implements FlightRecorder {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
-    private static final String MEMORY = "flight-recorder";
+    private static final String RECORDING_FILE = "flight-recorder";
 
     private final NodeLog log;
     private final @Nullable Path state;
@@ -39,7 +39,7 @@ public final class FlightRecorderComponent implements FlightRecorder {
     /** Called by DS. */
     @Activate
     public FlightRecorderComponent(BundleContext context) {
-        this(NodeLog.process(), folder(context.getProperty("carousel.state")));
+        this(NodeLog.process(), directory(context.getProperty("carousel.state")));
     }
 
     /** @param state the instance's folder, or null when what is recorded may end with the process */
@@ -48,50 +48,50 @@ public final class FlightRecorderComponent implements FlightRecorder {
         this.state = state;
     }
 
-    private static @Nullable Path folder(@Nullable String name) {
+    private static @Nullable Path directory(@Nullable String name) {
         return name == null ? null : Path.of(name);
     }
 
     /** Begins to record, or ends and forgets; nothing happens when it is so already. */
-    synchronized CompletableFuture<Void> record(boolean wanted) {
-        if (wanted == (recording != null)) {
+    synchronized CompletableFuture<Void> record(boolean enabled) {
+        if (enabled == (recording != null)) {
             return CompletableFuture.completedFuture(null);
         }
         FlightRecording before = recording;
         if (before != null) {
             recording = null;
             var unused = log.record(null);
-            return log.behind(before::close);
+            return log.runAfterQueuedLines(before::close);
         }
-        FlightMemory memory = new VolatileFlightMemory();
-        Path folder = state;
-        if (folder != null) {
-            var unused = log.behind(() -> saveWhatWasLeft(folder));
-            memory = new FlightMemoryFile(folder.resolve(MEMORY));
+        SegmentStore store = new MemorySegmentStore();
+        Path directory = state;
+        if (directory != null) {
+            var unused = log.runAfterQueuedLines(() -> recoverPreviousRecording(directory));
+            store = new FileSegmentStore(directory.resolve(RECORDING_FILE));
         }
-        FlightRecording begun = new FlightRecording(memory);
-        recording = begun;
-        return log.record(begun);
+        FlightRecording started = new FlightRecording(store);
+        recording = started;
+        return log.record(started);
     }
 
-    private static void saveWhatWasLeft(Path folder) {
-        Path left = folder.resolve(MEMORY);
-        if (!Files.exists(left)) {
+    private static void recoverPreviousRecording(Path directory) {
+        Path previous = directory.resolve(RECORDING_FILE);
+        if (!Files.exists(previous)) {
             return; // the last process of this instance ended in order
         }
         try {
-            LeftFlightData data = LeftFlightData.read(left, FlightRecording.SEGMENT_BYTES);
+            RecoveredFlightData data = RecoveredFlightData.read(previous, FlightRecording.SEGMENT_BYTES);
             if (data != null) {
                 LocalDateTime time =
                         LocalDateTime.ofInstant(Instant.ofEpochMilli(data.lastEpochMillis()), ZoneId.systemDefault());
-                Path file = FlightDataFile.write(folder, data, data.processId(), time);
+                Path file = FlightDataFile.write(directory, data, data.processId(), time);
                 LOGGER.info("Process {} did not end in order; its flight data are in {}", data.processId(), file);
             }
-            Files.delete(left);
+            Files.delete(previous);
         } catch (IOException e) {
             LOGGER.warn(
                     "The flight data of a process that did not end in order cannot be written to {}: {}",
-                    folder,
+                    directory,
                     FileErrors.numberedReason(e));
         }
     }
@@ -100,7 +100,8 @@ public final class FlightRecorderComponent implements FlightRecorder {
     public synchronized CompletableFuture<Path> dump(Path directory) {
         FlightRecording current = recording;
         CompletableFuture<Path> written = new CompletableFuture<>();
-        return log.behind(() -> written.complete(write(directory, current))).thenCompose(done -> written);
+        return log.runAfterQueuedLines(() -> written.complete(write(directory, current)))
+                .thenCompose(done -> written);
     }
 
     private static Path write(Path directory, @Nullable FlightRecording recording) {

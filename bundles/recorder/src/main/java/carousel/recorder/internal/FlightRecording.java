@@ -9,7 +9,7 @@ import java.nio.channels.WritableByteChannel;
 import java.util.ArrayDeque;
 
 /**
- * The last lines of the log, in at most 8 MiB of a {@link FlightMemory}, in the form in which they go to a file. Memory is taken
+ * The last lines of the log, in at most 8 MiB of a {@link SegmentStore}, in the form in which they go to a file. Memory is taken
  * when it is needed, in segments ({@link FlightSegment}); when all are full the oldest is forgotten. For the log's thread only.
  */
 final class FlightRecording implements LogSink, FlightRecords {
@@ -19,15 +19,15 @@ final class FlightRecording implements LogSink, FlightRecords {
     static final int SEGMENT_BYTES = 256 << 10;
 
     private final FlightRecord record = new FlightRecord();
-    private final FlightMemory memory;
+    private final SegmentStore store;
     private final int maxSegments;
     private final int segmentBytes;
     private long sequence;
 
-    private record Full(int number, int recordBytes) {}
+    private record FullSegment(int number, int recordBytes) {}
 
     /** The segments before the current one, the oldest first. */
-    private final ArrayDeque<Full> full = new ArrayDeque<>();
+    private final ArrayDeque<FullSegment> full = new ArrayDeque<>();
 
     /** The segment that is written to. Its records reach the memory at the next flush. */
     private final ByteBuffer current;
@@ -35,13 +35,13 @@ final class FlightRecording implements LogSink, FlightRecords {
     private int currentNumber;
     private int storedBytes;
 
-    FlightRecording(FlightMemory memory) {
-        this(memory, CAPACITY_BYTES / SEGMENT_BYTES, SEGMENT_BYTES);
+    FlightRecording(SegmentStore store) {
+        this(store, CAPACITY_BYTES / SEGMENT_BYTES, SEGMENT_BYTES);
     }
 
     /** @param segmentBytes at least {@link FlightRecord#MAX_BYTES} and a head */
-    FlightRecording(FlightMemory memory, int maxSegments, int segmentBytes) {
-        this.memory = memory;
+    FlightRecording(SegmentStore store, int maxSegments, int segmentBytes) {
+        this.store = store;
         this.maxSegments = maxSegments;
         this.segmentBytes = segmentBytes;
         current = ByteBuffer.allocateDirect(segmentBytes).order(ByteOrder.nativeOrder());
@@ -66,32 +66,32 @@ final class FlightRecording implements LogSink, FlightRecords {
 
     private void beginSegment() {
         flush();
-        full.addLast(new Full(currentNumber, storedBytes - FlightSegment.HEAD_BYTES));
+        full.addLast(new FullSegment(currentNumber, storedBytes - FlightSegment.HEADER_BYTES));
         currentNumber =
                 full.size() < maxSegments ? full.size() : full.removeFirst().number();
         FlightSegment.begin(current, ++sequence);
         storedBytes = current.position();
-        memory.store(currentNumber, current, storedBytes); // The old head must not describe new records.
+        store.store(currentNumber, current, storedBytes); // The old head must not describe new records.
     }
 
     @Override
     public void flush() {
         if (storedBytes < current.position()) {
-            memory.store(currentNumber, current, storedBytes);
+            store.store(currentNumber, current, storedBytes);
             storedBytes = current.position();
         }
     }
 
     @Override
     public int lengthBytes() {
-        return full.stream().mapToInt(Full::recordBytes).sum() + current.position() - FlightSegment.HEAD_BYTES;
+        return full.stream().mapToInt(FullSegment::recordBytes).sum() + current.position() - FlightSegment.HEADER_BYTES;
     }
 
     @Override
     public void writeTo(WritableByteChannel channel) throws IOException {
-        for (Full segment : full) {
-            ByteBuffer stored = memory.load(segment.number(), segmentBytes);
-            write(channel, stored.slice(FlightSegment.HEAD_BYTES, segment.recordBytes()));
+        for (FullSegment segment : full) {
+            ByteBuffer stored = store.load(segment.number(), segmentBytes);
+            write(channel, stored.slice(FlightSegment.HEADER_BYTES, segment.recordBytes()));
         }
         write(channel, FlightSegment.records(current));
     }
@@ -105,6 +105,6 @@ final class FlightRecording implements LogSink, FlightRecords {
     /** Gives the memory back; nothing is recorded any more. */
     void close() {
         full.clear();
-        memory.close();
+        store.close();
     }
 }

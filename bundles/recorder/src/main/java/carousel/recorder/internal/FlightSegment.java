@@ -15,56 +15,56 @@ import java.nio.ByteBuffer;
  * </pre>
  */
 final class FlightSegment {
-    static final int HEAD_BYTES = 32;
+    static final int HEADER_BYTES = 32;
 
-    private static final int MARK = 0xF117DA7A;
-    private static final int USED = 4;
-    private static final int SEQUENCE = 8;
-    private static final int PROCESS = 16;
-    private static final int LAST = 24;
+    private static final int MAGIC = 0xF117DA7A;
+    private static final int USED_OFFSET = 4;
+    private static final int SEQUENCE_OFFSET = 8;
+    private static final int PROCESS_OFFSET = 16;
+    private static final int LAST_TIME_OFFSET = 24;
 
     private FlightSegment() {}
 
     /** Initialises an empty segment and positions the buffer for the first record. */
     static void begin(ByteBuffer segment, long sequence) {
-        segment.clear().position(HEAD_BYTES);
+        segment.clear().position(HEADER_BYTES);
         segment.putInt(0, 0);
-        segment.putInt(USED, HEAD_BYTES);
-        segment.putLong(SEQUENCE, sequence);
-        segment.putLong(PROCESS, ProcessHandle.current().pid());
-        segment.putLong(LAST, 0);
-        segment.putInt(0, MARK);
+        segment.putInt(USED_OFFSET, HEADER_BYTES);
+        segment.putLong(SEQUENCE_OFFSET, sequence);
+        segment.putLong(PROCESS_OFFSET, ProcessHandle.current().pid());
+        segment.putLong(LAST_TIME_OFFSET, 0);
+        segment.putInt(0, MAGIC);
     }
 
     /** Appends a record. The used length is updated last, so a reader never sees a partial record. */
     static void add(ByteBuffer segment, ByteBuffer record, long epochMillis) {
         segment.put(record);
-        segment.putLong(LAST, epochMillis);
-        segment.putInt(USED, segment.position());
+        segment.putLong(LAST_TIME_OFFSET, epochMillis);
+        segment.putInt(USED_OFFSET, segment.position());
     }
 
-    static boolean isOne(ByteBuffer segment) {
-        int used = segment.getInt(USED);
-        return segment.getInt(0) == MARK
-                && used >= HEAD_BYTES
+    static boolean isValid(ByteBuffer segment) {
+        int used = segment.getInt(USED_OFFSET);
+        return segment.getInt(0) == MAGIC
+                && used >= HEADER_BYTES
                 && used <= segment.capacity()
                 && used % Integer.BYTES == 0;
     }
 
     static long sequence(ByteBuffer segment) {
-        return segment.getLong(SEQUENCE);
+        return segment.getLong(SEQUENCE_OFFSET);
     }
 
     static long processId(ByteBuffer segment) {
-        return segment.getLong(PROCESS);
+        return segment.getLong(PROCESS_OFFSET);
     }
 
     static long lastEpochMillis(ByteBuffer segment) {
-        return segment.getLong(LAST);
+        return segment.getLong(LAST_TIME_OFFSET);
     }
 
     /** Returns the segment's records. */
     static ByteBuffer records(ByteBuffer segment) {
-        return segment.slice(HEAD_BYTES, segment.getInt(USED) - HEAD_BYTES);
+        return segment.slice(HEADER_BYTES, segment.getInt(USED_OFFSET) - HEADER_BYTES);
     }
 }

@@ -24,8 +24,8 @@ final class JournalStream {
             return false;
         }
         try {
-            Map<String, Object> place = Files.readAttributes(file, "unix:dev,ino");
-            return stream.equals(place.get("dev") + ":" + place.get("ino"));
+            Map<String, Object> attributes = Files.readAttributes(file, "unix:dev,ino");
+            return stream.equals(attributes.get("dev") + ":" + attributes.get("ino"));
         } catch (IOException | UnsupportedOperationException e) {
             return false;
         }

@@ -62,8 +62,8 @@ public final class LogBridge implements LogListener {
 
     /** Prefixes the message with the bundle's name, because OSGi logger names rarely include it. */
     static String text(@Nullable String symbolicName, @Nullable String message) {
-        String said = message == null ? "" : message;
-        return symbolicName == null || said.contains(symbolicName) ? said : symbolicName + ": " + said;
+        String text = message == null ? "" : message;
+        return symbolicName == null || text.contains(symbolicName) ? text : symbolicName + ": " + text;
     }
 
     /**

@@ -105,7 +105,7 @@ public final class LogTargetsComponent implements LogTargets {
     /** Takes no lock: the event loop calls this, and {@link #apply} holds the lock while it opens files. */
     @Override
     public CompletableFuture<Void> reopen() {
-        return log.behind(() -> {
+        return log.runAfterQueuedLines(() -> {
             TargetPlan current = plan;
             if (current != null) {
                 reopen(current);
@@ -114,16 +114,16 @@ public final class LogTargetsComponent implements LogTargets {
     }
 
     private static void reopen(TargetPlan plan) {
-        IOException refusal = null;
+        IOException failure = null;
         for (FileSink file : plan.files()) {
             try {
                 file.reopen();
             } catch (IOException e) {
-                refusal = e;
+                failure = e;
             }
         }
-        if (refusal != null) {
-            throw new UncheckedIOException(refusal);
+        if (failure != null) {
+            throw new UncheckedIOException(failure);
         }
     }
 

@@ -29,18 +29,18 @@ class FlightRecorderTest {
     private static final long FILE_BYTES = 8_392_744;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final NodeLog log = new NodeLog();
     private final FlightRecorderComponent recorder = new FlightRecorderComponent(log, null);
-    private final FlightRecording recording = new FlightRecording(new VolatileFlightMemory(), 4, 1024);
+    private final FlightRecording recording = new FlightRecording(new MemorySegmentStore(), 4, 1024);
 
     private static LogLine line(String text, @Nullable Throwable failure, @Nullable StackTraceElement caller) {
         return new LogLine(1_795_725_838_061L, LogPriority.NOTICE, "TOTEM", text, failure, caller);
     }
 
     private Path write(FlightRecords records, LocalDateTime time) throws IOException {
-        return FlightDataFile.write(folder, records, ProcessHandle.current().pid(), time);
+        return FlightDataFile.write(directory, records, ProcessHandle.current().pid(), time);
     }
 
     private List<String> written() throws IOException {
@@ -48,7 +48,7 @@ class FlightRecorderTest {
     }
 
     @Test
-    void aRecordHasTimePriorityAndSubsystem() throws IOException {
+    void recordHasTimePriorityAndSubsystem() throws IOException {
         recording.write(line("A new membership (1.8) was formed.", null, null));
         recording.write(new LogLine(999, LogPriority.TRACE, "FOREIGN", "100 %d", null, null));
         recording.write(line("there", null, new StackTraceElement("Ring", "form", "Ring.java", 17)));
@@ -61,7 +61,7 @@ class FlightRecorderTest {
     }
 
     @Test
-    void longTextsAndStacksTakeSeveralRecords() throws IOException {
+    void splitsLongMessagesAndStackTraces() throws IOException {
         recording.write(line("\u00e9".repeat(300), null, null));
         IOException failure = new IOException("line 1\nline 2");
         failure.setStackTrace(new StackTraceElement[] {new StackTraceElement("Ring", "form", "Ring.java", 17)});
@@ -79,7 +79,7 @@ class FlightRecorderTest {
     }
 
     @Test
-    void theOldestAreForgottenWhenAllIsFull() throws IOException {
+    void dropsOldestRecordsWhenFull() throws IOException {
         for (int i = 0; i < 100_000; i++) {
             recording.write(line("message " + i, null, null));
         }
@@ -93,8 +93,8 @@ class FlightRecorderTest {
     }
 
     @Test
-    void aFullRecordingFitsAFileOfTheDaemonsSize() throws IOException {
-        FlightRecording full = new FlightRecording(new VolatileFlightMemory());
+    void fullRecordingFitsCorosyncsFileSize() throws IOException {
+        FlightRecording full = new FlightRecording(new MemorySegmentStore());
         for (int i = 0; i < 100_000; i++) {
             full.write(line("message " + i + " ".repeat(i % 100), null, null));
         }
@@ -105,53 +105,54 @@ class FlightRecorderTest {
     }
 
     @Test
-    void fileAndLinkHaveTheDaemonsNamesAndRights() throws IOException {
+    void fileAndLinkHaveCorosyncsNamesAndPermissions() throws IOException {
         Path first = write(recording, NOON);
         assertEquals(
                 "fdata-2026-11-27T12:00:05-" + ProcessHandle.current().pid(),
                 first.getFileName().toString());
         assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(first)));
         assertEquals(FILE_BYTES, Files.size(first));
-        assertEquals(first, Files.readSymbolicLink(folder.resolve("fdata")));
+        assertEquals(first, Files.readSymbolicLink(directory.resolve("fdata")));
         recording.write(line("again, in the same second", null, null));
         write(recording, NOON);
         Path second = write(recording, NOON.plusSeconds(1));
-        assertEquals(second, Files.readSymbolicLink(folder.resolve("fdata")));
-        try (var all = Files.list(folder)) {
+        assertEquals(second, Files.readSymbolicLink(directory.resolve("fdata")));
+        try (var all = Files.list(directory)) {
             assertEquals(3, all.count());
         }
     }
 
     @Test
-    void everySubsystemIsRecordedDownToTraceWhileItIsWanted() throws Exception {
+    void recordsAllSubsystemsDownToTraceWhileEnabled() throws Exception {
         log.routeToStandardError().get();
         recorder.record(true).get();
         log.logger("KNET").trace("a packet came");
-        Path file = recorder.dump(folder).get();
+        Path file = recorder.dump(directory).get();
         String only = FlightData.read(file).records().get(0);
         assertTrue(only.endsWith(" 8 KNET(0):16: a packet came"), only);
-        Path link = Files.readSymbolicLink(folder.resolve("fdata"));
+        Path link = Files.readSymbolicLink(directory.resolve("fdata"));
         assertEquals(file, link);
 
         recorder.record(false).get();
         assertFalse(log.logger("KNET").isTraceEnabled());
-        Files.delete(folder.resolve("fdata"));
-        assertEquals(20, Files.size(recorder.dump(folder).get()));
-        assertFalse(Files.isSymbolicLink(folder.resolve("fdata")));
+        Files.delete(directory.resolve("fdata"));
+        assertEquals(20, Files.size(recorder.dump(directory).get()));
+        assertFalse(Files.isSymbolicLink(directory.resolve("fdata")));
 
         recorder.record(true).get();
         log.logger("KNET").trace("another packet came");
-        assertEquals(1, FlightData.read(recorder.dump(folder).get()).records().size());
+        assertEquals(
+                1, FlightData.read(recorder.dump(directory).get()).records().size());
     }
 
     @Test
-    void folderThatIsNotThereIsToldOf() {
+    void reportsAMissingDirectory() {
         ExecutionException refusal = assertThrows(
                 ExecutionException.class,
-                () -> recorder.dump(folder.resolve("none")).get());
+                () -> recorder.dump(directory.resolve("none")).get());
         UncheckedIOException cause = assertInstanceOf(UncheckedIOException.class, refusal.getCause());
         assertEquals(
-                "The flight data cannot be written to " + folder.resolve("none") + ": No such file or directory (2)",
+                "The flight data cannot be written to " + directory.resolve("none") + ": No such file or directory (2)",
                 cause.getMessage());
     }
 }

@@ -21,21 +21,21 @@ import org.junit.jupiter.api.io.TempDir;
 /** A service of systemd has standard error in the journal, and the lines of syslog as well. */
 class JournalStreamTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void theStreamIsKnownByDeviceAndInode() throws Exception {
-        Path stream = Files.writeString(folder.resolve("stream"), "");
-        Path other = Files.writeString(folder.resolve("other"), "");
+    void identifiesTheStreamByDeviceAndInode() throws Exception {
+        Path stream = Files.writeString(directory.resolve("stream"), "");
+        Path other = Files.writeString(directory.resolve("other"), "");
         String name = Files.getAttribute(stream, "unix:dev") + ":" + Files.getAttribute(stream, "unix:ino");
         assertTrue(JournalStream.isAt(name, stream));
         assertFalse(JournalStream.isAt(name, other), "standard error was redirected");
-        assertFalse(JournalStream.isAt(name, folder.resolve("absent")));
+        assertFalse(JournalStream.isAt(name, directory.resolve("absent")));
         assertFalse(JournalStream.isAt(null, stream), "no service");
     }
 
     @Test
-    void aLineForBothIsWrittenOnce() throws Exception {
+    void writesALineOnceIfStandardErrorIsTheJournal() throws Exception {
         assertEquals(List.of("standard error", "syslog (/dev/log)"), targets(true, true, false));
         assertEquals(List.of("syslog (/dev/log)"), targets(true, true, true));
         assertEquals(List.of("standard error"), targets(true, false, true), "the only one that is asked for");

@@ -11,12 +11,12 @@ import org.slf4j.event.Level;
 class LogBridgeTest {
     @ParameterizedTest
     @CsvSource({"AUDIT,INFO", "INFO,INFO", "ERROR,ERROR", "WARN,WARN", "DEBUG,DEBUG", "TRACE,TRACE"})
-    void everyLevelHasOneOfSlf4j(LogLevel level, Level expected) {
+    void mapsEveryLevelToSlf4j(LogLevel level, Level expected) {
         assertEquals(expected, LogBridge.level(level, "org.example"));
     }
 
     @Test
-    void eventsAreForDebugging() {
+    void logsFrameworkEventsAtDebugLevel() {
         assertEquals(Level.DEBUG, LogBridge.level(LogLevel.INFO, "Events.Bundle"));
         assertEquals(Level.WARN, LogBridge.level(LogLevel.WARN, "Events.Framework"));
     }
@@ -28,7 +28,7 @@ class LogBridgeTest {
     }
 
     @Test
-    void missingPartsAreLeftOut() {
+    void omitsMissingBundleOrMessage() {
         assertEquals("stopped", LogBridge.text(null, "stopped"));
         assertEquals("a.b: ", LogBridge.text("a.b", null));
     }

@@ -38,7 +38,7 @@ class LogTargetsComponentTest {
     private static final int LOCAL_3 = 19;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final NodeLog log = new NodeLog();
     private final LogTargetsComponent targets =
@@ -75,7 +75,7 @@ class LogTargetsComponentTest {
     }
 
     @AfterEach
-    void end() {
+    void tearDown() {
         targets.deactivate();
     }
 
@@ -97,16 +97,16 @@ class LogTargetsComponentTest {
     }
 
     private Path file(String name) {
-        return folder.resolve(name);
+        return directory.resolve(name);
     }
 
     private List<String> lines(String name) throws Exception {
         assertTrue(log.drain(10_000));
-        return Files.readAllLines(folder.resolve(name));
+        return Files.readAllLines(directory.resolve(name));
     }
 
     @Test
-    void fileHasCorosyncsLines() throws Exception {
+    void writesCorosyncsLineFormat() throws Exception {
         apply(to(file("log")));
         main.info("Corosync Cluster Engine starting up");
         List<String> lines = lines("log");
@@ -118,7 +118,7 @@ class LogTargetsComponentTest {
     }
 
     @Test
-    void timestampAndPlaceAreAsAskedFor() throws Exception {
+    void writesTimestampAndSourceLocationAsConfigured() throws Exception {
         targets.apply(new LoggingConfiguration(Timestamp.OFF, true, true, true, to(file("log")), new TreeMap<>()));
         main.warn("text");
         String line = lines("log").get(0);
@@ -129,7 +129,7 @@ class LogTargetsComponentTest {
     }
 
     @Test
-    void subsystemAtDebugHasAFileOfItsOwnWhileTheRestStays() throws Exception {
+    void subsystemSettingsDoNotAffectOtherSubsystems() throws Exception {
         apply(to(file("log")), Map.of("TOTEM", to(file("totem"), false, LogPriority.ERR, Debug.ON)));
         main.debug("unseen");
         main.info("main");
@@ -142,7 +142,7 @@ class LogTargetsComponentTest {
 
     @Test
     void fileNamedTwiceIsOpenedOnce() throws Exception {
-        Path again = folder.resolve("..").resolve(folder.getFileName()).resolve("log");
+        Path again = directory.resolve("..").resolve(directory.getFileName()).resolve("log");
         apply(to(file("log")), Map.of("TOTEM", to(again)));
         main.info("one");
         totem.info("two");
@@ -154,11 +154,11 @@ class LogTargetsComponentTest {
     }
 
     @Test
-    void reopenedFileIsANewOneAndNoLineIsLost() throws Exception {
+    void reopenCreatesANewFileWithoutLosingLines() throws Exception {
         apply(to(file("log")));
         main.info("one");
         lines("log");
-        Files.move(folder.resolve("log"), folder.resolve("log.1"));
+        Files.move(directory.resolve("log"), directory.resolve("log.1"));
         main.info("two");
         targets.reopen().get();
         main.info("three");
@@ -167,8 +167,8 @@ class LogTargetsComponentTest {
     }
 
     @Test
-    void reopenTellsWhatCannotBeOpened() throws Exception {
-        Path inner = Files.createDirectory(folder.resolve("inner"));
+    void reopenReportsAFileThatCannotBeOpened() throws Exception {
+        Path inner = Files.createDirectory(directory.resolve("inner"));
         apply(to(inner.resolve("log")));
         Files.delete(inner.resolve("log"));
         Files.delete(inner);
@@ -182,7 +182,7 @@ class LogTargetsComponentTest {
     }
 
     @Test
-    void newSettingsHoldFromTheNextLineOn() throws Exception {
+    void appliesNewSettingsFromTheNextLine() throws Exception {
         apply(to(file("old")));
         main.info("old");
         apply(to(file("new"), false, LogPriority.INFO, Debug.TRACE));
@@ -192,7 +192,7 @@ class LogTargetsComponentTest {
     }
 
     @Test
-    void absentFolderIsRefusedAndNothingChanges() throws Exception {
+    void rejectsAMissingDirectoryAndKeepsTheOldTargets() throws Exception {
         apply(to(file("log")));
         Path absent = file("absent/log");
         IOException refusal =
@@ -206,7 +206,7 @@ class LogTargetsComponentTest {
 
     @ParameterizedTest
     @CsvSource({"EMERG,0", "ALERT,1", "CRIT,2", "ERR,3", "WARNING,4", "NOTICE,5", "INFO,6", "DEBUG,7"})
-    void eachPriorityTakesWhatIsAtLeastAsUrgent(LogPriority priority, int mostNumber) throws Exception {
+    void filtersByMinimumPriority(LogPriority priority, int mostNumber) throws Exception {
         apply(to(file("log"), false, priority, Debug.OFF));
         IMarkerFactory markers = new BasicMarkerFactory();
         main.error(markers.getMarker("emerg"), "text");
@@ -242,7 +242,7 @@ class LogTargetsComponentTest {
     }
 
     @Test
-    void absentSyslogIsToldOnceAndUsedWhenItComes() throws Exception {
+    void reportsMissingSyslogOnceAndConnectsLater() throws Exception {
         apply(to(file("log"), true, LogPriority.INFO, Debug.OFF));
         main.info("one");
         main.info("two");
@@ -262,7 +262,7 @@ class LogTargetsComponentTest {
     }
 
     @Test
-    void restartedSyslogIsFoundAgain() throws Exception {
+    void reconnectsToARestartedSyslog() throws Exception {
         targets.datagrams(syslog);
         apply(to(null, true, LogPriority.INFO, Debug.OFF));
         main.info("one");
@@ -277,7 +277,7 @@ class LogTargetsComponentTest {
     }
 
     @Test
-    void longLineIsCutForSyslogAlone() throws Exception {
+    void truncatesLongLinesOnlyForSyslog() throws Exception {
         targets.datagrams(syslog);
         apply(to(file("log"), true, LogPriority.INFO, Debug.OFF));
         main.info("a".repeat(20_000));

@@ -20,10 +20,10 @@ public final class FileSink implements LogSink, AutoCloseable {
     private final LineFormat format;
     private final long limitBytes;
     private final int olderFiles;
-    private final StringBuilder waiting = new StringBuilder();
+    private final StringBuilder buffer = new StringBuilder();
     private FileChannel channel;
     private long sizeBytes;
-    private boolean torn;
+    private boolean endsWithPartialLine;
 
     private FileSink(@Nullable Path path, FileChannel channel, LineFormat format, long limitBytes, int olderFiles)
             throws IOException {
@@ -77,32 +77,32 @@ public final class FileSink implements LogSink, AutoCloseable {
 
     @Override
     public void write(LogLine line) throws IOException {
-        format.append(waiting, line);
-        if (waiting.length() >= FLUSH_CHARACTERS) {
+        format.append(buffer, line);
+        if (buffer.length() >= FLUSH_CHARACTERS) {
             flush();
         }
     }
 
     @Override
     public void flush() throws IOException {
-        if (waiting.isEmpty()) {
+        if (buffer.isEmpty()) {
             return;
         }
         if (!channel.isOpen() && path != null) {
-            openAgain(path);
+            retryOpen(path);
         }
-        writeWaiting();
+        writeBuffer();
         if (sizeBytes >= limitBytes) {
             roll();
         }
     }
 
     /** Retries opening the file. If that fails, the buffered lines are discarded so that they do not accumulate. */
-    private void openAgain(Path missing) throws IOException {
+    private void retryOpen(Path missing) throws IOException {
         try {
             channel = open(missing);
         } catch (IOException e) {
-            waiting.setLength(0);
+            buffer.setLength(0);
             throw e;
         }
     }
@@ -127,7 +127,7 @@ public final class FileSink implements LogSink, AutoCloseable {
 
     /**
      * Writes the buffered lines to the old file, closes it and reopens the path. If the open fails, the next flush
-     * retries. Must be called on the log thread; see {@link NodeLog#behind}.
+     * retries. Must be called on the log thread; see {@link NodeLog#runAfterQueuedLines}.
      *
      * @throws IOException if lines were lost or the file cannot be opened
      */
@@ -144,9 +144,9 @@ public final class FileSink implements LogSink, AutoCloseable {
     /**
      * Writes the buffer. Text that a full disk rejects is lost; after a partial line, the next write starts a new line.
      */
-    private void writeWaiting() throws IOException {
-        String text = torn ? "\n" + waiting : waiting.toString();
-        waiting.setLength(0);
+    private void writeBuffer() throws IOException {
+        String text = endsWithPartialLine ? "\n" + buffer : buffer.toString();
+        buffer.setLength(0);
         ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
         try {
             while (bytes.hasRemaining()) {
@@ -154,7 +154,7 @@ public final class FileSink implements LogSink, AutoCloseable {
             }
         } finally {
             if (bytes.position() > 0) {
-                torn = bytes.get(bytes.position() - 1) != '\n';
+                endsWithPartialLine = bytes.get(bytes.position() - 1) != '\n';
             }
         }
     }
@@ -165,7 +165,7 @@ public final class FileSink implements LogSink, AutoCloseable {
         if (path != null) {
             try (FileChannel old = channel) {
                 if (old.isOpen()) {
-                    writeWaiting();
+                    writeBuffer();
                 }
             }
         }

@@ -23,7 +23,7 @@ final class LogQueue {
     private static final int LINE_CHARACTERS = 64;
 
     private final ConcurrentLinkedQueue<Object> entries = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger waitingCharacters = new AtomicInteger();
+    private final AtomicInteger queuedCharacters = new AtomicInteger();
     private final AtomicLong dropped = new AtomicLong();
     private final int limitCharacters;
     private final Consumer<LogLine> write;
@@ -53,8 +53,8 @@ final class LogQueue {
     void add(LogLine line) {
         int weight = weight(line);
         int limit = line.priority().isAtLeast(LogPriority.INFO) ? limitCharacters : limitCharacters / 2;
-        if (waitingCharacters.addAndGet(weight) > limit) {
-            waitingCharacters.addAndGet(-weight);
+        if (queuedCharacters.addAndGet(weight) > limit) {
+            queuedCharacters.addAndGet(-weight);
             dropped.incrementAndGet();
             return;
         }
@@ -82,7 +82,7 @@ final class LogQueue {
     private void run() {
         while (true) {
             try {
-                turn();
+                processNext();
             } catch (Throwable failure) { // Mainly OutOfMemoryError.
                 failures++;
                 lastFailure = failure;
@@ -91,10 +91,10 @@ final class LogQueue {
         }
     }
 
-    private void turn() {
+    private void processNext() {
         Object entry = entries.poll();
         if (entry == null) {
-            tellDropped();
+            reportDropped();
             flush.run();
             idle = true;
             if (entries.isEmpty()) {
@@ -102,15 +102,15 @@ final class LogQueue {
             }
             idle = false;
         } else if (entry instanceof LogLine line) {
-            waitingCharacters.addAndGet(-weight(line));
+            queuedCharacters.addAndGet(-weight(line));
             write.accept(line);
         } else {
-            tellDropped();
+            reportDropped();
             ((Runnable) entry).run();
         }
     }
 
-    private void tellDropped() {
+    private void reportDropped() {
         long lines = dropped.getAndSet(0);
         if (lines > 0) {
             warn(lines + " log lines were dropped: more was said than the log's targets could take.");
@@ -123,7 +123,7 @@ final class LogQueue {
         }
     }
 
-    private void warn(String sentence) {
-        write.accept(new LogLine(System.currentTimeMillis(), LogPriority.WARNING, "MAIN", sentence, null, null));
+    private void warn(String message) {
+        write.accept(new LogLine(System.currentTimeMillis(), LogPriority.WARNING, "MAIN", message, null, null));
     }
 }

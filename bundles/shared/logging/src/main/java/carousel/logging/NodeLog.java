@@ -29,7 +29,7 @@ public final class NodeLog {
     private final LogQueue queue;
 
     /** The routes for lines that are logged from now on. Written while holding this object's monitor. */
-    private volatile Snapshot latest = new Snapshot(standardRouting(), List.of(), null);
+    private volatile Snapshot latest = new Snapshot(defaultRouting(), List.of(), null);
 
     /** The routes for lines that leave the queue. Used only by the log thread. */
     private Snapshot current = latest;
@@ -48,7 +48,7 @@ public final class NodeLog {
         return PROCESS;
     }
 
-    private static LogRouting standardRouting() {
+    private static LogRouting defaultRouting() {
         return new LogRouting(
                 Map.of(), List.of(new Route(FileSink.standardError(LineFormat.DEFAULT), LogPriority.INFO)), false);
     }
@@ -65,7 +65,7 @@ public final class NodeLog {
 
     /** Restores the default route to standard error. Sinks added with {@link #always} stay. */
     public CompletableFuture<Void> routeToStandardError() {
-        return route(standardRouting());
+        return route(defaultRouting());
     }
 
     /**
@@ -94,7 +94,7 @@ public final class NodeLog {
     private CompletableFuture<Void> change(Snapshot next) {
         latest = next;
         loggers.values().forEach(logger -> logger.lowest(next.lowest(logger)));
-        return behind(() -> {
+        return runAfterQueuedLines(() -> {
             flush();
             current = next;
         });
@@ -105,7 +105,7 @@ public final class NodeLog {
      *
      * @return a future that completes when the task has run, or fails with the task's exception
      */
-    public CompletableFuture<Void> behind(Runnable task) {
+    public CompletableFuture<Void> runAfterQueuedLines(Runnable task) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         queue.add(() -> {
             try {
@@ -125,7 +125,7 @@ public final class NodeLog {
      */
     public boolean drain(long timeoutMillis) throws InterruptedException {
         try {
-            behind(this::flush).get(timeoutMillis, TimeUnit.MILLISECONDS);
+            runAfterQueuedLines(this::flush).get(timeoutMillis, TimeUnit.MILLISECONDS);
             return true;
         } catch (ExecutionException e) {
             throw new AssertionError("a flush reports failures as lines", e);
@@ -154,9 +154,9 @@ public final class NodeLog {
     }
 
     private void write(LogLine line) {
-        for (Way way : current.ways(line.subsystem())) {
-            if (line.priority().isAtLeast(way.lowest)) {
-                way.outlet.write(line);
+        for (ActiveRoute activeRoute : current.activeRoutes(line.subsystem())) {
+            if (line.priority().isAtLeast(activeRoute.lowest)) {
+                activeRoute.outlet.write(line);
             }
         }
         SinkOutlet recording = current.recording;
@@ -181,7 +181,7 @@ public final class NodeLog {
     }
 
     /** An active route. */
-    private record Way(SinkOutlet outlet, LogPriority lowest) {}
+    private record ActiveRoute(SinkOutlet outlet, LogPriority lowest) {}
 
     /** One configuration of routes, with the failure state of each sink since it took effect. */
     private final class Snapshot {
@@ -190,38 +190,38 @@ public final class NodeLog {
         final @Nullable LogSink recorder;
         final @Nullable SinkOutlet recording;
         final List<SinkOutlet> outlets;
-        private final Map<String, List<Way>> subsystems = new HashMap<>();
-        private final List<Way> others;
+        private final Map<String, List<ActiveRoute>> subsystems = new HashMap<>();
+        private final List<ActiveRoute> others;
 
         Snapshot(LogRouting routing, List<LogSink> always, @Nullable LogSink recorder) {
             this.routing = routing;
             this.always = always;
             this.recorder = recorder;
             Map<LogSink, SinkOutlet> made = new LinkedHashMap<>();
-            others = ways(routing.others(), made);
-            routing.subsystems().forEach((name, routes) -> subsystems.put(name, ways(routes, made)));
+            others = activeRoutes(routing.others(), made);
+            routing.subsystems().forEach((name, routes) -> subsystems.put(name, activeRoutes(routes, made)));
             recording = recorder == null ? null : outlet(recorder, made);
             outlets = List.copyOf(made.values());
         }
 
-        private List<Way> ways(List<Route> routes, Map<LogSink, SinkOutlet> made) {
-            List<Way> ways = new ArrayList<>();
+        private List<ActiveRoute> activeRoutes(List<Route> routes, Map<LogSink, SinkOutlet> made) {
+            List<ActiveRoute> activeRoutes = new ArrayList<>();
             LogPriority lowest = LogPriority.INFO;
             for (Route route : routes) {
-                ways.add(new Way(outlet(route.sink(), made), route.lowest()));
+                activeRoutes.add(new ActiveRoute(outlet(route.sink(), made), route.lowest()));
                 lowest = lower(lowest, route.lowest());
             }
             for (LogSink sink : always) {
-                ways.add(new Way(outlet(sink, made), lowest));
+                activeRoutes.add(new ActiveRoute(outlet(sink, made), lowest));
             }
-            return List.copyOf(ways);
+            return List.copyOf(activeRoutes);
         }
 
         private SinkOutlet outlet(LogSink sink, Map<LogSink, SinkOutlet> made) {
             return made.computeIfAbsent(sink, missing -> new SinkOutlet(missing, NodeLog.this::report));
         }
 
-        List<Way> ways(String subsystem) {
+        List<ActiveRoute> activeRoutes(String subsystem) {
             return subsystems.getOrDefault(subsystem, others);
         }
 
@@ -231,8 +231,8 @@ public final class NodeLog {
                 return LogPriority.TRACE;
             }
             LogPriority lowest = LogPriority.EMERG;
-            for (Way way : ways(logger.subsystem())) {
-                lowest = lower(lowest, way.lowest);
+            for (ActiveRoute activeRoute : activeRoutes(logger.subsystem())) {
+                lowest = lower(lowest, activeRoute.lowest);
             }
             return lowest;
         }

@@ -15,7 +15,7 @@ final class SinkOutlet {
     /** Takes a message about a sink, for all others. */
     @FunctionalInterface
     interface Report {
-        void say(SinkOutlet failed, LogPriority priority, String text);
+        void report(SinkOutlet failed, LogPriority priority, String text);
     }
 
     SinkOutlet(LogSink sink, Report report) {
@@ -44,12 +44,12 @@ final class SinkOutlet {
         }
         unflushed = 0;
         if (lost > 0) {
-            long told = lost;
+            long lostLines = lost;
             lost = 0;
-            report.say(
+            report.report(
                     this,
                     LogPriority.WARNING,
-                    "The log takes lines to " + sink.name() + " again, " + told + " were lost.");
+                    "The log takes lines to " + sink.name() + " again, " + lostLines + " were lost.");
         }
     }
 
@@ -70,7 +70,7 @@ final class SinkOutlet {
         lost += unflushed;
         unflushed = 0;
         if (first) {
-            report.say(
+            report.report(
                     this,
                     LogPriority.ERROR,
                     "The log cannot write to " + sink.name() + ": " + describe(reason)

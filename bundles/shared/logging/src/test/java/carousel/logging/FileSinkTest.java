@@ -18,7 +18,7 @@ class FileSinkTest {
     private static final LineFormat FORMAT = new LineFormat(Time.OFF, "", false, false);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static LogLine line(String text) {
         return new LogLine(0, LogPriority.INFO, "MAIN", text, null, null);
@@ -33,8 +33,8 @@ class FileSinkTest {
     }
 
     @Test
-    void linesAreAppendedToWhatIsThere() throws IOException {
-        Path file = folder.resolve("log");
+    void appendsToExistingFile() throws IOException {
+        Path file = directory.resolve("log");
         Files.writeString(file, "before\n");
         try (FileSink sink = FileSink.append(file, FORMAT)) {
             sink.write(line("one"));
@@ -46,15 +46,15 @@ class FileSinkTest {
     }
 
     @Test
-    void folderIsNotMade() {
-        Path file = folder.resolve("absent/log");
+    void doesNotCreateDirectory() {
+        Path file = directory.resolve("absent/log");
         assertThrows(NoSuchFileException.class, () -> FileSink.append(file, FORMAT));
     }
 
     @Test
-    void renamedFileIsLeftAtReopenWithoutLosingALine() throws IOException {
-        Path file = folder.resolve("log");
-        Path old = folder.resolve("log.1");
+    void reopenAfterRenameLosesNoLine() throws IOException {
+        Path file = directory.resolve("log");
+        Path old = directory.resolve("log.1");
         try (FileSink sink = FileSink.append(file, FORMAT)) {
             sink.write(line("one"));
             sink.flush();
@@ -68,8 +68,8 @@ class FileSinkTest {
     }
 
     @Test
-    void fileThatCannotBeOpenedAgainIsTriedAtEachFlush() throws IOException {
-        Path inner = Files.createDirectory(folder.resolve("inner"));
+    void retriesFailedReopenAtEachFlush() throws IOException {
+        Path inner = Files.createDirectory(directory.resolve("inner"));
         Path file = inner.resolve("log");
         try (FileSink sink = FileSink.append(file, FORMAT)) {
             Files.delete(file);
@@ -86,19 +86,19 @@ class FileSinkTest {
 
     @Test
     void rollingFileKeepsItsLimits() throws IOException {
-        Path file = folder.resolve("log");
+        Path file = directory.resolve("log");
         try (FileSink sink = FileSink.rolling(file, FORMAT, 100, 2)) {
             for (int i = 0; i < 40; i++) {
                 sink.write(line("number " + i));
                 sink.flush();
             }
         }
-        assertFalse(Files.exists(folder.resolve("log.3")));
-        String kept = Files.readString(folder.resolve("log.2"))
-                + Files.readString(folder.resolve("log.1"))
+        assertFalse(Files.exists(directory.resolve("log.3")));
+        String kept = Files.readString(directory.resolve("log.2"))
+                + Files.readString(directory.resolve("log.1"))
                 + Files.readString(file);
         assertTrue(kept.endsWith(written("number 38", "number 39")), kept);
-        assertTrue(Files.size(folder.resolve("log.1")) < 150);
+        assertTrue(Files.size(directory.resolve("log.1")) < 150);
     }
 
     @Test

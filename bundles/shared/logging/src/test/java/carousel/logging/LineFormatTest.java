@@ -44,14 +44,14 @@ class LineFormatTest {
                 "OFF            |false|false|true |notice  [MAIN  ] main starting up",
                 "OFF            |false|true |true |notice  [MAIN  ] Main.java:main:1397 starting up"
             })
-    void lineHasWhatIsAskedFor(Time time, boolean file, boolean fileLine, boolean functionName, String expected) {
+    void includesConfiguredFields(Time time, boolean file, boolean fileLine, boolean functionName, String expected) {
         LineFormat format = new LineFormat(time, file ? PROCESS : "", fileLine, functionName);
         assertEquals(expected + "\n", format(format, line(LogPriority.NOTICE, "starting up", null)));
     }
 
     @ParameterizedTest
     @EnumSource(LogPriority.class)
-    void priorityIsAWordPaddedToSevenCharacters(LogPriority priority) {
+    void padsPriorityToSevenCharacters(LogPriority priority) {
         String line = format(new LineFormat(Time.OFF, "", false, false), line(priority, "text", null));
         assertEquals(
                 priority.name().toLowerCase(Locale.ROOT), line.substring(0, 7).strip());

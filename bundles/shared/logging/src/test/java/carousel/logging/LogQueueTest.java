@@ -49,7 +49,7 @@ class LogQueueTest {
 
     /** Two lines are lost to it, and what was to tell so is tried again. */
     @Test
-    void logOutlivesAShortageOfMemoryAndTellsOfIt() throws InterruptedException {
+    void survivesAndReportsOutOfMemory() throws InterruptedException {
         LogQueue queue = new LogQueue(1000, this::write, () -> {});
         CountDownLatch gate = hold(queue);
         queue.add(line("first"));
@@ -66,7 +66,7 @@ class LogQueueTest {
 
     /** What the flight recorder alone wants must not cost a line that somebody reads. */
     @Test
-    void linesForDebuggingLeaveRoomForTheOthers() throws InterruptedException {
+    void debugLinesFillOnlyHalfOfQueue() throws InterruptedException {
         shortages.set(0);
         LogQueue queue = new LogQueue(1000, this::write, () -> {});
         CountDownLatch gate = hold(queue);

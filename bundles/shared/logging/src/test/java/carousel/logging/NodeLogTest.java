@@ -91,7 +91,7 @@ class NodeLogTest {
     }
 
     @Test
-    void loggersKnowWhatIsWanted() throws Exception {
+    void enablesLevelsAccordingToRoutes() throws Exception {
         route(LogPriority.NOTICE, Map.of("KNET", List.of(new Route(sink, LogPriority.TRACE))));
         assertFalse(log.logger("MAIN").isInfoEnabled());
         assertTrue(log.logger("MAIN").isInfoEnabled(NOTICE));
@@ -121,7 +121,7 @@ class NodeLogTest {
     }
 
     @Test
-    void linesBeforeAChangeGoToTheOldSinkAndLinesBehindItToTheNew() throws Exception {
+    void routeChangeAffectsOnlyLaterLines() throws Exception {
         Recorded second = new Recorded("second");
         route(LogPriority.INFO, Map.of());
         Logger main = log.logger("MAIN");
@@ -137,7 +137,7 @@ class NodeLogTest {
     }
 
     @Test
-    void sinkThatIsAlwaysThereSeesInfoAndWhatIsRoutedBelow() throws Exception {
+    void permanentSinkReceivesInfoAndRoutedDebugLines() throws Exception {
         Recorded own = new Recorded("own");
         log.always(own).get();
         route(LogPriority.ERROR, Map.of("KNET", List.of(new Route(sink, LogPriority.DEBUG))));
@@ -149,7 +149,7 @@ class NodeLogTest {
     }
 
     @Test
-    void fullQueueDropsLinesAndTellsHowMany() throws Exception {
+    void dropsAndCountsLinesWhenQueueIsFull() throws Exception {
         CountDownLatch gate = new CountDownLatch(1);
         Recorded slow = new Recorded("slow", gate);
         log.route(new LogRouting(Map.of(), List.of(new Route(slow, LogPriority.INFO)), false))
@@ -171,7 +171,7 @@ class NodeLogTest {
     }
 
     @Test
-    void failingSinkIsToldToTheOthersOnceAndItsLossesWhenItIsBack() throws Exception {
+    void reportsSinkFailureOnceAndLossesOnRecovery() throws Exception {
         Recorded broken = new Recorded("/var/log/full");
         log.route(new LogRouting(
                         Map.of(),
@@ -194,7 +194,7 @@ class NodeLogTest {
     }
 
     @Test
-    void callerIsFoundOnlyWhenItIsWanted() throws Exception {
+    void findsCallerOnlyIfConfigured() throws Exception {
         route(LogPriority.INFO, Map.of());
         log.logger("MAIN").info("without");
         log.route(new LogRouting(Map.of(), List.of(new Route(sink, LogPriority.INFO)), true))
@@ -212,7 +212,7 @@ class NodeLogTest {
     }
 
     @Test
-    void stuckSinkDoesNotHoldUpWhoWaitsForTheEnd() throws Exception {
+    void drainTimesOutIfSinkIsStuck() throws Exception {
         CountDownLatch gate = new CountDownLatch(1);
         log.route(new LogRouting(Map.of(), List.of(new Route(new Recorded("stuck", gate), LogPriority.INFO)), false))
                 .get();
@@ -222,7 +222,7 @@ class NodeLogTest {
     }
 
     @Test
-    void recorderGetsEverythingOfSubsystemsWhateverTheTargetsTake() throws Exception {
+    void recorderReceivesAllSubsystemLines() throws Exception {
         Recorded recorder = new Recorded("recorder");
         route(LogPriority.NOTICE, Map.of());
         log.record(recorder).get();

@@ -33,39 +33,39 @@ public final class Json {
 
         /** Formats the object with one member per line, even if all its values are simple. */
         public String text() {
-            return members.isEmpty() ? "{}" : spread("{", lines(members, INDENT), "}", "");
+            return members.isEmpty() ? "{}" : multiLine("{", lines(members, INDENT), "}", "");
         }
 
         /** Formats the object on one line. */
         public String line() {
-            return flat(this);
+            return singleLine(this);
         }
     }
 
     /** Formats a map, or any value that a member can have, on one line. */
     public static String line(Object value) {
-        return flat(value);
+        return singleLine(value);
     }
 
     private static boolean isShort(Object value) {
-        return value instanceof Collection<?> list ? list.stream().allMatch(Json::isSingle) : isSingle(value);
+        return value instanceof Collection<?> list ? list.stream().allMatch(Json::isScalar) : isScalar(value);
     }
 
-    private static boolean isSingle(Object value) {
+    private static boolean isScalar(Object value) {
         return !(value instanceof JsonObject || value instanceof Map || value instanceof Collection);
     }
 
     private static String pretty(Object value, String indent) {
         if (value instanceof JsonObject object
                 && !object.members.values().stream().allMatch(Json::isShort)) {
-            return spread("{", lines(object.members, indent + INDENT), "}", indent);
+            return multiLine("{", lines(object.members, indent + INDENT), "}", indent);
         }
         if (value instanceof Collection<?> list && !isShort(list)) {
             List<String> elements = new ArrayList<>();
             list.forEach(element -> elements.add(pretty(element, indent + INDENT)));
-            return spread("[", elements, "]", indent);
+            return multiLine("[", elements, "]", indent);
         }
-        return flat(value);
+        return singleLine(value);
     }
 
     private static List<String> lines(Map<String, Object> members, String indent) {
@@ -74,22 +74,22 @@ public final class Json {
         return lines;
     }
 
-    private static String spread(String open, List<String> elements, String close, String indent) {
+    private static String multiLine(String open, List<String> elements, String close, String indent) {
         String gap = "\n" + indent + INDENT;
         return open + gap + String.join("," + gap, elements) + "\n" + indent + close;
     }
 
-    private static String flat(Object value) {
+    private static String singleLine(Object value) {
         if (value instanceof JsonObject object) {
-            return flat(object.members);
+            return singleLine(object.members);
         }
         if (value instanceof Map<?, ?> map) {
             List<String> members = new ArrayList<>();
-            map.forEach((name, member) -> members.add(string(name.toString()) + ": " + flat(member)));
+            map.forEach((name, member) -> members.add(string(name.toString()) + ": " + singleLine(member)));
             return "{" + String.join(", ", members) + "}";
         }
         if (value instanceof Collection<?> list) {
-            return "[" + String.join(", ", list.stream().map(Json::flat).toList()) + "]";
+            return "[" + String.join(", ", list.stream().map(Json::singleLine).toList()) + "]";
         }
         if (value instanceof Double number && !Double.isFinite(number)) {
             return string(number.toString()); // JSON numbers cannot express NaN or infinity

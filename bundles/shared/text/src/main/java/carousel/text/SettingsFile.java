@@ -34,7 +34,7 @@ public record SettingsFile(Map<String, Object> values, List<String> errors, List
     static final String ENVIRONMENT = "env:";
 
     /** What the framework and the cluster-wide administration add to the keys of the file. */
-    private static final String OF_OTHERS = "(service|component|felix|osgi)\\..*|.*\\.target|carousel\\.shared";
+    private static final String FRAMEWORK_KEYS = "(service|component|felix|osgi)\\..*|.*\\.target|carousel\\.shared";
 
     /** In UTF-8 and in ISO 8859-1. It reaches a component in Karaf, which reads the files itself. */
     private static final String BYTE_ORDER_MARK = "^(\ufeff|\u00ef\u00bb\u00bf)";
@@ -85,7 +85,7 @@ public record SettingsFile(Map<String, Object> values, List<String> errors, List
         properties.forEach((name, value) -> {
             String key = name.replaceFirst(BYTE_ORDER_MARK, "");
             // After a mark, Karaf takes an empty line or a comment for a key.
-            if (!key.isEmpty() && !key.startsWith("#") && !key.matches(OF_OTHERS)) {
+            if (!key.isEmpty() && !key.startsWith("#") && !key.matches(FRAMEWORK_KEYS)) {
                 texts.put(key, String.valueOf(value).strip());
             }
         });

@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Test;
 
 class JsonTest {
     @Test
-    void textsStayTexts() {
+    void escapesStrings() {
         assertEquals(
                 "{\"a\\\"\\\\\": \"\\u000a</script>\\ud83d\\ude00\"}",
                 Json.line(Map.of("a\"\\", "\n</script>\ud83d\ude00")));
     }
 
     @Test
-    void listsOfObjectsAreALineAnObject() {
+    void writesOneLinePerObjectInList() {
         JsonObject node = new JsonObject().withNode("node", -1).with("latency_us", Double.NaN);
         assertEquals(
                 """

@@ -26,29 +26,31 @@ public final class ClusterTls {
      */
     private static final int NO_TICKETS_SECONDS = 8 * 24 * 60 * 60;
 
-    private final String own;
-    private final String peer;
-    private final Trust trust;
+    private final String ownRole;
+    private final String peerRole;
+    private final ClusterKeyTrustManager trust;
     private final SSLContext context;
 
     /**
      * Makes credentials for this process, and tries them: takes longer than a loop may wait.
      *
-     * @param own what this end proves to be, besides having the key
-     * @param peer what the other end has to prove; the same where both ends are alike
+     * @param ownRole what this end proves to be, besides having the key
+     * @param peerRole what the other end has to prove; the same where both ends are alike
      */
-    public ClusterTls(byte[] clusterKey, String own, String peer) throws GeneralSecurityException {
-        this(clusterKey, List.of(clusterKey), own, peer);
-        rehearse(new ClusterTls(clusterKey, List.of(clusterKey), peer, own).context);
+    public ClusterTls(byte[] clusterKey, String ownRole, String peerRole) throws GeneralSecurityException {
+        this(clusterKey, List.of(clusterKey), ownRole, peerRole);
+        warmUp(new ClusterTls(clusterKey, List.of(clusterKey), peerRole, ownRole).context);
     }
 
-    private ClusterTls(byte[] ownKey, List<byte[]> acceptedKeys, String own, String peer)
+    private ClusterTls(byte[] ownKey, List<byte[]> acceptedKeys, String ownRole, String peerRole)
             throws GeneralSecurityException {
-        this.own = own;
-        this.peer = peer;
-        trust = new Trust(acceptedKeys.stream().map(byte[]::clone).toList(), peer);
+        this.ownRole = ownRole;
+        this.peerRole = peerRole;
+        trust = new ClusterKeyTrustManager(
+                acceptedKeys.stream().map(byte[]::clone).toList(), peerRole);
         context = SSLContext.getInstance(VERSION);
-        context.init(new KeyManager[] {new OwnKey(ownKey.clone(), own)}, new TrustManager[] {trust}, null);
+        context.init(
+                new KeyManager[] {new SingleKeyManager(ownKey.clone(), ownRole)}, new TrustManager[] {trust}, null);
         context.getServerSessionContext().setSessionTimeout(NO_TICKETS_SECONDS);
     }
 
@@ -61,7 +63,7 @@ public final class ClusterTls {
      */
     public ClusterTls withKeys(byte[] ownKey, List<byte[]> acceptedKeys) {
         try {
-            return new ClusterTls(ownKey, acceptedKeys, own, peer);
+            return new ClusterTls(ownKey, acceptedKeys, ownRole, peerRole);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("The JDK no longer offers " + VERSION + ".", e);
         }
@@ -71,7 +73,7 @@ public final class ClusterTls {
     public boolean trustsPeer(SslHandler handler) {
         try {
             return handler.engine().getSession().getPeerCertificates()[0] instanceof X509Certificate certificate
-                    && trust.isProven(certificate);
+                    && trust.isTrusted(certificate);
         } catch (SSLPeerUnverifiedException | GeneralSecurityException e) {
             return false;
         }
@@ -99,15 +101,15 @@ public final class ClusterTls {
     }
 
     /** Connects to an end in memory: all classes are there then, and the first handshake does not hold up the node's loop. */
-    private void rehearse(SSLContext other) throws GeneralSecurityException {
+    private void warmUp(SSLContext other) throws GeneralSecurityException {
         SslHandler outgoing = newHandler(context, true, ImmediateExecutor.INSTANCE);
         EmbeddedChannel server = new EmbeddedChannel(newHandler(other, false, ImmediateExecutor.INSTANCE));
         EmbeddedChannel client = new EmbeddedChannel(outgoing);
-        boolean isMoving;
+        boolean hasProgress;
         do {
-            isMoving = move(client, server);
-            isMoving |= move(server, client);
-        } while (isMoving);
+            hasProgress = move(client, server);
+            hasProgress |= move(server, client);
+        } while (hasProgress);
         boolean isDone = outgoing.handshakeFuture().isSuccess();
         Throwable cause = outgoing.handshakeFuture().cause();
         client.finishAndReleaseAll();
@@ -127,18 +129,18 @@ public final class ClusterTls {
     }
 
     /** Goes by the proof in the certificate alone: its name, its issuer and its dates say nothing. */
-    private static final class Trust implements X509TrustManager {
+    private static final class ClusterKeyTrustManager implements X509TrustManager {
         private final List<byte[]> keys;
         private final String expected;
 
-        Trust(List<byte[]> keys, String expected) {
+        ClusterKeyTrustManager(List<byte[]> keys, String expected) {
             this.keys = keys;
             this.expected = expected;
         }
 
-        boolean isProven(X509Certificate certificate) throws GeneralSecurityException {
+        boolean isTrusted(X509Certificate certificate) throws GeneralSecurityException {
             for (byte[] key : keys) {
-                if (Credentials.isProven(key, expected, certificate)) {
+                if (Credentials.isAuthentic(key, expected, certificate)) {
                     return true;
                 }
             }
@@ -146,13 +148,13 @@ public final class ClusterTls {
         }
 
         private void check(X509Certificate[] chain) throws CertificateException {
-            boolean isProven;
+            boolean isTrusted;
             try {
-                isProven = isProven(chain[0]);
+                isTrusted = isTrusted(chain[0]);
             } catch (GeneralSecurityException e) {
                 throw new CertificateException(e);
             }
-            if (!isProven) {
+            if (!isTrusted) {
                 throw new CertificateException("it does not have this cluster's key");
             }
         }

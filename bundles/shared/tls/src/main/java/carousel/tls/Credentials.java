@@ -30,7 +30,7 @@ record Credentials(PrivateKey key, X509Certificate certificate) {
      *
      * @param purpose included in the HMAC, so that the certificate is not valid for another purpose
      */
-    static Credentials make(byte[] clusterKey, String purpose) throws GeneralSecurityException {
+    static Credentials generate(byte[] clusterKey, String purpose) throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec(CURVE));
         KeyPair pair = generator.generateKeyPair();
@@ -44,13 +44,13 @@ record Credentials(PrivateKey key, X509Certificate certificate) {
         Signature signature = Signature.getInstance("SHA256withECDSA");
         signature.initSign(pair.getPrivate());
         signature.update(content);
-        byte[] whole = Der.sequence(content, algorithm, Der.bits(signature.sign()));
+        byte[] encoded = Der.sequence(content, algorithm, Der.bits(signature.sign()));
         return new Credentials(pair.getPrivate(), (X509Certificate)
-                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(whole)));
+                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(encoded)));
     }
 
     /** Returns whether a certificate was created with the cluster key and for this purpose. */
-    static boolean isProven(byte[] clusterKey, String purpose, X509Certificate certificate)
+    static boolean isAuthentic(byte[] clusterKey, String purpose, X509Certificate certificate)
             throws GeneralSecurityException {
         String expected = NAME + proof(clusterKey, purpose, certificate.getPublicKey());
         String name = certificate.getSubjectX500Principal().getName();

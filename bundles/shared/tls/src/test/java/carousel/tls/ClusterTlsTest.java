@@ -29,7 +29,7 @@ class ClusterTlsTest {
     }
 
     /** Whether both ends accept each other; what one then says gets to the other. */
-    private static boolean canTalk(ClusterTls caller, ClusterTls listener) throws InterruptedException {
+    private static boolean canConnect(ClusterTls caller, ClusterTls listener) throws InterruptedException {
         SslHandler outgoing = caller.newHandler(true);
         SslHandler incoming = listener.newHandler(false);
         EmbeddedChannel server = new EmbeddedChannel(incoming);
@@ -43,9 +43,9 @@ class ClusterTlsTest {
             }
             client.writeOutbound(Unpooled.copiedBuffer("hello", StandardCharsets.US_ASCII));
             move(client, server);
-            ByteBuf heard = server.readInbound();
-            assertEquals("hello", heard.toString(StandardCharsets.US_ASCII));
-            heard.release();
+            ByteBuf received = server.readInbound();
+            assertEquals("hello", received.toString(StandardCharsets.US_ASCII));
+            received.release();
             client.finishAndReleaseAll();
             server.finishAndReleaseAll();
             return true;
@@ -64,25 +64,25 @@ class ClusterTlsTest {
     }
 
     @Test
-    void thoseWithTheSameKeyTalk() throws GeneralSecurityException, InterruptedException {
-        assertTrue(canTalk(new ClusterTls(key(1), "node", "node"), new ClusterTls(key(1), "node", "node")));
-        assertTrue(canTalk(new ClusterTls(key(1), "parent", "child"), new ClusterTls(key(1), "child", "parent")));
+    void connectsPeersWithSameKey() throws GeneralSecurityException, InterruptedException {
+        assertTrue(canConnect(new ClusterTls(key(1), "node", "node"), new ClusterTls(key(1), "node", "node")));
+        assertTrue(canConnect(new ClusterTls(key(1), "parent", "child"), new ClusterTls(key(1), "child", "parent")));
     }
 
     @Test
-    void anotherKeyIsRefused() throws GeneralSecurityException, InterruptedException {
-        assertFalse(canTalk(new ClusterTls(key(1), "node", "node"), new ClusterTls(key(2), "node", "node")));
+    void rejectsDifferentKey() throws GeneralSecurityException, InterruptedException {
+        assertFalse(canConnect(new ClusterTls(key(1), "node", "node"), new ClusterTls(key(2), "node", "node")));
     }
 
     /** Whoever has the key, and is something else, is refused nevertheless. */
     @Test
-    void oneEndDoesNotPassForTheOther() throws GeneralSecurityException, InterruptedException {
-        assertFalse(canTalk(new ClusterTls(key(1), "parent", "child"), new ClusterTls(key(1), "parent", "child")));
+    void rejectsPeerWithWrongRole() throws GeneralSecurityException, InterruptedException {
+        assertFalse(canConnect(new ClusterTls(key(1), "parent", "child"), new ClusterTls(key(1), "parent", "child")));
         byte[] key = key(1);
-        Credentials parent = Credentials.make(key, "parent");
-        assertTrue(Credentials.isProven(key, "parent", parent.certificate()));
-        assertFalse(Credentials.isProven(key, "child", parent.certificate()));
-        assertFalse(Credentials.isProven(key(2), "parent", parent.certificate()));
+        Credentials parent = Credentials.generate(key, "parent");
+        assertTrue(Credentials.isAuthentic(key, "parent", parent.certificate()));
+        assertFalse(Credentials.isAuthentic(key, "child", parent.certificate()));
+        assertFalse(Credentials.isAuthentic(key(2), "parent", parent.certificate()));
     }
 
     @Test
@@ -91,10 +91,10 @@ class ClusterTlsTest {
         ClusterTls prepared = old.withKeys(key(1), List.of(key(1), key(2)));
         ClusterTls active = old.withKeys(key(2), List.of(key(2), key(1)));
         ClusterTls done = old.withKeys(key(2), List.of(key(2)));
-        assertTrue(canTalk(old, prepared));
-        assertTrue(canTalk(prepared, active));
-        assertTrue(canTalk(active, done));
-        assertFalse(canTalk(prepared, done));
-        assertFalse(canTalk(done, prepared));
+        assertTrue(canConnect(old, prepared));
+        assertTrue(canConnect(prepared, active));
+        assertTrue(canConnect(active, done));
+        assertFalse(canConnect(prepared, done));
+        assertFalse(canConnect(done, prepared));
     }
 }

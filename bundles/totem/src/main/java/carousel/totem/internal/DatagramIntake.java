@@ -2,6 +2,14 @@ package carousel.totem.internal;
 
 import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingState;
+import carousel.totem.internal.membership.Commitment;
+import carousel.totem.internal.membership.GatherReason;
+import carousel.totem.internal.membership.Gathering;
+import carousel.totem.internal.message.Delivery;
+import carousel.totem.internal.message.Frame;
+import carousel.totem.internal.message.FrameSize;
+import carousel.totem.internal.message.MessageWindow;
+import carousel.totem.internal.token.TokenPassing;
 import carousel.totem.internal.wire.Datagram;
 import carousel.totem.internal.wire.Header;
 import carousel.totem.internal.wire.HoldCancel;
@@ -11,7 +19,7 @@ import carousel.totem.internal.wire.MergeDetect;
 import carousel.totem.internal.wire.MessageType;
 import carousel.totem.internal.wire.OrfToken;
 import carousel.totem.internal.wire.RingIdField;
-import carousel.totem.internal.wire.Verdict;
+import carousel.totem.internal.wire.ValidationResult;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
@@ -72,11 +80,11 @@ final class DatagramIntake {
     }
 
     private void dispatch(int senderNodeId, ByteBuffer datagram, int at, int length) {
-        Verdict verdict = Datagram.validate(datagram, at, length);
-        if (verdict == Verdict.ACCEPTED) {
+        ValidationResult verdict = Datagram.validate(datagram, at, length);
+        if (verdict == ValidationResult.ACCEPTED) {
             verdict = validateAddresses(senderNodeId, datagram, at);
         }
-        if (verdict != Verdict.ACCEPTED) {
+        if (verdict != ValidationResult.ACCEPTED) {
             context.drop(verdict, length);
             return;
         }
@@ -91,7 +99,7 @@ final class DatagramIntake {
             case MCAST -> messageReceived(datagram, at, length);
             case MERGE_DETECT -> {
                 if (!RingIdField.matches(datagram, at + MergeDetect.RING_OFFSET, context.ringId)) {
-                    gathering.foreignHeard(
+                    gathering.foreignDatagramReceived(
                             MergeDetect.systemFrom(datagram, at),
                             GatherReason.MERGE_DETECT_IN_OPERATIONAL,
                             GatherReason.MERGE_DETECT_IN_GATHER);
@@ -119,25 +127,25 @@ final class DatagramIntake {
     }
 
     /** Rejects datagrams that are for another node, name the wrong sender, or come from a second node with our id. */
-    private Verdict validateAddresses(int senderNodeId, ByteBuffer datagram, int at) {
+    private ValidationResult validateAddresses(int senderNodeId, ByteBuffer datagram, int at) {
         int target = Header.target(datagram, at);
         if (target != 0 && target != context.nodeId) {
-            return Verdict.NOT_FOR_US; // N-2: Corosync's knet filter applies the same test
+            return ValidationResult.NOT_FOR_US; // N-2: Corosync's knet filter applies the same test
         }
         MessageType type = Header.type(datagram, at);
         int claimed = Header.nodeId(datagram, at);
         boolean mayDiffer = type == MessageType.MCAST || (type == MessageType.JOIN && claimed == Join.LEAVE_NODE_ID);
         if (senderNodeId != ANY_SENDER && senderNodeId != claimed && !mayDiffer) {
-            return Verdict.WRONG_SENDER;
+            return ValidationResult.WRONG_SENDER;
         }
-        return isFromOurDouble(type, claimed, datagram, at) ? Verdict.OWN_ID : Verdict.ACCEPTED;
+        return isFromDuplicateNodeId(type, claimed, datagram, at) ? ValidationResult.OWN_ID : ValidationResult.ACCEPTED;
     }
 
     /**
      * Returns whether a second node with our id sent the datagram. Our own merge detects are not looped back, and our
      * tokens go to another node unless this node is the only member.
      */
-    private boolean isFromOurDouble(MessageType type, int claimed, ByteBuffer datagram, int at) {
+    private boolean isFromDuplicateNodeId(MessageType type, int claimed, ByteBuffer datagram, int at) {
         if (claimed != context.nodeId) {
             return false;
         }
@@ -153,7 +161,7 @@ final class DatagramIntake {
     /** Stores a message in its window and delivers all messages up to the next gap (D-1). */
     private void messageReceived(ByteBuffer datagram, int at, int length) {
         if (!RingIdField.matches(datagram, at + Mcast.RING_OFFSET, context.ringId)) {
-            gathering.foreignHeard(
+            gathering.foreignDatagramReceived(
                     Mcast.systemFrom(datagram, at),
                     GatherReason.FOREIGN_MESSAGE_IN_OPERATIONAL,
                     GatherReason.FOREIGN_MESSAGE_IN_GATHER);

@@ -1,6 +1,6 @@
 package carousel.totem.internal;
 
-import carousel.totem.internal.wire.Verdict;
+import carousel.totem.internal.wire.ValidationResult;
 import java.util.EnumMap;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -11,10 +11,10 @@ final class DropLog {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final long LOG_INTERVAL_NANOS = 10_000_000_000L;
 
-    private final Map<Verdict, Count> counts = new EnumMap<>(Verdict.class);
+    private final Map<ValidationResult, Count> counts = new EnumMap<>(ValidationResult.class);
     private long total;
 
-    long count(Verdict verdict) {
+    long count(ValidationResult verdict) {
         Count count = counts.get(verdict);
         return count == null ? 0 : count.dropped;
     }
@@ -23,7 +23,7 @@ final class DropLog {
         return total;
     }
 
-    void dropped(Verdict verdict, int length, long nowNanos) {
+    void dropped(ValidationResult verdict, int length, long nowNanos) {
         Count count = counts.computeIfAbsent(verdict, reason -> new Count());
         total++;
         count.dropped++;

@@ -6,34 +6,34 @@ import java.util.Arrays;
 import java.util.List;
 
 /** A set of node ids in ascending unsigned order. It is mutable to avoid allocation. */
-final class NodeSet {
+public final class NodeSet {
     private static final int INITIAL_CAPACITY = 8;
 
     private int[] ids = new int[INITIAL_CAPACITY];
     private int size;
 
-    int size() {
+    public int size() {
         return size;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return size == 0;
     }
 
-    int get(int index) {
+    public int get(int index) {
         return ids[index];
     }
 
-    void clear() {
+    public void clear() {
         size = 0;
     }
 
-    boolean contains(int id) {
+    public boolean contains(int id) {
         return indexOf(id) >= 0;
     }
 
     /** Returns the index of the id, or {@code -(insertion point) - 1} if it is absent. */
-    int indexOf(int id) {
+    public int indexOf(int id) {
         int low = 0;
         int high = size - 1;
         while (low <= high) {
@@ -51,7 +51,7 @@ final class NodeSet {
         return -low - 1;
     }
 
-    void add(int id) {
+    public void add(int id) {
         int index = indexOf(id);
         if (index >= 0) {
             return;
@@ -65,7 +65,7 @@ final class NodeSet {
         size++;
     }
 
-    void remove(int id) {
+    public void remove(int id) {
         int index = indexOf(id);
         if (index >= 0) {
             size--;
@@ -73,13 +73,13 @@ final class NodeSet {
         }
     }
 
-    void addAll(NodeSet other) {
+    public void addAll(NodeSet other) {
         for (int i = 0; i < other.size; i++) {
             add(other.ids[i]);
         }
     }
 
-    void setTo(NodeSet other) {
+    public void setTo(NodeSet other) {
         if (ids.length < other.size) {
             ids = new int[other.ids.length];
         }
@@ -87,14 +87,14 @@ final class NodeSet {
         size = other.size;
     }
 
-    void setTo(int id) {
+    public void setTo(int id) {
         ids[0] = id;
         size = 1;
     }
 
     /** Sets this set to {@code from} minus {@code without}. */
-    void setToDifference(NodeSet from, NodeSet without) {
-        makeRoomFor(from.size);
+    public void setToDifference(NodeSet from, NodeSet without) {
+        ensureCapacity(from.size);
         size = 0;
         for (int i = 0; i < from.size; i++) {
             if (without.size == 0 || !without.contains(from.ids[i])) {
@@ -104,8 +104,8 @@ final class NodeSet {
     }
 
     /** Sets this set to a list of ids in a datagram. */
-    void setTo(ByteBuffer buffer, int at, int entries) {
-        makeRoomFor(entries);
+    public void setTo(ByteBuffer buffer, int at, int entries) {
+        ensureCapacity(entries);
         size = 0;
         for (int i = 0; i < entries; i++) {
             int id = buffer.getInt(at + Integer.BYTES * i);
@@ -117,7 +117,7 @@ final class NodeSet {
         }
     }
 
-    boolean containsAll(NodeSet other) {
+    public boolean containsAll(NodeSet other) {
         if (size < other.size) {
             return false;
         }
@@ -133,30 +133,30 @@ final class NodeSet {
         return true;
     }
 
-    boolean sameAs(NodeSet other) {
+    public boolean sameAs(NodeSet other) {
         return Arrays.equals(ids, 0, size, other.ids, 0, other.size);
     }
 
-    private void makeRoomFor(int entries) {
+    private void ensureCapacity(int entries) {
         if (ids.length < entries) {
             ids = Arrays.copyOf(ids, entries);
         }
     }
 
     /** Returns the next higher id, wrapping around. The set must not be empty. */
-    int next(int id) {
+    public int next(int id) {
         int index = indexOf(id);
         int following = index >= 0 ? index + 1 : -index - 1;
         return ids[following == size ? 0 : following];
     }
 
-    void put(ByteBuffer buffer, int at) {
+    public void put(ByteBuffer buffer, int at) {
         for (int i = 0; i < size; i++) {
             buffer.putInt(at + Integer.BYTES * i, ids[i]);
         }
     }
 
-    List<Integer> toList() {
+    public List<Integer> toList() {
         List<Integer> list = new ArrayList<>(size);
         for (int i = 0; i < size; i++) {
             list.add(ids[i]);

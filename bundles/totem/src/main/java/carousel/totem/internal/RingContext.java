@@ -8,7 +8,10 @@ import carousel.api.totem.RingStore;
 import carousel.api.totem.TotemListener;
 import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
-import carousel.totem.internal.wire.Verdict;
+import carousel.totem.internal.message.FramePool;
+import carousel.totem.internal.message.MessageWindow;
+import carousel.totem.internal.token.LastToken;
+import carousel.totem.internal.wire.ValidationResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -19,63 +22,63 @@ import org.slf4j.LoggerFactory;
  * The dependencies, settings and protocol variables that all parts of a member share (totem-protocol 2). The ring state
  * is in {@link RingStates}.
  */
-final class RingContext {
-    static final Logger LOG = LoggerFactory.getLogger("TOTEM");
-    static final Logger MAIN_LOG = LoggerFactory.getLogger("MAIN");
+public final class RingContext {
+    public static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    public static final Logger MAIN_LOG = LoggerFactory.getLogger("MAIN");
 
     /** The current settings. No other class caches them, so a change takes effect by assigning this field. */
-    TotemSettings settings;
+    public TotemSettings settings;
 
-    final int nodeId;
-    final EventLoop loop;
-    final TotemNetwork network;
-    final RingStore store;
-    final TotemListener listener;
-    final SequenceStart start;
-    final FramePool pool = new FramePool();
-    final Statistics statistics = new Statistics();
+    public final int nodeId;
+    public final EventLoop loop;
+    public final TotemNetwork network;
+    public final RingStore store;
+    public final TotemListener listener;
+    public final SequenceStart start;
+    public final FramePool pool = new FramePool();
+    public final Statistics statistics = new Statistics();
     final DropLog dropLog = new DropLog();
-    final LastToken lastToken;
+    public final LastToken lastToken;
 
     /** Set between start and stop. */
-    boolean running;
+    public boolean running;
     /** Set while this member is leaving and its last messages are waiting for the token. */
-    boolean isLeaving;
+    public boolean isLeaving;
 
     /**
      * The current ring id (Corosync's my_ring). In COMMIT and RECOVERY it is already the new ring's id, and it keeps
      * that value if the ring fails to form (X-4).
      */
-    RingId ringId = RingId.NONE;
+    public RingId ringId = RingId.NONE;
     /** The most recently installed ring, or this node's initial ring id (Corosync's my_old_ring). */
-    RingId installedRingId = RingId.NONE;
+    public RingId installedRingId = RingId.NONE;
     /** The highest ring sequence seen, unsigned. */
-    long ringSequenceMax;
+    public long ringSequenceMax;
     /** Members of the installed ring; empty until the first is installed. */
-    final NodeSet members = new NodeSet();
+    public final NodeSet members = new NodeSet();
     /** Members of the ring being formed, and of the current one once it is installed. */
-    final NodeSet newMembers = new NodeSet();
+    public final NodeSet newMembers = new NodeSet();
     /** Members that have sent a leave message since the last installation (J-4). */
-    final NodeSet leavers = new NodeSet();
+    public final NodeSet leavers = new NodeSet();
     /**
      * Messages of the installed ring. None are added once a new ring is being committed, so this also serves as the
      * saved state of X-4.
      */
-    MessageWindow ringWindow;
+    public MessageWindow ringWindow;
     /** Messages of the ring being recovered, which encapsulate those of the old ring. */
-    MessageWindow recoveryWindow;
+    public MessageWindow recoveryWindow;
     /** Sequence number of the last delivered message. */
-    int highDelivered;
+    public int highDelivered;
     /**
      * Set from the transitional configuration until the owner has synchronised. New messages then use the transitional
      * send queue (D-6).
      */
-    boolean waitingForTransition;
+    public boolean waitingForTransition;
     /**
      * Set from the regular configuration until the owner has synchronised. Reassembly then uses the transitional state
      * (D-5).
      */
-    boolean transitionalStreams;
+    public boolean transitionalStreams;
 
     private final List<LoopTimer> timers = new ArrayList<>();
 
@@ -99,25 +102,25 @@ final class RingContext {
         lastToken = new LastToken(network);
     }
 
-    boolean isRepresentative() {
+    public boolean isRepresentative() {
         return ringId.representative() == nodeId;
     }
 
     /** Records a ring sequence that is in use, so that the next ring gets a higher one (J-0, K-1). */
-    void heardRingSequence(long sequence) {
+    public void recordRingSequence(long sequence) {
         if (Long.compareUnsigned(ringSequenceMax, sequence) < 0) {
             ringSequenceMax = sequence;
         }
     }
 
     /** Creates a timer that does not fire after the member has stopped. If the task throws, the member stops. */
-    LoopTimer newTimer(Runnable task) {
+    public LoopTimer newTimer(Runnable task) {
         LoopTimer timer = loop.newTimer(() -> guard(task));
         timers.add(timer);
         return timer;
     }
 
-    void start(LoopTimer timer, long millis) {
+    public void start(LoopTimer timer, long millis) {
         timer.start(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
@@ -140,13 +143,13 @@ final class RingContext {
     }
 
     /** Counts a dropped datagram or message and logs it at a limited rate. */
-    void drop(Verdict verdict, int length) {
+    public void drop(ValidationResult verdict, int length) {
         statistics.count(RingCounter.RX_MSG_DROPPED);
         dropLog.dropped(verdict, length, loop.nanoTime());
     }
 
     /** Stops the member after a fatal error and reports the cause to the listener. */
-    void fail(Throwable cause) {
+    public void fail(Throwable cause) {
         if (!running) {
             return;
         }

@@ -12,6 +12,10 @@ import carousel.api.totem.Totem;
 import carousel.api.totem.TotemListener;
 import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
+import carousel.totem.internal.membership.GatherReason;
+import carousel.totem.internal.message.SendQueues;
+import carousel.totem.internal.token.TokenHold;
+import carousel.totem.internal.token.TokenTimes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -20,9 +24,9 @@ import java.util.Map;
  * Implements {@link Totem}: the operations that the owner of a ring member uses to start, send, query and leave. {@link
  * DatagramIntake} handles incoming datagrams, and {@link RingStates} implements the state transitions.
  */
-final class RingMember implements Totem {
+public final class RingMember implements Totem {
     private final RingContext context;
-    private final SendStreams streams;
+    private final SendQueues sendQueues;
     private final RingStates states;
     private final TokenHold hold;
     private final PauseDetection pauseDetection;
@@ -40,8 +44,8 @@ final class RingMember implements Totem {
             TotemListener listener,
             SequenceStart start) {
         context = new RingContext(settings, loop, network, store, listener, start);
-        streams = new SendStreams(context);
-        states = new RingStates(context, streams, this::visitEnded);
+        sendQueues = new SendQueues(context);
+        states = new RingStates(context, sendQueues, this::visitEnded);
         hold = states.tokenPassing().hold();
         pauseDetection = new PauseDetection(context);
         intake = new DatagramIntake(context, states, pauseDetection);
@@ -89,7 +93,7 @@ final class RingMember implements Totem {
             throw new IllegalArgumentException(
                     "message of " + length + " bytes, at most " + MAX_MESSAGE_BYTES + " are possible");
         }
-        if (!context.running || !streams.add(senderNodeId, group, header, payload)) {
+        if (!context.running || !sendQueues.add(senderNodeId, group, header, payload)) {
             return false;
         }
         hold.requestToken();
@@ -108,8 +112,8 @@ final class RingMember implements Totem {
     public void synchronised() {
         context.waitingForTransition = false;
         context.transitionalStreams = false;
-        streams.goOn();
-        if (context.running && streams.isTokenWanted()) {
+        sendQueues.resume();
+        if (context.running && sendQueues.isTokenWanted()) {
             hold.requestToken();
         }
     }
@@ -143,8 +147,8 @@ final class RingMember implements Totem {
         values.put(
                 RingCounter.FIREWALL_ENABLED_OR_NIC_FAILURE,
                 statistics.continuousGather > Statistics.MAX_QUIET_ROUNDS ? 1L : 0L);
-        values.put(RingCounter.MSG_QUEUE_AVAIL, (long) streams.inUse().freeSlots());
-        values.put(RingCounter.MSG_RESERVED, (long) streams.inUse().size());
+        values.put(RingCounter.MSG_QUEUE_AVAIL, (long) sendQueues.inUse().freeSlots());
+        values.put(RingCounter.MSG_RESERVED, (long) sendQueues.inUse().size());
         return values;
     }
 
@@ -179,7 +183,7 @@ final class RingMember implements Totem {
     public void leave(Runnable done) {
         whenLeft = done;
         context.isLeaving = true;
-        if (!context.running || !states.is(RingState.OPERATIONAL) || streams.isEmpty()) {
+        if (!context.running || !states.is(RingState.OPERATIONAL) || sendQueues.isEmpty()) {
             finishLeaving();
         } else {
             context.start(leaveTimer, context.settings.tokenMillis());
@@ -213,10 +217,10 @@ final class RingMember implements Totem {
         if (context.running && wantTokenSteps && states.is(RingState.OPERATIONAL)) {
             context.listener.tokenSent();
         }
-        if (context.isLeaving && streams.isEmpty()) {
+        if (context.isLeaving && sendQueues.isEmpty()) {
             finishLeaving();
         }
-        if (context.running && streams.takeRetry()) {
+        if (context.running && sendQueues.takeRetry()) {
             context.listener.sendQueueAvailable();
         }
     }

@@ -4,6 +4,15 @@ import carousel.api.log.Priority;
 import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;
+import carousel.totem.internal.membership.Commitment;
+import carousel.totem.internal.membership.GatherReason;
+import carousel.totem.internal.membership.Gathering;
+import carousel.totem.internal.membership.Installation;
+import carousel.totem.internal.membership.Recovery;
+import carousel.totem.internal.message.Delivery;
+import carousel.totem.internal.message.SendQueues;
+import carousel.totem.internal.token.LastToken;
+import carousel.totem.internal.token.TokenPassing;
 import java.nio.ByteBuffer;
 
 /**
@@ -30,7 +39,7 @@ import java.nio.ByteBuffer;
  *
  * <p>{@link DatagramIntake} shows how each datagram is handled in each state.
  */
-final class RingStates {
+public final class RingStates {
     private final RingContext context;
     private final Delivery delivery;
     private final Recovery recovery;
@@ -45,21 +54,21 @@ final class RingStates {
      *
      * @param visitEnded runs after each token visit (T-16)
      */
-    RingStates(RingContext context, SendStreams streams, Runnable visitEnded) {
+    RingStates(RingContext context, SendQueues sendQueues, Runnable visitEnded) {
         this.context = context;
         delivery = new Delivery(context);
         recovery = new Recovery(context);
         installation = new Installation(context, delivery);
-        tokenPassing = new TokenPassing(context, this, recovery, delivery, streams, visitEnded);
+        tokenPassing = new TokenPassing(context, this, recovery, delivery, sendQueues, visitEnded);
         gathering = new Gathering(context, this, tokenPassing.timers());
         commitment = new Commitment(context, this, gathering);
     }
 
-    RingState current() {
+    public RingState current() {
         return current;
     }
 
-    boolean is(RingState state) {
+    public boolean is(RingState state) {
         return current == state;
     }
 
@@ -71,7 +80,7 @@ final class RingStates {
         return tokenPassing;
     }
 
-    Gathering gathering() {
+    public Gathering gathering() {
         return gathering;
     }
 
@@ -80,7 +89,7 @@ final class RingStates {
     }
 
     /** Moves from any state to GATHER to find the members of the next ring (G-1). */
-    void gather(GatherReason reason) {
+    public void gather(GatherReason reason) {
         RingContext.LOG.debug("entering GATHER state from {}.", reason);
         moveTo(RingState.GATHER);
         tokenPassing.expectNoToken();
@@ -88,7 +97,7 @@ final class RingStates {
     }
 
     /** Proposes the agreed candidates as a ring by creating a commit token (K-1). */
-    void propose() {
+    public void propose() {
         commit(commitment.create(gathering.candidates()));
     }
 
@@ -97,14 +106,14 @@ final class RingStates {
      *
      * @param token the commit token, which must be in the buffer of {@link LastToken}
      */
-    void commit(ByteBuffer token) {
+    public void commit(ByteBuffer token) {
         RingId proposed = commitment.fillEntry(token);
         if (!commitment.store(proposed)) {
             return;
         }
         RingContext.LOG.debug("entering COMMIT state for ring {}.", proposed);
         context.ringId = proposed;
-        context.heardRingSequence(proposed.sequence());
+        context.recordRingSequence(proposed.sequence());
         moveTo(RingState.COMMIT);
         gathering.stop();
         tokenPassing.committed();
@@ -112,19 +121,19 @@ final class RingStates {
     }
 
     /** Moves from COMMIT to RECOVERY when the commit token returns with every member's entry (K-6, K-7, R-1). */
-    void recover(ByteBuffer commitToken, int at) {
+    public void recover(ByteBuffer commitToken, int at) {
         RingContext.LOG.debug("entering RECOVERY state for ring {}.", context.ringId);
         moveTo(RingState.RECOVERY);
         recovery.begin(commitToken, at);
         tokenPassing.recovering();
-        commitment.passOn(commitToken, at);
+        commitment.forward(commitToken, at);
     }
 
     /**
      * Sends the ring's first token when all members have entered RECOVERY. Only the representative does this, once
      * (K-8).
      */
-    void originateToken() {
+    public void originateToken() {
         if (context.isRepresentative() && recovery.originateToken()) {
             context.lastToken.send();
             tokenPassing.timers().tokenSent();
@@ -132,10 +141,10 @@ final class RingStates {
     }
 
     /** Moves from RECOVERY to OPERATIONAL and replaces the old ring. The order of the steps matters (I rules). */
-    void install() {
+    public void install() {
         installation.deliverRecovered();
         installation.announceTransition(recovery.transitional());
-        installation.deliverBehindGaps(recovery.transitional());
+        installation.deliverAfterGaps(recovery.transitional());
         gathering.installed();
         installation.changeWindows();
         moveTo(RingState.OPERATIONAL);
@@ -143,7 +152,7 @@ final class RingStates {
     }
 
     /** Handles a token timeout by entering GATHER or, if already in GATHER, by starting the next round. */
-    void tokenLost() {
+    public void tokenLost() {
         context.statistics.count(lost(current));
         switch (current) {
             case OPERATIONAL -> {

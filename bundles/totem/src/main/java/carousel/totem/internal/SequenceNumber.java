@@ -1,15 +1,15 @@
 package carousel.totem.internal;
 
 /** Serial-number arithmetic on 32-bit numbers that wrap (C-1, C-2). */
-final class SequenceNumber {
+public final class SequenceNumber {
     private SequenceNumber() {}
 
     /** Returns whether {@code a} comes before {@code b}, allowing for wraparound. */
-    static boolean precedes(int a, int b) {
+    public static boolean precedes(int a, int b) {
         return a - b < 0;
     }
 
-    static int min(int a, int b) {
+    public static int min(int a, int b) {
         return precedes(b, a) ? b : a;
     }
 }

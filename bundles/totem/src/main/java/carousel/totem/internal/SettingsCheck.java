@@ -1,6 +1,7 @@
 package carousel.totem.internal;
 
 import carousel.api.totem.TotemSettings;
+import carousel.totem.internal.message.MessageWindow;
 import carousel.totem.internal.wire.Header;
 
 /** Rejects settings that are out of range (totem-protocol 1). */
@@ -56,15 +57,15 @@ final class SettingsCheck {
         }
     }
 
-    private static void atLeast(String name, long value, long least) {
-        if (value < least) {
-            throw new IllegalArgumentException("totem." + name + " is " + value + ", it must be at least " + least);
+    private static void atLeast(String name, long value, long min) {
+        if (value < min) {
+            throw new IllegalArgumentException("totem." + name + " is " + value + ", it must be at least " + min);
         }
     }
 
-    private static void atMost(String name, long value, long most) {
-        if (value > most) {
-            throw new IllegalArgumentException("totem." + name + " is " + value + ", it must be at most " + most);
+    private static void atMost(String name, long value, long max) {
+        if (value > max) {
+            throw new IllegalArgumentException("totem." + name + " is " + value + ", it must be at most " + max);
         }
     }
 }

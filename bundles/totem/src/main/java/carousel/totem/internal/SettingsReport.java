@@ -1,15 +1,16 @@
 package carousel.totem.internal;
 
 import carousel.api.totem.TotemSettings;
+import carousel.totem.internal.token.TokenHeartbeat;
 import org.slf4j.Logger;
 
 /** Logs the effective settings in Corosync's wording. */
-final class SettingsReport {
+public final class SettingsReport {
     private static final int PERCENT = 100;
 
     private SettingsReport() {}
 
-    static void write(Logger log, TotemSettings settings) {
+    public static void write(Logger log, TotemSettings settings) {
         log.debug(
                 "Token Timeout ({} ms) retransmit timeout ({} ms)",
                 settings.tokenMillis(),
@@ -36,10 +37,10 @@ final class SettingsReport {
 
     /** Logs whether the heartbeat is in use and, if not, why (B-1). */
     private static void heartbeat(Logger log, TotemSettings settings) {
-        long timeoutMillis = Heartbeat.timeoutMillis(settings);
+        long timeoutMillis = TokenHeartbeat.timeoutMillis(settings);
         if (settings.heartbeatFailuresAllowed() == 0) {
             log.debug("HeartBeat is Disabled. To enable set heartbeat_failures_allowed > 0");
-        } else if (Heartbeat.isUsed(settings)) {
+        } else if (TokenHeartbeat.isUsed(settings)) {
             log.debug("total heartbeat_timeout ({} ms)", timeoutMillis);
         } else {
             log.info(

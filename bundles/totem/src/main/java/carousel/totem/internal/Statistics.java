@@ -1,20 +1,21 @@
 package carousel.totem.internal;
 
 import carousel.api.totem.RingCounter;
+import carousel.totem.internal.token.TokenTimes;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 
 /** Counters of a member. */
-final class Statistics {
+public final class Statistics {
     /** The number of failed gather rounds after which a warning is logged (P-3). */
-    static final int MAX_QUIET_ROUNDS = 3;
+    public static final int MAX_QUIET_ROUNDS = 3;
 
-    final TokenTimes tokenTimes = new TokenTimes();
-    long messagesDelivered;
-    long tokensReceived;
+    public final TokenTimes tokenTimes = new TokenTimes();
+    public long messagesDelivered;
+    public long tokensReceived;
     /** Gather rounds since the last ring was installed (P-3). */
-    int continuousGather;
+    public int continuousGather;
 
     private final Map<RingCounter, Count> counts = new EnumMap<>(RingCounter.class);
 
@@ -36,11 +37,11 @@ final class Statistics {
         return Objects.requireNonNull(counts.get(counter)); // every counter has an entry
     }
 
-    void count(RingCounter counter) {
+    public void count(RingCounter counter) {
         of(counter).total++;
     }
 
-    void count(RingCounter counter, int more) {
+    public void count(RingCounter counter, int more) {
         of(counter).total += more;
     }
 

@@ -40,7 +40,7 @@ class JoinRulesTest {
         member.totem.received(join);
     }
 
-    private void assertAnswers(String proc, String failed) {
+    private void assertRespondsWith(String proc, String failed) {
         assertEquals(RingState.GATHER, member.totem.status().state());
         assertEquals(
                 "join from 1 ring_seq " + Long.toHexString(ringSequence) + " proc {" + proc + "} failed {" + failed
@@ -53,42 +53,42 @@ class JoinRulesTest {
     }
 
     @Test
-    void J1_aJoinThatCallsThisNodeFailedIsIgnored() {
+    void J1_ignoresJoinThatListsThisNodeAsFailed() {
         join(9, ringSequence, new int[] {1, 9}, new int[] {1});
         assertIgnored();
     }
 
     @Test
-    void J1_aLateJoinOfAMemberIsIgnoredAndOneOfTheRingIsNot() {
+    void J1_ignoresStaleJoinButProcessesCurrentJoin() {
         join(2, ringSequence - 4, new int[] {1, 2}, NONE);
         assertIgnored();
         join(2, ringSequence, new int[] {1, 2}, NONE);
-        assertAnswers("1 2", "");
+        assertRespondsWith("1 2", "");
     }
 
     @Test
-    void J3d_aStrangerIsTakenInAndItsFailedListIsNot() {
+    void J3d_addsNonMemberButIgnoresItsFailedList() {
         join(9, 1, new int[] {9, 5}, new int[] {5, 2});
-        assertAnswers("1 2 5 9", "");
+        assertRespondsWith("1 2 5 9", "");
     }
 
     @Test
-    void J3d_theFailedListOfAMemberIsTakenOver() {
+    void J3d_mergesFailedListOfMember() {
         join(2, ringSequence, new int[] {1, 2, 7}, new int[] {7});
-        assertAnswers("1 2 7", "7");
+        assertRespondsWith("1 2 7", "7");
     }
 
     @Test
-    void J3d_whoCallsThisNodeFailedInAGatheringFailsItself() {
+    void J3d_failsSenderThatListsThisNodeAsFailedInGather() {
         join(9, 1, new int[] {9}, NONE);
         join(2, ringSequence, new int[] {1, 2, 9}, new int[] {1, 9});
-        assertAnswers("1 2 9", "2");
+        assertRespondsWith("1 2 9", "2");
     }
 
     @Test
-    void J3b_aSubsetInAGatheringIsNotAnswered() {
+    void J3b_ignoresSubsetInGather() {
         join(9, 1, new int[] {8, 9}, NONE);
-        assertAnswers("1 2 8 9", "");
+        assertRespondsWith("1 2 8 9", "");
         member.lastJoin = "";
         join(9, 1, new int[] {9}, NONE);
         join(8, 1, new int[] {1, 8, 9}, NONE);
@@ -96,12 +96,12 @@ class JoinRulesTest {
     }
 
     @Test
-    void J4_aLeaverIsFailedAtOnceAndTheOthersGoOnWithoutTheConsensusTimeout() {
+    void J4_removesLeavingNodeWithoutConsensusTimeout() {
         ByteBuffer leave = ByteBuffer.allocate(Join.length(1, 1)).order(ByteOrder.LITTLE_ENDIAN);
         Join.put(leave, 0, Join.LEAVE_NODE_ID, 2, ringSequence, 1, 1);
         leave.putInt(Join.procList(0), 1).putInt(Join.failedList(leave, 0), 2);
         member.totem.received(leave);
-        assertAnswers("1 2", "2");
+        assertRespondsWith("1 2", "2");
         int views = member.views;
         members.runMillis(20);
         assertEquals(views + 1, member.views);
@@ -109,7 +109,7 @@ class JoinRulesTest {
     }
 
     @Test
-    void J6_aCommitIsGivenUpOnceAMemberKnowsAFurtherCandidate() {
+    void J6_abortsCommitWhenMemberAddsCandidate() {
         join(2, ringSequence, new int[] {1, 2}, NONE);
         join(2, ringSequence, new int[] {1, 2}, NONE);
         assertEquals(RingState.COMMIT, member.totem.status().state());
@@ -122,20 +122,20 @@ class JoinRulesTest {
 
         join(2, ringSequence, new int[] {1, 2, 3}, NONE);
         ringSequence += 4;
-        assertAnswers("1 2 3", "");
+        assertRespondsWith("1 2 3", "");
     }
 
     @Test
-    void G6_whoIsSilentForTheConsensusTimeoutIsFailed() {
+    void G6_failsSilentCandidateAfterConsensusTimeout() {
         join(9, 1, new int[] {9}, NONE);
         members.runMillis(1199);
-        assertAnswers("1 2 9", "");
+        assertRespondsWith("1 2 9", "");
         members.runMillis(3);
         assertTrue(member.lastJoin.endsWith("proc {1 2 9} failed {2 9}"), member.lastJoin);
     }
 
     @Test
-    void G2_joinsAreSentAgain() {
+    void G2_retransmitsJoins() {
         join(9, 1, new int[] {9}, NONE);
         int joins = member.sent(MessageType.JOIN);
         members.runMillis(1000);
@@ -143,7 +143,7 @@ class JoinRulesTest {
     }
 
     @Test
-    void G9_aCrowdIsAnsweredByOneJoinAndFewAreSentAgain() {
+    void G9_batchesAndSlowsJoinsInLargeRings() {
         join(10, 1, new int[] {10, 11, 12, 13, 14, 15, 16, 17, 18}, NONE);
         int joins = member.sent(MessageType.JOIN);
         for (int stranger = 19; stranger < 24; stranger++) {
@@ -151,7 +151,7 @@ class JoinRulesTest {
         }
         members.runMillis(20);
         assertEquals(1, member.sent(MessageType.JOIN) - joins);
-        assertAnswers("1 2 10 11 12 13 14 15 16 17 18 19 20 21 22 23", "");
+        assertRespondsWith("1 2 10 11 12 13 14 15 16 17 18 19 20 21 22 23", "");
         members.runMillis(1000);
         assertEquals(11, member.sent(MessageType.JOIN) - joins, 1);
     }

@@ -6,10 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingId;
+import carousel.totem.internal.message.Frame;
+import carousel.totem.internal.message.FramePool;
+import carousel.totem.internal.message.FrameSize;
+import carousel.totem.internal.message.MessagePacker;
+import carousel.totem.internal.message.MessageUnpacker;
 import carousel.totem.internal.wire.GroupHeader;
 import carousel.totem.internal.wire.Mcast;
 import carousel.totem.internal.wire.PackedMessages;
-import carousel.totem.internal.wire.Verdict;
+import carousel.totem.internal.wire.ValidationResult;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +44,7 @@ class PackingTest {
     }
 
     private void add(MessagePacker packer, int bytes, int number) {
-        assertTrue(packer.hasRoomFor(bytes + GROUP_BYTES));
+        assertTrue(packer.hasCapacityFor(bytes + GROUP_BYTES));
         ByteBuffer message = message(bytes, number);
         int cut = bytes / 3;
         packer.add(GroupHeader.of(MessageGroup.EXECUTIVE), message.slice(0, cut), message.slice(cut, bytes - cut));
@@ -66,7 +71,7 @@ class PackingTest {
         "65536, 65430, packet fragmented 0 continuation 0 parts 65435 = 65490",
         "1500, 1395, packet fragmented 0 continuation 0 parts 1400 = 1455",
     })
-    void scenario47_whatJustFitsIsOnePart(int mtu, int bytes, String shape) {
+    void scenario47_exactFitIsOnePart(int mtu, int bytes, String shape) {
         MessagePacker packer = new MessagePacker(pool, mtu);
         add(packer, bytes, 1);
         List<Frame> frames = drain(packer);
@@ -75,7 +80,7 @@ class PackingTest {
     }
 
     @Test
-    void scenario47_oneByteMoreIsCut() {
+    void scenario47_fragmentsMessageOneByteTooLong() {
         MessagePacker packer = new MessagePacker(pool, KNET_MTU);
         add(packer, 65_432, 1);
         add(packer, 10, 2);
@@ -86,7 +91,7 @@ class PackingTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 16, 65_434, 65_435, 65_436, 65_437, 100_000, 1_047_552, 1_114_000})
-    void scenario47_everyLengthComesBackTheSame(int bytes) {
+    void scenario47_roundTripsEveryLength(int bytes) {
         for (int mtu : new int[] {KNET_MTU, UDP_MTU}) {
             MessagePacker packer = new MessagePacker(pool, mtu);
             add(packer, 3, 1);
@@ -100,7 +105,7 @@ class PackingTest {
     /** Also 51: parts end anywhere, also inside the headers of messages. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void scenario51_anyMixComesBackTheSame(long seed) {
+    void scenario51_roundTripsRandomLengths(long seed) {
         Random random = new Random(seed);
         MessagePacker packer = new MessagePacker(pool, seed % 2 == 0 ? UDP_MTU : 256);
         List<ByteBuffer> sent = new ArrayList<>();
@@ -152,23 +157,23 @@ class PackingTest {
     }
 
     @Test
-    void theQueueIsBoundedAsCorosyncs() {
+    void limitsQueueLikeCorosync() {
         MessagePacker packer = new MessagePacker(pool, KNET_MTU);
         int taken = 0;
-        while (packer.hasRoomFor(60_000)) {
+        while (packer.hasCapacityFor(60_000)) {
             add(packer, 60_000 - GROUP_BYTES, taken++);
         }
         assertTrue(packer.size() <= 62 && packer.size() >= 60, packer.size() + " slots");
-        assertFalse(packer.hasRoomFor(1_000_000));
+        assertFalse(packer.hasCapacityFor(1_000_000));
         packer.poll();
         packer.poll();
-        assertTrue(packer.hasRoomFor(60_000));
-        assertTrue(new MessagePacker(pool, KNET_MTU).hasRoomFor(3_990_000));
-        assertFalse(new MessagePacker(pool, KNET_MTU).hasRoomFor(4_000_000));
+        assertTrue(packer.hasCapacityFor(60_000));
+        assertTrue(new MessagePacker(pool, KNET_MTU).hasCapacityFor(3_990_000));
+        assertFalse(new MessagePacker(pool, KNET_MTU).hasCapacityFor(4_000_000));
     }
 
     @Test
-    void scenario52_aMissingPacketSwallowsUntilAMessageBeginsAnew() {
+    void scenario52_discardsUntilNextMessageAfterMissingPacket() {
         MessagePacker packer = new MessagePacker(pool, UDP_MTU);
         add(packer, 5000, 1);
         List<Frame> frames = drain(packer);
@@ -183,7 +188,7 @@ class PackingTest {
     }
 
     @Test
-    void scenario52_aMismatchThatEndsAMessageIsCleanAgain() {
+    void scenario52_recoversWhenMismatchedFragmentEndsMessage() {
         MessagePacker packer = new MessagePacker(pool, UDP_MTU);
         add(packer, 2000, 1);
         unpacker.unpack(drain(packer).get(1));
@@ -194,15 +199,15 @@ class PackingTest {
 
     /** A member that came between two fragments drops the frame with the end of a message that it does not know. */
     @Test
-    void whoComesInTheMiddleOfAMessageHearsTheNext() {
+    void nodeJoiningMidMessageReceivesNextMessage() {
         MessagePacker packer = new MessagePacker(pool, UDP_MTU);
         add(packer, 3000, 1);
         add(packer, 10, 2);
         Frame sent = Objects.requireNonNull(packer.poll());
         Mcast.put(sent.bytes, sent.start, (byte) 2, 1, 0, 0, RingId.NONE);
         add(packer, 2000, 3);
-        packer.separateBegunMessage();
-        packer.separateBegunMessage(); // changes nothing more
+        packer.isolatePartlySentMessage();
+        packer.isolatePartlySentMessage(); // changes nothing more
         add(packer, 20, 4);
         List<Frame> frames = drain(packer);
         frames.forEach(unpacker::unpack);
@@ -219,16 +224,16 @@ class PackingTest {
 
     /** Receivers put cut messages together by the frame's sender. */
     @Test
-    void aFrameHasOneSender() {
+    void startsNewFrameForEachSender() {
         MessagePacker packer = new MessagePacker(pool, UDP_MTU);
         add(packer, 10, 1);
-        packer.speakFor(1001);
+        packer.setSender(1001);
         add(packer, 2000, 2);
-        packer.speakFor(1001);
+        packer.setSender(1001);
         add(packer, 10, 3);
-        packer.speakFor(1002);
+        packer.setSender(1002);
         add(packer, 10, 4);
-        packer.speakFor(0);
+        packer.setSender(0);
         add(packer, 10, 5);
         List<Frame> frames = drain(packer);
         assertEquals(
@@ -251,17 +256,17 @@ class PackingTest {
         packer.add(new byte[] {1, 0, 9, 0, 'a'}, EMPTY, EMPTY);
         packer.add(new byte[] {1, 0, 3, 0, 'y', 'k', 'e'}, EMPTY, EMPTY);
         drain(packer).forEach(unpacker::unpack);
-        assertEquals(6, member.context().dropLog.count(Verdict.FOREIGN_GROUP));
+        assertEquals(6, member.context().dropLog.count(ValidationResult.FOREIGN_GROUP));
         add(packer, 10, 1);
         Frame frame = drain(packer).get(0);
         frame.length--;
         unpacker.unpack(frame);
-        assertEquals(1, member.context().dropLog.count(Verdict.BAD_PACKET));
+        assertEquals(1, member.context().dropLog.count(ValidationResult.BAD_PACKET));
         assertEquals(List.of(), member.takeDelivered());
     }
 
     @Test
-    void anEndlessMessageIsDroppedNotCollected() {
+    void dropsOversizedReassembly() {
         MessagePacker packer = new MessagePacker(pool, KNET_MTU);
         packer.add(GroupHeader.of(MessageGroup.EXECUTIVE), message(1_300_000, 1), EMPTY);
         drain(packer).forEach(unpacker::unpack);

@@ -18,50 +18,50 @@ class PauseDetectionTest {
     private final RecordingMember recording = new RecordingMember(loop);
     private final PauseDetection detection = new PauseDetection(recording.context());
 
-    private boolean isThrownAway(MessageType type) {
+    private boolean isDiscarded(MessageType type) {
         detection.received(type);
         return detection.isFlushing();
     }
 
     @Test
-    void P1_aJoinIsReadWhileTheProcessIsScheduled() {
+    void P1_processesJoinWithoutPause() {
         detection.start();
         loop.advanceMillis(5000);
-        assertEquals(false, isThrownAway(MessageType.JOIN));
+        assertEquals(false, isDiscarded(MessageType.JOIN));
         loop.sleepMillis(500); // up to half the token time-out
-        assertEquals(false, isThrownAway(MessageType.JOIN));
+        assertEquals(false, isDiscarded(MessageType.JOIN));
     }
 
     /** With the old token time the timers come later than the new one allows. */
     @Test
-    void aShorterTokenTimeIsNoPause() {
+    void shorterTokenTimeoutIsNotMistakenForPause() {
         recording.context().settings = TotemSettings.defaults(1, 10_000);
         detection.start();
         loop.advanceMillis(20_000);
         recording.context().settings = SETTINGS;
         detection.settingsChanged();
         loop.advanceMillis(900);
-        assertEquals(false, isThrownAway(MessageType.JOIN));
+        assertEquals(false, isDiscarded(MessageType.JOIN));
     }
 
     @Test
-    void P1_whatWaitsWithAJoinAfterAPauseIsThrownAwayUntilTheTimersHaveRun() {
+    void P1_discardsQueuedDatagramsAfterPauseUntilTimersRun() {
         detection.start();
         loop.advanceMillis(1000);
         loop.sleepMillis(501);
-        assertEquals(false, isThrownAway(MessageType.MCAST), "before a join nothing is lost");
-        assertEquals(true, isThrownAway(MessageType.JOIN));
+        assertEquals(false, isDiscarded(MessageType.MCAST), "before a join nothing is lost");
+        assertEquals(true, isDiscarded(MessageType.JOIN));
         for (MessageType type : MessageType.values()) {
-            assertEquals(true, isThrownAway(type));
+            assertEquals(true, isDiscarded(type));
         }
         loop.advanceMillis(0);
         for (MessageType type : MessageType.values()) {
-            assertEquals(false, isThrownAway(type));
+            assertEquals(false, isDiscarded(type));
         }
     }
 
     @Test
-    void P1_aPausedMemberDoesNotAnswerAnOldJoinOfAStranger() {
+    void P1_ignoresStaleJoinOfNonMemberAfterPause() {
         TwoMembers members = new TwoMembers(SETTINGS, TotemSettings.defaults(2, 1000));
         members.formRing();
         int views = members.first().views;

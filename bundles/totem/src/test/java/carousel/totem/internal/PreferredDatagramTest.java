@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PreferredDatagramTest {
     @ParameterizedTest
     @CsvSource({"59392, 59392", "9000, 9000", "2147483647, 65536"})
-    void theLongestMessageIsCutToWhatBothTheNetworkAndTheSettingsAllow(int preferredBytes, int expectedBytes) {
+    void fragmentsToSmallerOfNetworkAndConfiguredLimit(int preferredBytes, int expectedBytes) {
         TwoMembers members =
                 new TwoMembers(TotemSettings.defaults(1, 1000), TotemSettings.defaults(2, 1000), preferredBytes);
         members.formRing();

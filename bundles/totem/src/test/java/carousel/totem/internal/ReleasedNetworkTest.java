@@ -16,7 +16,7 @@ class ReleasedNetworkTest {
     private final List<String> sent = new ArrayList<>();
 
     @Test
-    void networkOfTheFirstVersionGetsBroadcasts() {
+    void version1NetworkReceivesBroadcasts() {
         TotemNetwork network = new TotemNetwork() {
             @Override
             public void multicast(ByteBuffer datagram, boolean loopback) {
@@ -31,7 +31,7 @@ class ReleasedNetworkTest {
     }
 
     @Test
-    void ringOfTheFirstVersionReachesTheNetwork() {
+    void version1CallerReachesCurrentNetwork() {
         TotemNetwork network = new TotemNetwork() {
             @Override
             public void broadcast(ByteBuffer datagram, boolean loopback) {

@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 
 class SettingsCheckTest {
     @Test
-    void settingsOutOfRangeAreNamed() {
+    void errorNamesSettingOutOfRange() {
         TotemSettings bad = with(0, 65_536);
-        IllegalArgumentException refusal = assertThrows(IllegalArgumentException.class, () -> SettingsCheck.check(bad));
-        assertEquals("totem.fail_recv_const is 0, it must be at least 1", refusal.getMessage());
+        IllegalArgumentException error = assertThrows(IllegalArgumentException.class, () -> SettingsCheck.check(bad));
+        assertEquals("totem.fail_recv_const is 0, it must be at least 1", error.getMessage());
         assertThrows(IllegalArgumentException.class, () -> SettingsCheck.check(with(1, 65_537)));
         SettingsCheck.check(TotemSettings.defaults(1, 1000));
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingCounter;
 import carousel.api.totem.TotemSettings;
+import carousel.totem.internal.token.TokenTimes;
 import carousel.totem.internal.wire.MessageType;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
@@ -24,7 +25,7 @@ class StatisticsTest {
     }
 
     @Test
-    void everyCounterIsThereAndAgreesWithTheNetwork() {
+    void countersMatchNetworkTraffic() {
         members.formRing();
         TwoMembers.Member first = members.first();
         for (int i = 0; i < 5; i++) {
@@ -47,7 +48,7 @@ class StatisticsTest {
     }
 
     @Test
-    void aLostTokenIsCountedWhereItWasLost() {
+    void countsTokenLossByState() {
         members.formRing();
         members.first().loses = MessageType.ORF_TOKEN;
         members.second().loses = MessageType.ORF_TOKEN;
@@ -64,7 +65,7 @@ class StatisticsTest {
     }
 
     @Test
-    void clearedCountersBeginAtZeroAndMeasuresGoOn() {
+    void clearResetsCountersButNotGauges() {
         members.formRing();
         members.runMillis(2000);
         long tokens = members.first().totem.status().tokensReceived();
@@ -80,7 +81,7 @@ class StatisticsTest {
     }
 
     @Test
-    void timesOfTheLastHundredTokensAreAveraged() {
+    void averagesLastHundredTokens() {
         TokenTimes times = new TokenTimes();
         assertEquals(0, times.meanIntervalMillis());
         assertEquals(0, times.meanVisitMillis());

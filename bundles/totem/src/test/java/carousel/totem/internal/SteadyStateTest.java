@@ -10,6 +10,7 @@ import carousel.api.totem.TotemListener;
 import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
 import carousel.itest.doubles.ManualLoop;
+import carousel.totem.internal.token.TokenPacing;
 import carousel.totem.internal.wire.Header;
 import carousel.totem.internal.wire.MessageType;
 import com.sun.management.ThreadMXBean;
@@ -102,7 +103,7 @@ class SteadyStateTest {
     }
 
     @Test
-    void loneMessagesFindTheMemoryOfThoseBefore() {
+    void isolatedMessagesReusePooledFrames() {
         ByteBuffer payload = ByteBuffer.allocateDirect(60_000);
         for (int message = 0; message < 5; message++) {
             assertTrue(members[1].totem.multicast(MessageGroup.EXECUTIVE, HEADER, payload));
@@ -114,7 +115,7 @@ class SteadyStateTest {
     }
 
     @Test
-    void anIdleMemberGivesItsMemoryBack() {
+    void idleMemberReleasesMemory() {
         sendAll(2000, ByteBuffer.allocateDirect(60_000));
         assertTrue(members[1].totem.context().pool.freeBytes() > 1_000_000);
         idle(4000);
@@ -147,10 +148,10 @@ class SteadyStateTest {
     }
 
     @Test
-    void theTokenRestsForCompanyBehindManySmallMessagesAndNotBehindFew() {
+    void delaysTokenOnlyAfterManySmallMessages() {
         turn();
         long before = tokens();
-        multicast(TokenPace.MANY_MESSAGES - 1);
+        multicast(TokenPacing.MIN_MESSAGES - 1);
         while (step()) {
             // until it is held
         }
@@ -160,12 +161,12 @@ class SteadyStateTest {
         turn();
         long delivered = members[1].delivered;
         before = tokens();
-        multicast(TokenPace.MANY_MESSAGES);
+        multicast(TokenPacing.MIN_MESSAGES);
         while (step()) {
             // until it is held
         }
         assertTrue(tokens() - before <= 1, "it waits where they were sent: " + (tokens() - before));
-        assertEquals(delivered + TokenPace.MANY_MESSAGES, members[1].delivered, "they do not wait");
+        assertEquals(delivered + TokenPacing.MIN_MESSAGES, members[1].delivered, "they do not wait");
         before = tokens();
         idle(1);
         assertTrue(tokens() - before > 10, "it goes on: " + (tokens() - before));

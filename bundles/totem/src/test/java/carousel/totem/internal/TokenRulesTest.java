@@ -7,6 +7,7 @@ import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingState;
 import carousel.api.totem.TotemSettings;
 import carousel.itest.doubles.ChangedSettings;
+import carousel.totem.internal.token.TokenPassing;
 import carousel.totem.internal.wire.MessageType;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
@@ -36,7 +37,7 @@ class TokenRulesTest {
     /** A message that never arrives keeps a request in the token. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void T13_aRequestEndsTheHoldingOfTheTokenOnlyIfItIsConfigured(boolean cancels) {
+    void T13_retransmitRequestEndsHoldOnlyIfConfigured(boolean cancels) {
         TwoMembers members = ring("cancelTokenHoldOnRetransmit", cancels);
         members.first().loses = MessageType.MCAST;
         send(members.first());
@@ -63,7 +64,7 @@ class TokenRulesTest {
     }
 
     @Test
-    void T3_tokenGoesRoundLongerOnceItWasWantedSoonAfterItWasKept() {
+    void T3_delaysHoldAfterEarlyTokenRequest() {
         TwoMembers members = ring("seqnoUnchangedConst", 3); // four visits are 8 ms here
         TwoMembers.Member representative = members.first();
         assertEquals(
@@ -75,7 +76,7 @@ class TokenRulesTest {
     }
 
     @Test
-    void H4_theRepresentativeSendsWithTheTokenThatItHolds() {
+    void H4_representativeSendsWithHeldToken() {
         TwoMembers members = ring("seqnoUnchangedConst", 3);
         TwoMembers.Member representative = members.first();
         int cancels = representative.sent(MessageType.HOLD_CANCEL);
@@ -93,7 +94,7 @@ class TokenRulesTest {
     }
 
     @Test
-    void H4_tokenDoesNotGoRoundLongerForTheRepresentativeAlone() {
+    void H4_doesNotDelayHoldWhenOnlyRepresentativeSends() {
         TwoMembers members = ring("seqnoUnchangedConst", 3);
         assertEquals(2, longRounds(members, members.second(), 3, 18));
         members.runMillis(100);
@@ -102,7 +103,7 @@ class TokenRulesTest {
 
     /** With so few visits before the hold, the representative holds the token with which it has installed the ring. */
     @Test
-    void H4_nothingIsSentWithTheTokenOfARecovery() {
+    void H4_doesNotResumeRecoveryVisit() {
         TwoMembers members = unstarted("seqnoUnchangedConst", 1);
         TwoMembers.Member representative = members.first();
         representative.totem.start();
@@ -134,7 +135,7 @@ class TokenRulesTest {
 
     /** The retransmission has used a part of the visit's allowance. */
     @Test
-    void H4_nothingIsSentBehindARetransmission() {
+    void H4_doesNotResumeVisitAfterRetransmission() {
         TwoMembers members = ring("seqnoUnchangedConst", 1);
         TwoMembers.Member representative = members.first();
         representative.loses = MessageType.MCAST;
@@ -151,7 +152,7 @@ class TokenRulesTest {
 
     /** The next member may have it, and others may have sent with it. */
     @Test
-    void H4_aHeldTokenThatHasLeftIsOnlyRepeated() {
+    void H4_retransmitsReleasedTokenUnchanged() {
         TwoMembers members = ring("seqnoUnchangedConst", 3);
         TwoMembers.Member representative = members.first();
         int tokens = representative.sent(MessageType.ORF_TOKEN);
@@ -171,7 +172,7 @@ class TokenRulesTest {
     }
 
     @Test
-    void T9_aMissingMessageIsAskedForAtTheFifthVisit() {
+    void T9_requestsMissingMessageAtFifthVisit() {
         TwoMembers members = ring("missCountConst", 5);
         members.runMillis(1000);
         members.first().loses = MessageType.MCAST;
@@ -191,7 +192,7 @@ class TokenRulesTest {
 
     /** While the token is held, memory is given back at every visit; what was found missing must not go with it. */
     @Test
-    void T9_whatIsMissingIsAskedForAlsoWhenTheTokenHasComeToRest() {
+    void T9_requestsMissingMessageOnIdleRing() {
         TwoMembers members = ring();
         members.first().loses = MessageType.MCAST;
         for (int i = 0; i < 100; i++) {
@@ -208,7 +209,7 @@ class TokenRulesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ORF_TOKEN", "COMMIT_TOKEN"})
-    void K5_R6_aLostTokenOfTheFormingRingIsSentAgain(String lost) {
+    void K5_R6_retransmitsLostTokenWhileRingForms(String lost) {
         TwoMembers members = new TwoMembers(TotemSettings.defaults(1, 1000), TotemSettings.defaults(2, 1000));
         members.first().loses = MessageType.valueOf(lost);
         members.first().totem.start();
@@ -227,7 +228,7 @@ class TokenRulesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ORF_TOKEN", "COMMIT_TOKEN"})
-    void X2_theLossOfItForGoodBeginsANewGathering(String lost) {
+    void X2_permanentTokenLossRestartsGather(String lost) {
         TwoMembers members = new TwoMembers(TotemSettings.defaults(1, 1000), TotemSettings.defaults(2, 1000));
         members.first().loses = MessageType.valueOf(lost);
         members.first().totem.start();
@@ -243,7 +244,7 @@ class TokenRulesTest {
     }
 
     @Test
-    void R8_messagesOfANewRingBeginWithOne() {
+    void R8_newRingStartsAtSequenceOne() {
         TwoMembers members = ring();
         send(members.first());
         members.runMillis(50);
@@ -251,7 +252,7 @@ class TokenRulesTest {
     }
 
     @Test
-    void D6_whatIsQueuedWaitsForTheEndOfTheSynchronisation() {
+    void D6_queuedMessagesWaitForSynchronisation() {
         TwoMembers members = ring();
         members.runMillis(1000);
         members.first().synchronises = false;
@@ -272,7 +273,7 @@ class TokenRulesTest {
     }
 
     @Test
-    void F1_aMemberWhomNobodyAcknowledgesHoldsItsMessagesBackBeforeItsMemoryIsFull() {
+    void F1_stopsSendingAtMemoryLimitWithoutAcknowledgements() {
         TwoMembers members = ring("missCountConst", 120); // so long only new messages are sent
         members.first().loses = MessageType.MCAST;
         int sent = 0;

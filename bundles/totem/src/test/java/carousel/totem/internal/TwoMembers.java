@@ -19,11 +19,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Two members on loops whose time the test moves together, and a network that takes a millisecond. */
-final class TwoMembers {
+public final class TwoMembers {
     private final List<Member> members = new ArrayList<>();
     private final int preferredDatagramBytes;
 
-    TwoMembers(TotemSettings first, TotemSettings second) {
+    public TwoMembers(TotemSettings first, TotemSettings second) {
         this(first, second, Integer.MAX_VALUE);
     }
 
@@ -33,21 +33,21 @@ final class TwoMembers {
         members.add(new Member(second));
     }
 
-    Member first() {
+    public Member first() {
         return members.get(0);
     }
 
-    Member second() {
+    public Member second() {
         return members.get(1);
     }
 
     /** Starts both, which form a ring. */
-    void formRing() {
+    public void formRing() {
         members.forEach(member -> member.totem.start());
         runMillis(2000);
     }
 
-    void runMillis(long millis) {
+    public void runMillis(long millis) {
         for (long i = 0; i < millis; i++) {
             for (Member member : members) {
                 member.deliverArrived();
@@ -71,14 +71,14 @@ final class TwoMembers {
     }
 
     /** One of the two. */
-    final class Member implements TotemListener, TotemNetwork, RingStore {
+    public final class Member implements TotemListener, TotemNetwork, RingStore {
         final ManualLoop loop = new ManualLoop();
         final int nodeId;
-        final RingMember totem;
+        public final RingMember totem;
         final Map<MessageType, Integer> sent = new EnumMap<>(MessageType.class);
         private final List<byte[]> waiting = new ArrayList<>();
         /** Whether what it sends gets lost. */
-        boolean mute;
+        public boolean mute;
         /** Type of datagram that gets lost, of those that it sends. */
         @Nullable
         MessageType loses;
@@ -87,7 +87,7 @@ final class TwoMembers {
         String lastJoin = "";
 
         boolean synchronises = true;
-        int views;
+        public int views;
         int delivered;
         int longestDatagramBytes;
 
@@ -96,7 +96,7 @@ final class TwoMembers {
             totem = new RingMember(settings, loop, this, this, this, SequenceStart.ZERO);
         }
 
-        int sent(MessageType type) {
+        public int sent(MessageType type) {
             return sent.getOrDefault(type, 0);
         }
 

@@ -26,7 +26,7 @@ class UpdateTest {
     }
 
     @Test
-    void tokenAndConsensusCountFromTheNextStartOfTheirTimers() {
+    void appliesTokenAndConsensusAtNextTimerStart() {
         members.formRing();
         int views = members.second().views;
         update("tokenMillis", 5000L, "tokenRetransmitMillis", 1190L, "consensusMillis", 300L);
@@ -42,7 +42,7 @@ class UpdateTest {
     }
 
     @Test
-    void holdAndMergeCountFromTheNextStartOfTheirTimers() {
+    void appliesHoldAndMergeAtNextTimerStart() {
         members.formRing();
         int before = members.first().sent(MessageType.ORF_TOKEN);
         members.runMillis(1800);
@@ -57,7 +57,7 @@ class UpdateTest {
     }
 
     @Test
-    void joinCountsFromTheNextStartOfItsTimer() {
+    void appliesJoinAtNextTimerStart() {
         members.formRing();
         update("joinMillis", 400L);
         members.first().mute = true;
@@ -69,49 +69,49 @@ class UpdateTest {
     }
 
     @Test
-    void maxMessagesAndWindowSizeCountFromTheNextVisit() {
+    void appliesFlowControlLimitsAtNextVisit() {
         members.formRing();
         members.runMillis(2000);
-        assertEquals(17, mostMessagesPerVisit());
+        assertEquals(17, maxMessagesPerVisit());
         update("maxMessages", 3);
-        assertEquals(3, mostMessagesPerVisit());
+        assertEquals(3, maxMessagesPerVisit());
         update("windowSize", 2);
-        assertEquals(2, mostMessagesPerVisit());
+        assertEquals(2, maxMessagesPerVisit());
     }
 
     /** The token comes at most once per millisecond. */
-    private int mostMessagesPerVisit() {
+    private int maxMessagesPerVisit() {
         TwoMembers.Member member = members.first();
         int begin = member.sent(MessageType.MCAST);
         for (int i = 0; i < 40; i++) {
             assertTrue(member.totem.multicast(MessageGroup.EXECUTIVE, ByteBuffer.allocate(40_000), EMPTY));
         }
-        int most = 0;
+        int max = 0;
         for (int i = 0; i < 200; i++) {
             int before = member.sent(MessageType.MCAST);
             members.runMillis(1);
-            most = Math.max(most, member.sent(MessageType.MCAST) - before);
+            max = Math.max(max, member.sent(MessageType.MCAST) - before);
         }
         assertTrue(member.sent(MessageType.MCAST) - begin >= 20, "all were sent");
-        return most;
+        return max;
     }
 
     @Test
-    void whatOnlyARestartCanChangeIsRefusedWithNameValueAndReason() {
+    void rejectsRestartOnlyChangesWithNameValueAndReason() {
         members.formRing();
-        assertRefused(
+        assertRejected(
                 "totem.netmtu is 1500, it must stay 65536 while the node runs: only a restart can change it",
                 "netMtuBytes",
                 1500);
-        assertRefused(
+        assertRejected(
                 "totem.nodeid is 7, it must stay 1 while the node runs: only a restart can change it", "nodeId", 7);
-        assertRefused("totem.hold is 13, it must be at least 14", "holdMillis", 13L);
-        assertRefused("totem.max_network_delay is 29, it must be at least 30", "maxNetworkDelayMillis", 29L);
-        assertRefused("totem.consensus is 49, it must be at least 50", "consensusMillis", 49L);
+        assertRejected("totem.hold is 13, it must be at least 14", "holdMillis", 13L);
+        assertRejected("totem.max_network_delay is 29, it must be at least 30", "maxNetworkDelayMillis", 29L);
+        assertRejected("totem.consensus is 49, it must be at least 50", "consensusMillis", 49L);
     }
 
     /** Nothing of a change that is refused is applied. */
-    private void assertRefused(String sentence, String name, Object value) {
+    private void assertRejected(String sentence, String name, Object value) {
         TotemSettings next = ChangedSettings.of(SETTINGS, "tokenMillis", 30L, name, value);
         assertEquals(
                 sentence,
@@ -126,7 +126,7 @@ class UpdateTest {
     }
 
     @Test
-    void aMemberThatDoesNotRunYetTakesItsNewSettings() {
+    void acceptsSettingsBeforeStart() {
         update("tokenMillis", 200L, "consensusMillis", 200L);
         members.formRing();
         members.first().mute = true;

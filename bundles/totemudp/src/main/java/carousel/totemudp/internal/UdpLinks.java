@@ -110,10 +110,10 @@ final class UdpLinks implements Knet {
                 problem = "";
             }
         } catch (IOException e) {
-            String sentence = String.valueOf(e.getMessage());
-            if (!sentence.equals(problem)) {
-                problem = sentence;
-                LOG.error("transport: {}", sentence);
+            String message = String.valueOf(e.getMessage());
+            if (!message.equals(problem)) {
+                problem = message;
+                LOG.error("transport: {}", message);
             }
             retry.start(RETRY_NANOS);
         }
@@ -158,7 +158,7 @@ final class UdpLinks implements Knet {
     @Override
     public void broadcast(ByteBuffer message, boolean loopback) {
         if (loopback) {
-            deliverToMyself(message);
+            deliverLocally(message);
         }
         InetSocketAddress group = addresses.group();
         Sockets open = sockets;
@@ -193,7 +193,7 @@ final class UdpLinks implements Knet {
     @Override
     public void unicast(int hostId, ByteBuffer message) {
         if (hostId == nodeId) {
-            deliverToMyself(message);
+            deliverLocally(message);
             return;
         }
         Peer peer = peers.get(hostId);
@@ -204,7 +204,7 @@ final class UdpLinks implements Knet {
     }
 
     /** In a later turn of the loop, so that sending never calls back. */
-    private void deliverToMyself(ByteBuffer message) {
+    private void deliverLocally(ByteBuffer message) {
         ByteBuffer copy = ByteBuffer.allocate(message.remaining())
                 .put(message.duplicate())
                 .flip();

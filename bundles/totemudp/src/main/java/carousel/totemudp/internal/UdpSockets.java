@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /** One socket of the node's own address, and one for the group if there is one. A thread of their own waits for datagrams. */
 final class UdpSockets implements Sockets {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
-    private static final int LONGEST_BYTES = 65_536;
+    private static final int MAX_DATAGRAM_BYTES = 65_536;
 
     /** For what the whole ring sends while the loop does something else; the kernel gives less when its own limit is lower. */
     private static final int BUFFER_BYTES = 1 << 22;
@@ -42,7 +42,7 @@ final class UdpSockets implements Sockets {
      */
     UdpSockets(LinkAddresses addresses, @Nullable SocketMarks marks, EventLoop loop, Receiver receiver)
             throws IOException {
-        incoming = new PacketBatches<>(loop, LONGEST_BYTES, receiver::received);
+        incoming = new PacketBatches<>(loop, MAX_DATAGRAM_BYTES, receiver::received);
         InetSocketAddress opening = addresses.local();
         selector = Selector.open();
         DatagramChannel first = null;
@@ -181,7 +181,7 @@ final class UdpSockets implements Sockets {
         try {
             while (!isClosed) {
                 selector.select(this::read);
-                incoming.handOver();
+                incoming.submit();
             }
         } catch (IOException e) {
             LOG.error("transport: nothing is received any more", e);
@@ -195,7 +195,7 @@ final class UdpSockets implements Sockets {
     private void read(SelectionKey key) {
         DatagramChannel channel = (DatagramChannel) key.channel();
         try {
-            for (ByteBuffer room = incoming.room(); room != null; room = incoming.room()) {
+            for (ByteBuffer room = incoming.nextBuffer(); room != null; room = incoming.nextBuffer()) {
                 if (!(channel.receive(room) instanceof InetSocketAddress source)) {
                     return;
                 }

@@ -8,7 +8,7 @@ import carousel.api.config.NodeConfiguration;
 import carousel.api.knet.KnetListener;
 import carousel.api.knet.LinkSettings;
 import carousel.api.knet.LinkStatus;
-import carousel.itest.doubles.KeysAlone;
+import carousel.itest.doubles.KeyOnlyConfiguration;
 import carousel.itest.doubles.ManualLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -32,14 +32,14 @@ class UdpLinksTest {
     private final List<String> received = new ArrayList<>();
     private Set<Integer> members = Set.of(1);
     private Sockets.@Nullable Receiver network;
-    private @Nullable String refusal;
+    private @Nullable String openError;
 
     private static InetSocketAddress address(int node) {
         return new InetSocketAddress("10.9.0." + node, 5405);
     }
 
     private UdpLinks open(@Nullable InetSocketAddress group, boolean accessLists) {
-        ClusterConfiguration file = KeysAlone.of(
+        ClusterConfiguration file = KeyOnlyConfiguration.of(
                 Path.of("corosync.conf"),
                 Map.of("totem.transport", "udpu"),
                 List.of(new NodeConfiguration(1, "node1", new TreeMap<>())));
@@ -55,8 +55,8 @@ class UdpLinksTest {
     }
 
     private Sockets openSockets(Sockets.Receiver receiver) throws IOException {
-        if (refusal != null) {
-            throw new IOException(refusal);
+        if (openError != null) {
+            throw new IOException(openError);
         }
         network = receiver;
         return new Sockets() {
@@ -104,7 +104,7 @@ class UdpLinksTest {
     }
 
     @Test
-    void withoutAGroupEachGetsItsOwn() {
+    void sendsACopyToEachPeerWithoutAGroup() {
         UdpLinks links = open(null, true);
         links.broadcast(ByteBuffer.allocate(30), true);
         assertEquals(List.of("10.9.0.2 30", "10.9.0.3 30"), sent);
@@ -119,7 +119,7 @@ class UdpLinksTest {
     }
 
     @Test
-    void aGroupGetsWhatIsForAll() {
+    void sendsBroadcastsToTheGroup() {
         UdpLinks links = open(GROUP, true);
         links.broadcast(ByteBuffer.allocate(30), false);
         links.unicast(2, ByteBuffer.allocate(31));
@@ -127,7 +127,7 @@ class UdpLinksTest {
     }
 
     @Test
-    void onlyMembersAreHeardUnlessAllMaySpeak() {
+    void dropsUnlistedSendersUnlessAccessListsAreOff() {
         open(null, true);
         arrive(address(2), datagram(2, ByteOrder.LITTLE_ENDIAN));
         arrive(address(9), datagram(9, ByteOrder.LITTLE_ENDIAN));
@@ -140,13 +140,13 @@ class UdpLinksTest {
     }
 
     @Test
-    void anAddressThatIsTakenIsTriedAgain() {
-        refusal = "Address already in use";
+    void retriesAnAddressThatIsInUse() {
+        openError = "Address already in use";
         UdpLinks links = open(null, true);
         assertTrue(links.links().get(1).isAddressTaken());
         links.broadcast(ByteBuffer.allocate(30), false);
         assertEquals(List.of(), sent);
-        refusal = null;
+        openError = null;
         loop.advanceMillis(1_000);
         links.broadcast(ByteBuffer.allocate(30), false);
         assertEquals(2, sent.size());

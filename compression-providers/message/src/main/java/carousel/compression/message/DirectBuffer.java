@@ -15,7 +15,7 @@ public final class DirectBuffer {
     }
 
     /** Returns the source if it is direct, or else a direct copy of its remaining bytes. The source is not changed. */
-    public ByteBuffer holding(ByteBuffer source) {
+    public ByteBuffer directViewOf(ByteBuffer source) {
         if (source.isDirect()) {
             return source;
         }

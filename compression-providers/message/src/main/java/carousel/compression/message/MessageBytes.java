@@ -15,7 +15,7 @@ public final class MessageBytes {
     }
 
     /** Copies the remaining bytes of a buffer to the start of the array and returns it. The buffer is not changed. */
-    public byte[] holding(ByteBuffer source) {
+    public byte[] copyOf(ByteBuffer source) {
         int length = source.remaining();
         byte[] copy = ofAtLeast(length);
         source.get(source.position(), copy, 0, length);

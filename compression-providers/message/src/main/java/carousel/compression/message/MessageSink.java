@@ -7,19 +7,19 @@ import java.nio.ByteBuffer;
 public final class MessageSink extends OutputStream {
     private final MessageBytes bytes = new MessageBytes();
     private byte[] array = {};
-    private int roomBytes;
+    private int capacityBytes;
     private long writtenBytes;
 
     /** Starts a new stream with the given limit in bytes. */
-    public void start(int room) {
-        array = bytes.ofAtLeast(room);
-        roomBytes = room;
+    public void start(int limitBytes) {
+        array = bytes.ofAtLeast(limitBytes);
+        capacityBytes = limitBytes;
         writtenBytes = 0;
     }
 
     @Override
     public void write(int value) {
-        if (writtenBytes < roomBytes) {
+        if (writtenBytes < capacityBytes) {
             array[(int) writtenBytes] = (byte) value;
         }
         writtenBytes++;
@@ -27,7 +27,7 @@ public final class MessageSink extends OutputStream {
 
     @Override
     public void write(byte[] source, int offset, int length) {
-        if (length <= roomBytes - writtenBytes) {
+        if (length <= capacityBytes - writtenBytes) {
             System.arraycopy(source, offset, array, (int) writtenBytes, length);
         }
         writtenBytes += length;
@@ -35,14 +35,14 @@ public final class MessageSink extends OutputStream {
 
     /** Overwrites a byte that was already written. */
     public void set(int offset, int value) {
-        if (offset < Math.min(writtenBytes, roomBytes)) {
+        if (offset < Math.min(writtenBytes, capacityBytes)) {
             array[offset] = (byte) value;
         }
     }
 
     /** Copies the stream to the target. Returns false, without copying, if the stream exceeded its limit. */
     public boolean copyTo(ByteBuffer target) {
-        if (writtenBytes > roomBytes) {
+        if (writtenBytes > capacityBytes) {
             return false;
         }
         target.put(array, 0, (int) writtenBytes);

@@ -15,27 +15,27 @@ public abstract class StreamDecompressor implements Decompressor {
      * Checks an untrusted message before the library reads it. May reduce the sizes that its header declares.
      *
      * @param message a copy of the message, which may be modified
-     * @param roomBytes the maximum size of the output
+     * @param maxOutputBytes the maximum size of the output
      * @return false if the message is not in this format
      */
-    protected abstract boolean accept(byte[] message, int messageBytes, int roomBytes);
+    protected abstract boolean accept(byte[] message, int messageBytes, int maxOutputBytes);
 
     /** Opens a stream that decompresses the message. */
-    protected abstract InputStream open(InputStream message, int roomBytes) throws IOException;
+    protected abstract InputStream open(InputStream message, int maxOutputBytes) throws IOException;
 
     @Override
     public final boolean decompress(ByteBuffer source, ByteBuffer target) {
         int sourceBytes = source.remaining();
-        int roomBytes = target.remaining();
-        byte[] in = sourceCopy.holding(source);
-        if (!accept(in, sourceBytes, roomBytes)) {
+        int maxOutputBytes = target.remaining();
+        byte[] in = sourceCopy.copyOf(source);
+        if (!accept(in, sourceBytes, maxOutputBytes)) {
             return false;
         }
-        byte[] out = result.ofAtLeast(roomBytes);
+        byte[] out = result.ofAtLeast(maxOutputBytes);
         stream.start(in, sourceBytes);
         int length;
         try {
-            length = read(out, roomBytes);
+            length = read(out, maxOutputBytes);
         } catch (IOException | RuntimeException e) { // Malformed network input can make the library throw anything.
             return false;
         }
@@ -53,11 +53,11 @@ public abstract class StreamDecompressor implements Decompressor {
     }
 
     /** Returns the length of the output, or -1 if it does not fit. */
-    private int read(byte[] out, int roomBytes) throws IOException {
-        try (InputStream decoder = open(stream, roomBytes)) {
+    private int read(byte[] out, int maxOutputBytes) throws IOException {
+        try (InputStream decoder = open(stream, maxOutputBytes)) {
             int length = 0;
             int bytes;
-            while (length < roomBytes && (bytes = decoder.read(out, length, roomBytes - length)) >= 0) {
+            while (length < maxOutputBytes && (bytes = decoder.read(out, length, maxOutputBytes - length)) >= 0) {
                 length += bytes;
             }
             // Reading past the last byte makes the library verify the checksums.

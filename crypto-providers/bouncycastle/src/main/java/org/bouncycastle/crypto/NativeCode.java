@@ -16,7 +16,7 @@ import java.util.Set;
  * @param status its variant, or why there is none
  */
 record NativeCode(Set<String> services, String status) {
-    private static final String FOLDER = "/native/linux/x86_64/";
+    private static final String RESOURCE_DIRECTORY = "/native/linux/x86_64/";
 
     static NativeCode load() {
         if (!System.getProperty("os.name", "").equals("Linux")
@@ -64,9 +64,9 @@ record NativeCode(Set<String> services, String status) {
         Path file =
                 Files.createTempFile(Path.of(System.getProperty("java.io.tmpdir")), "carousel-bouncycastle-", ".so");
         try {
-            try (InputStream in = NativeCode.class.getResourceAsStream(FOLDER + name)) {
+            try (InputStream in = NativeCode.class.getResourceAsStream(RESOURCE_DIRECTORY + name)) {
                 if (in == null) {
-                    throw new IOException(FOLDER + name + " is not in this bundle");
+                    throw new IOException(RESOURCE_DIRECTORY + name + " is not in this bundle");
                 }
                 Files.copy(in, file, StandardCopyOption.REPLACE_EXISTING);
             }

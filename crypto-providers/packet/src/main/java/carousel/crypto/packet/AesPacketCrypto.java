@@ -15,18 +15,18 @@ import java.util.Arrays;
  * <p>This class adds and checks the padding itself, because libraries allocate a copy of each packet to do so.
  */
 public final class AesPacketCrypto implements PacketCrypto {
-    private static final int BLOCK_BYTES = BlockChain.BLOCK_BYTES;
+    private static final int BLOCK_BYTES = CbcCipher.BLOCK_BYTES;
 
-    private final BlockChain chain;
+    private final CbcCipher cipher;
     private final Authenticator authenticator;
     private final SaltSource salts;
-    private final WorkBuffer clear = new WorkBuffer();
-    private final WorkBuffer wire = new WorkBuffer();
+    private final WorkBuffer plaintext = new WorkBuffer();
+    private final WorkBuffer ciphertext = new WorkBuffer();
     private boolean closed;
 
     /** Creates an instance that owns its arguments and wipes them when it is closed. */
-    public AesPacketCrypto(BlockChain chain, PacketHmac hmac, SaltSource salts) {
-        this.chain = chain;
+    public AesPacketCrypto(CbcCipher cipher, PacketHmac hmac, SaltSource salts) {
+        this.cipher = cipher;
         this.authenticator = new Authenticator(hmac);
         this.salts = salts;
     }
@@ -68,15 +68,15 @@ public final class AesPacketCrypto implements PacketCrypto {
         int sealedBytes = sealedBytes(plainBytes);
         int signedBytes = sealedBytes - authenticator.hashBytes();
         int padding = signedBytes - SaltSource.SALT_BYTES - plainBytes;
-        byte[] in = clear.ofAtLeast(packets * sealedBytes);
-        byte[] out = wire.ofAtLeast(packets * sealedBytes);
+        byte[] in = plaintext.ofAtLeast(packets * sealedBytes);
+        byte[] out = ciphertext.ofAtLeast(packets * sealedBytes);
         for (int i = 0; i < packets; i++) {
             int at = i * sealedBytes;
             salts.next(in, at);
             plain.get(firstAt + i * plainBytes, in, at + SaltSource.SALT_BYTES, plainBytes);
             Arrays.fill(in, at + signedBytes - padding, at + signedBytes, (byte) padding);
         }
-        chain.encrypt(in, out, signedBytes, sealedBytes, packets);
+        cipher.encrypt(in, out, signedBytes, sealedBytes, packets);
         for (int i = 0; i < packets; i++) {
             authenticator.append(out, i * sealedBytes, signedBytes);
         }
@@ -90,13 +90,13 @@ public final class AesPacketCrypto implements PacketCrypto {
         if (closed || signedBytes < SaltSource.SALT_BYTES + BLOCK_BYTES || signedBytes % BLOCK_BYTES != 0) {
             return false;
         }
-        byte[] in = wire.ofAtLeast(sealedBytes);
-        byte[] out = clear.ofAtLeast(signedBytes);
+        byte[] in = ciphertext.ofAtLeast(sealedBytes);
+        byte[] out = plaintext.ofAtLeast(signedBytes);
         sealed.get(sealed.position(), in, 0, sealedBytes);
         if (!authenticator.verify(in, signedBytes)) {
             return false;
         }
-        chain.decrypt(in, out, signedBytes);
+        cipher.decrypt(in, out, signedBytes);
         int plainBytes = signedBytes - SaltSource.SALT_BYTES - paddingBytes(out, signedBytes);
         if (plainBytes == signedBytes - SaltSource.SALT_BYTES || plainBytes > plain.remaining()) {
             return false;
@@ -108,11 +108,11 @@ public final class AesPacketCrypto implements PacketCrypto {
     @Override
     public void close() {
         closed = true;
-        clear.wipe();
-        wire.wipe();
+        plaintext.wipe();
+        ciphertext.wipe();
         salts.wipe();
         authenticator.wipe();
-        chain.wipe();
+        cipher.wipe();
     }
 
     /**

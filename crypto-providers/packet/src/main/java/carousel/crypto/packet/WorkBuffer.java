@@ -7,9 +7,9 @@ import java.util.Arrays;
  * each packet if they were given direct buffers.
  */
 final class WorkBuffer {
-    private static final int FIRST_BYTES = 2048;
+    private static final int INITIAL_BYTES = 2048;
 
-    private byte[] bytes = new byte[FIRST_BYTES];
+    private byte[] bytes = new byte[INITIAL_BYTES];
 
     /** Returns the array, with at least the given length. Its contents are undefined. */
     byte[] ofAtLeast(int wantedBytes) {

@@ -24,11 +24,12 @@ public final class FakeIcmap implements Icmap {
     private final List<CmapListener> listeners = new ArrayList<>();
 
     /** How many follow the map. */
-    public int followers() {
+    public int listenerCount() {
         return listeners.size();
     }
 
-    private void tell(CmapEvent.Kind kind, String key, @Nullable CmapValue value, @Nullable CmapValue before) {
+    private void notifyListeners(
+            CmapEvent.Kind kind, String key, @Nullable CmapValue value, @Nullable CmapValue before) {
         List.copyOf(listeners).forEach(listener -> listener.changed(new CmapEvent(kind, key, value, before)));
     }
 
@@ -42,7 +43,7 @@ public final class FakeIcmap implements Icmap {
         log.add(key + " (" + value.type().shortName() + ") = " + value);
         CmapValue before = keys.put(key, value);
         if (!value.equals(before)) {
-            tell(before == null ? CmapEvent.Kind.ADD : CmapEvent.Kind.MODIFY, key, value, before);
+            notifyListeners(before == null ? CmapEvent.Kind.ADD : CmapEvent.Kind.MODIFY, key, value, before);
         }
     }
 
@@ -60,7 +61,7 @@ public final class FakeIcmap implements Icmap {
     private boolean remove(String key) {
         CmapValue before = keys.remove(key);
         if (before != null) {
-            tell(CmapEvent.Kind.DELETE, key, null, before);
+            notifyListeners(CmapEvent.Kind.DELETE, key, null, before);
         }
         return before != null;
     }

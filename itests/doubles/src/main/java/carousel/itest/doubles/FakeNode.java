@@ -41,7 +41,7 @@ public class FakeNode implements ServiceContext, NodeControl {
 
     /** Why the next reload is refused. */
     @Nullable
-    public ConfigurationException refusal;
+    public ConfigurationException reloadFailure;
 
     private final @Nullable ClusterConfiguration configuration;
 
@@ -57,7 +57,7 @@ public class FakeNode implements ServiceContext, NodeControl {
         this.loop = loop;
     }
 
-    private static AssertionError notAskedFor() {
+    private static AssertionError unexpectedCall() {
         return new AssertionError("not asked for");
     }
 
@@ -99,25 +99,25 @@ public class FakeNode implements ServiceContext, NodeControl {
     @Override
     public ClusterConfiguration configuration() {
         if (configuration == null) {
-            throw notAskedFor();
+            throw unexpectedCall();
         }
         return configuration;
     }
 
     @Override
     public Path stateDirectory() {
-        throw notAskedFor();
+        throw unexpectedCall();
     }
 
     @Override
     public NodeStatus status() {
-        throw notAskedFor();
+        throw unexpectedCall();
     }
 
     @Override
     public ReloadPlan reload() throws ConfigurationException {
         log.add("reload");
-        ConfigurationException refused = refusal;
+        ConfigurationException refused = reloadFailure;
         if (refused != null) {
             throw refused;
         }
@@ -130,17 +130,17 @@ public class FakeNode implements ServiceContext, NodeControl {
 
     @Override
     public CompletableFuture<ReloadPlan> change(String key, @Nullable CmapValue value) {
-        throw notAskedFor();
+        throw unexpectedCall();
     }
 
     @Override
     public Channel openChannel(int number, ChannelListener listener) {
-        throw notAskedFor();
+        throw unexpectedCall();
     }
 
     @Override
     public NodeStatistics statistics() {
-        throw notAskedFor();
+        throw unexpectedCall();
     }
 
     @Override

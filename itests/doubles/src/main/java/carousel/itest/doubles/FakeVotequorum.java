@@ -37,12 +37,12 @@ public class FakeVotequorum implements Votequorum, Quorum {
     public CompletableFuture<Void> result = CompletableFuture.allOf();
 
     /** Has the next orders refused. */
-    public void refuse(CorosyncStatus status) {
+    public void failWith(CorosyncStatus status) {
         result = CompletableFuture.failedFuture(new CorosyncException(status, "No."));
     }
 
     /** Writes down an order. */
-    protected CompletableFuture<Void> done(String what) {
+    protected CompletableFuture<Void> recordCall(String what) {
         log.add(what);
         return result;
     }
@@ -73,17 +73,17 @@ public class FakeVotequorum implements Votequorum, Quorum {
 
     @Override
     public CompletableFuture<Void> setExpectedVotes(long votes) {
-        return done("expected " + votes);
+        return recordCall("expected " + votes);
     }
 
     @Override
     public CompletableFuture<Void> setVotes(int nodeId, long votes) {
-        return done("votes " + Integer.toUnsignedString(nodeId) + " " + votes);
+        return recordCall("votes " + Integer.toUnsignedString(nodeId) + " " + votes);
     }
 
     @Override
     public CompletableFuture<Void> cancelWaitForAll() {
-        return done("cancel");
+        return recordCall("cancel");
     }
 
     @Override
@@ -91,27 +91,27 @@ public class FakeVotequorum implements Votequorum, Quorum {
         return new QuorumDevice() {
             @Override
             public CompletableFuture<Void> register(String name) {
-                return done("register " + name);
+                return recordCall("register " + name);
             }
 
             @Override
             public CompletableFuture<Void> unregister(String name) {
-                return done("unregister " + name);
+                return recordCall("unregister " + name);
             }
 
             @Override
             public CompletableFuture<Void> rename(String oldName, String newName) {
-                return done("rename " + oldName + " " + newName);
+                return recordCall("rename " + oldName + " " + newName);
             }
 
             @Override
             public CompletableFuture<Void> poll(String name, boolean castVote, RingId ring) {
-                return done("poll " + name + " " + castVote + " " + ring);
+                return recordCall("poll " + name + " " + castVote + " " + ring);
             }
 
             @Override
             public CompletableFuture<Void> masterWins(String name, boolean wins) {
-                return done("master wins " + name + " " + wins);
+                return recordCall("master wins " + name + " " + wins);
             }
         };
     }

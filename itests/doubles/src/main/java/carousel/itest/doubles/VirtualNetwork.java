@@ -41,7 +41,7 @@ public final class VirtualNetwork {
     public final List<Sent> sent = new ArrayList<>();
 
     /** Nothing comes from or reaches these addresses. */
-    public final Set<InetAddress> pulled = new HashSet<>();
+    public final Set<InetAddress> disconnected = new HashSet<>();
 
     public int interfaceMtuBytes = 1500;
     /** Longer IP packets vanish without a word. */
@@ -55,7 +55,7 @@ public final class VirtualNetwork {
     public boolean isClosedPortReported;
 
     /** How often a refusal is told: a kernel may report it by the call and by its error queue. */
-    public int refusalReports = 1;
+    public int tooLongReports = 1;
 
     /** How often links were told to reconnect. */
     public int reconnections;
@@ -69,12 +69,12 @@ public final class VirtualNetwork {
     public double flipProbability;
 
     private static final int PORT = 5405;
-    private static final int LONGEST_PACKET_BYTES = 65_535;
+    private static final int MAX_PACKET_BYTES = 65_535;
     private static final int UDP_BYTES = 8;
     private static final int IPV4_BYTES = 20;
     private static final int IPV6_BYTES = 40;
 
-    private final ByteBuffer injected = ByteBuffer.allocateDirect(LONGEST_PACKET_BYTES);
+    private final ByteBuffer injected = ByteBuffer.allocateDirect(MAX_PACKET_BYTES);
     private final VirtualClock clock;
     private final Random random;
     private final Map<InetSocketAddress, Endpoint> endpoints = new HashMap<>();
@@ -179,7 +179,7 @@ public final class VirtualNetwork {
 
         @Override
         public TransportLink connect(InetSocketAddress remote) {
-            return new Way(this, remote);
+            return new VirtualLink(this, remote);
         }
 
         @Override
@@ -189,12 +189,12 @@ public final class VirtualNetwork {
         }
     }
 
-    private final class Way implements TransportLink {
+    private final class VirtualLink implements TransportLink {
         private final Endpoint endpoint;
         private final InetSocketAddress remote;
         private boolean closed;
 
-        Way(Endpoint endpoint, InetSocketAddress remote) {
+        VirtualLink(Endpoint endpoint, InetSocketAddress remote) {
             this.endpoint = endpoint;
             this.remote = remote;
         }
@@ -224,7 +224,7 @@ public final class VirtualNetwork {
         private void send(byte[] bytes) {
             int onWire = bytes.length + headersBytes(remote.getAddress() instanceof Inet6Address);
             if (onWire > interfaceMtuBytes) {
-                for (int i = 0; i < refusalReports; i++) {
+                for (int i = 0; i < tooLongReports; i++) {
                     endpoint.listener.packetTooLong(this, bytes.length, isMtuReported ? interfaceMtuBytes : 0);
                 }
                 return;
@@ -242,8 +242,8 @@ public final class VirtualNetwork {
                         () -> endpoint.loop.run(() -> endpoint.listener.packetTooLong(this, refused, pathMtuBytes)));
             }
             if (onWire > pathMtuBytes
-                    || pulled.contains(endpoint.local.getAddress())
-                    || pulled.contains(remote.getAddress())
+                    || disconnected.contains(endpoint.local.getAddress())
+                    || disconnected.contains(remote.getAddress())
                     || random.nextDouble() < lossProbability) {
                 return;
             }
@@ -267,7 +267,7 @@ public final class VirtualNetwork {
             clock.at(delay, () -> {
                 Endpoint target = endpoints.get(remote);
                 if (target == null && isClosedPortReported && !endpoint.closed) {
-                    endpoint.loop.run(() -> endpoint.listener.refused(this, "Connection refused"));
+                    endpoint.loop.run(() -> endpoint.listener.portClosed(this, "Connection refused"));
                 } else if (target != null) {
                     ByteBuffer packet =
                             ByteBuffer.allocateDirect(bytes.length).put(bytes).flip();

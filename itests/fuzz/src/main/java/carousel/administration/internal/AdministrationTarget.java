@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  * become a request. Step 0 sends a message body as an authenticated peer, step 1 encrypts the bytes without adding the
  * envelope, and step 2 sends them unencrypted.
  */
-public final class AdministrationTarget implements Peers.Listener {
-    private static final Seal KEY = new Seal(new byte[128]);
+public final class AdministrationTarget implements AuthenticatedPeers.Listener {
+    private static final MessageCipher KEY = new MessageCipher(new byte[128]);
     private static final int PROOF = 2;
     private static final int REQUEST = 3;
     private static final int REPLY = 4;
@@ -28,11 +28,12 @@ public final class AdministrationTarget implements Peers.Listener {
     private int requests;
 
     private AdministrationTarget() {
-        Peers peers = new Peers(listener -> group.join(Peers.GROUP, listener), KEY, new Random(1));
+        AuthenticatedPeers peers =
+                new AuthenticatedPeers(listener -> group.join(AuthenticatedPeers.GROUP, listener), KEY, new Random(1));
         peers.join(this);
         group.togglePeer();
         ByteBuffer challenge = Objects.requireNonNull(
-                KEY.open(LoopbackGroup.SELF, group.drain().get(0)));
+                KEY.decrypt(LoopbackGroup.SELF, group.drain().get(0)));
         send(new Wire()
                 .put(PROOF)
                 .putLong(challenge.getLong(challenge.limit() - Long.BYTES))
@@ -49,7 +50,7 @@ public final class AdministrationTarget implements Peers.Listener {
         int before = requests;
         switch (step % 3) {
             case 0 -> send(message);
-            case 1 -> group.deliver(KEY.seal(LoopbackGroup.PEER, message));
+            case 1 -> group.deliver(KEY.encrypt(LoopbackGroup.PEER, message));
             default -> {
                 group.deliver(message);
                 Violation.unless(requests == before, "an unencrypted message became a request");
@@ -60,7 +61,7 @@ public final class AdministrationTarget implements Peers.Listener {
 
     private void send(ByteBuffer body) {
         ByteBuffer message = new Wire().putLong(1).putLong(++sent).put(body).buffer();
-        group.deliver(KEY.seal(LoopbackGroup.PEER, message));
+        group.deliver(KEY.encrypt(LoopbackGroup.PEER, message));
     }
 
     @Override
@@ -75,7 +76,7 @@ public final class AdministrationTarget implements Peers.Listener {
     }
 
     @Override
-    public void arrived(GroupMember peer) {}
+    public void joined(GroupMember peer) {}
 
     @Override
     public void left(GroupMember peer) {}
@@ -88,7 +89,7 @@ public final class AdministrationTarget implements Peers.Listener {
         ByteBuffer receivers = new Wire().put(LoopbackGroup.SELF).buffer();
         Stream<Wire> requests = Stream.of(
                         new Request.Begin(bundle),
-                        new Request.Piece(ByteBuffer.allocate(8)),
+                        new Request.Chunk(ByteBuffer.allocate(8)),
                         new Request.End(1000),
                         new Request.Adopt(List.of(bundle, setting)),
                         new Request.Fetch("ab12", 0),

@@ -1,5 +1,10 @@
 package carousel.console.internal;
 
+import carousel.console.internal.action.Action;
+import carousel.console.internal.support.ConsolePeers;
+import carousel.console.internal.support.JsonBytes;
+import carousel.console.internal.view.NodeReport;
+import carousel.console.internal.view.Votes;
 import carousel.itest.fuzz.GroupInput;
 import carousel.itest.fuzz.LoopbackGroup;
 import carousel.itest.fuzz.Violation;
@@ -11,10 +16,10 @@ import java.util.regex.Pattern;
  * Fuzzes a console with the messages of another one. Nothing may be thrown, a message gets at most one response, and
  * the subject of an accepted action cannot be a path.
  */
-public final class ConsoleTarget implements Peers.Local {
+public final class ConsoleTarget implements ConsolePeers.Handler {
     private static final Pattern WORD = Pattern.compile("\\w*");
 
-    /** Violations are kept here because {@link Peers} turns an exception of a call into a response. */
+    /** Violations are kept here because {@link ConsolePeers} turns an exception of a call into a response. */
     private String subject = "";
 
     private ConsoleTarget() {}
@@ -23,7 +28,7 @@ public final class ConsoleTarget implements Peers.Local {
     public static void fuzzerTestOneInput(byte[] input) {
         ConsoleTarget console = new ConsoleTarget();
         LoopbackGroup group = new LoopbackGroup();
-        new Peers(console, Runnable::run, 0).join(group);
+        new ConsolePeers(console, Runnable::run, 0).join(group);
         group.togglePeer();
         GroupInput.play(input, (step, message) -> {
             group.deliver(message);
@@ -33,21 +38,23 @@ public final class ConsoleTarget implements Peers.Local {
     }
 
     @Override
-    public void heard(int nodeId, Peers.Kind kind, byte[] body) {
-        if (kind == Peers.Kind.REPORT) {
+    public void broadcastReceived(int nodeId, ConsolePeers.Kind kind, byte[] body) {
+        if (kind == ConsolePeers.Kind.REPORT) {
             // A report goes on to the browsers, so it must be possible to write it again.
             var unused = JsonBytes.of(JsonBytes.read(body, NodeReport.class));
         }
     }
 
     @Override
-    public byte[] answer(int nodeId, Peers.Kind kind, byte[] body) {
+    public byte[] handle(int nodeId, ConsolePeers.Kind kind, byte[] body) {
         switch (kind) {
-            case FORECAST -> subject = JsonBytes.read(body, Act.class).subject();
+            case PREVIEW -> subject = JsonBytes.read(body, Action.class).subject();
             case PERFORM ->
-                subject =
-                        JsonBytes.read(body, Act.Signed.class).confirmed().act().subject();
-            case EVIDENCE -> {
+                subject = JsonBytes.read(body, Action.Signed.class)
+                        .confirmed()
+                        .act()
+                        .subject();
+            case DIAGNOSTICS -> {
                 return JsonBytes.of(JsonBytes.read(body, Integer.class));
             }
             default -> {}
@@ -57,8 +64,8 @@ public final class ConsoleTarget implements Peers.Local {
 
     /** Returns well-formed inputs. */
     public static List<byte[]> seeds() {
-        Act act = new Act(Act.Kind.STOP_BUNDLE, 1, "17");
-        Act.Forecast forecast = new Act.Forecast("Stop", "It stops.", new Votes.Outcome(false, "Quorum stays."));
+        Action act = new Action(Action.Kind.STOP_BUNDLE, 1, "17");
+        Action.Preview forecast = new Action.Preview("Stop", "It stops.", new Votes.Outcome(false, "Quorum stays."));
         NodeReport report = new NodeReport(
                 2,
                 "off",
@@ -70,7 +77,7 @@ public final class ConsoleTarget implements Peers.Local {
                 seed('R', report),
                 seed('D', ""),
                 seed('F', act),
-                seed('P', new Act.Signed(new Act.Confirmed(act, forecast), "operator")),
+                seed('P', new Action.Signed(new Action.Confirmed(act, forecast), "operator")),
                 seed('E', 4096),
                 seed('a', forecast),
                 seed('r', "no"));

@@ -99,10 +99,10 @@ public final class IpcTarget {
         long before = MEMORY.getCurrentThreadAllocatedBytes();
         IpcSession.Progress progress = session.request(id, request);
         long allocated = MEMORY.getCurrentThreadAllocatedBytes() - before;
-        if (progress == IpcSession.Progress.ANSWER_FOLLOWS) {
+        if (progress == IpcSession.Progress.RESPONSE_PENDING) {
             services.settle();
         }
-        boolean isAnswered = progress != IpcSession.Progress.NO_ROOM && !what.equals("cpg " + CPG_MULTICAST);
+        boolean isAnswered = progress != IpcSession.Progress.NO_CAPACITY && !what.equals("cpg " + CPG_MULTICAST);
         int expected = isAnswered ? 1 : 0;
         Violation.unless(
                 client.answers().size() == expected,

@@ -107,7 +107,7 @@ public final class LoopbackGroup implements Cpg, CpgSession {
     }
 
     @Override
-    public AutoCloseable follow(Executor executor, RingListener listener) {
+    public AutoCloseable trackRing(Executor executor, RingListener listener) {
         throw new UnsupportedOperationException();
     }
 

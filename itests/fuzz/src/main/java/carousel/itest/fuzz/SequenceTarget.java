@@ -101,7 +101,7 @@ public final class SequenceTarget {
         int flags = input.nextByte();
         Ping.put(ping, 0, host, link, (long) input.nextShort() << (flags >> 2), input.nextShort(), (flags & 1) != 0);
         if ((flags & 2) != 0) {
-            Header.answer(ping, 0, Header.TYPE_PONG, host);
+            Header.convertToResponse(ping, 0, Header.TYPE_PONG, host);
         }
         return packet;
     }
@@ -112,7 +112,7 @@ public final class SequenceTarget {
         ByteBuffer probe = ByteBuffer.wrap(packet);
         MtuProbe.put(probe, 0, host, link, size);
         if ((size & 1) != 0) {
-            Header.answer(probe, 0, Header.TYPE_PMTUD_REPLY, host);
+            Header.convertToResponse(probe, 0, Header.TYPE_PMTUD_REPLY, host);
         }
         return packet;
     }

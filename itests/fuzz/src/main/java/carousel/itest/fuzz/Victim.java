@@ -289,7 +289,7 @@ final class Victim implements KnetListener, AutoCloseable {
             byte[] plain = opened.apply(bytes);
             ByteBuffer header = ByteBuffer.wrap(plain);
             if (Header.type(header, 0) == Header.TYPE_PING) {
-                Header.answer(header, 0, Header.TYPE_PONG, host);
+                Header.convertToResponse(header, 0, Header.TYPE_PONG, host);
                 byte[] answer = sealed.apply(plain);
                 loop.execute(() -> network.inject(
                         VirtualNetwork.address(host, link, false), VirtualNetwork.address(ID, link, false), answer));

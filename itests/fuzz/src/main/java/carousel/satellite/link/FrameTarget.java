@@ -78,7 +78,7 @@ public final class FrameTarget {
         int count;
 
         @Override
-        public void proved(LinkChannel channel) {}
+        public void authenticated(LinkChannel channel) {}
 
         @Override
         public void received(LinkChannel channel, Frame frame) {}
@@ -99,7 +99,7 @@ public final class FrameTarget {
         List<Frame> frames = new ArrayList<>(List.of(
                 new Frame.ParentHello(Frame.VERSION, "cluster", 2, 1001, true, ring, members),
                 new Frame.SatelliteHello(Frame.VERSION, "cluster", 1001, "edge"),
-                new Frame.Refusal("no"),
+                new Frame.Rejection("no"),
                 new Frame.Ring(members, members, ring),
                 new Frame.Delivered(3, ByteBuffer.allocate(8)),
                 new Frame.Multicast(ByteBuffer.allocate(8)),
@@ -116,13 +116,13 @@ public final class FrameTarget {
                         new Call.Votes(3))
                 .forEach(call -> frames.add(new Frame.Request(12, call)));
         Stream.of(
-                        new Result.Refused(CorosyncStatus.NOT_EXIST, "no"),
+                        new Result.Failed(CorosyncStatus.NOT_EXIST, "no"),
                         new Result.Keys(new TreeMap<>(Map.of("a.b", text, "a.c", CmapValue.unsigned8(1)))),
                         new Result.Votes(
                                 new VotequorumInfo(votes, 5, 4, 3, Set.of(VotequorumInfo.Flag.QUORATE), 1, "device")),
                         new Result.Nodes(List.of(votes)),
                         new Result.Addresses(List.of(InetAddress.getLoopbackAddress())))
-                .forEach(result -> frames.add(new Frame.Answer(12, result)));
+                .forEach(result -> frames.add(new Frame.Response(12, result)));
         return frames.stream().map(FrameTarget::encode).toList();
     }
 }

@@ -74,7 +74,7 @@ final class Flow {
     }
 
     /** Microseconds until the last one had a message: the median, 99 of 100, and the worst. */
-    String lateness() {
+    String latencies() {
         long[] micros = new long[arrivals.length];
         for (int i = 0; i < micros.length; i++) {
             micros[i] = (lastNanos[i] - sentNanos[i]) / 1000;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FlowCommands {
     private static final int SHORT_BYTES = 64;
-    private static final int PATIENCE_SECONDS = 120;
+    private static final int TIMEOUT_SECONDS = 120;
 
     private final EventLoop loop;
 
@@ -38,7 +38,7 @@ final class FlowCommands {
      *
      * @param newSender sends a message by its number and length; false when it has to be tried again
      */
-    void between(int newReceivers, BiPredicate<Long, Integer> newSender) {
+    void configure(int newReceivers, BiPredicate<Long, Integer> newSender) {
         receivers = newReceivers;
         sender = newSender;
     }
@@ -60,12 +60,17 @@ final class FlowCommands {
     }
 
     /** Not on the loop. */
-    String run(String[] words) throws InterruptedException {
-        return switch (words[0]) {
+    String run(String[] arguments) throws InterruptedException {
+        return switch (arguments[0]) {
             case "flood" ->
-                await(begin(Integer.parseInt(words[1]), Integer.parseInt(words[3]), Integer.parseInt(words[2])), true);
-            case "late" -> late(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
-            default -> "unknown command " + words[0];
+                await(
+                        begin(
+                                Integer.parseInt(arguments[1]),
+                                Integer.parseInt(arguments[3]),
+                                Integer.parseInt(arguments[2])),
+                        true);
+            case "late" -> measureLatency(Integer.parseInt(arguments[1]), Integer.parseInt(arguments[2]));
+            default -> "unknown command " + arguments[0];
         };
     }
 
@@ -86,15 +91,15 @@ final class FlowCommands {
 
     private String await(Flow running, boolean isRate) throws InterruptedException {
         try {
-            running.done.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-            return onLoop(() -> isRate ? Long.toString(running.rate()) : running.lateness());
+            running.done.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return onLoop(() -> isRate ? Long.toString(running.rate()) : running.latencies());
         } catch (TimeoutException | ExecutionException e) {
-            return "not all messages came to all within " + PATIENCE_SECONDS + " s";
+            return "not all messages came to all within " + TIMEOUT_SECONDS + " s";
         }
     }
 
     /** By the clock, whatever is on its way. */
-    private String late(int count, int millis) throws InterruptedException {
+    private String measureLatency(int count, int millis) throws InterruptedException {
         Flow paced = begin(count, 0, SHORT_BYTES);
         long begin = System.nanoTime();
         for (int i = 1; i <= count; i++) {

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 /** One of many satellites on one loop. */
 final class LocalSatellite implements TestSatellite {
     /** From a start to the next stop. */
-    private record Life(AssembledCpg cpg, AssembledSatellite satellite) {}
+    private record Instance(AssembledCpg cpg, AssembledSatellite satellite) {}
 
     private final SatelliteHost.Place place;
     private final NettyEventLoop loop;
     private final LinkSecurity security;
 
     /** Set on the loop, read by any thread. */
-    private volatile @Nullable Life life;
+    private volatile @Nullable Instance instance;
 
     LocalSatellite(SatelliteHost.Place place, NettyEventLoop loop, LinkSecurity security) {
         this.place = place;
@@ -37,8 +37,8 @@ final class LocalSatellite implements TestSatellite {
         }
     }
 
-    private Life life() {
-        Life present = life;
+    private Instance instance() {
+        Instance present = instance;
         if (present == null) {
             throw new IllegalStateException("Satellite " + place.nodeId() + " does not run.");
         }
@@ -52,24 +52,24 @@ final class LocalSatellite implements TestSatellite {
 
     @Override
     public int parent() {
-        Life present = life;
+        Instance present = instance;
         return present == null ? 0 : present.satellite().parentId();
     }
 
     @Override
     public boolean isRunning() {
-        return life != null;
+        return instance != null;
     }
 
     @Override
     public Cpg cpg() {
-        return life().cpg();
+        return instance().cpg();
     }
 
     @Override
     public void start() {
         onLoop(() -> {
-            if (life != null) {
+            if (instance != null) {
                 throw new IllegalStateException(
                         "Satellite " + place.nodeId() + " runs, expected one that was stopped.");
             }
@@ -77,26 +77,26 @@ final class LocalSatellite implements TestSatellite {
             AssembledSatellite satellite = new AssembledSatellite(place.cluster(), place.nodeId(), loop, cpg.service());
             satellite.start();
             satellite.listen(loop, place.address(), security);
-            life = new Life(cpg, satellite);
+            instance = new Instance(cpg, satellite);
         });
     }
 
     @Override
     public void stop() {
         onLoop(() -> {
-            life().satellite().stop();
-            life().cpg().stop();
-            life = null;
+            instance().satellite().stop();
+            instance().cpg().stop();
+            instance = null;
         });
     }
 
     @Override
     public void kill() {
         onLoop(() -> {
-            life().satellite().kill();
-            life().cpg().service().detach();
-            life().cpg().stop();
-            life = null;
+            instance().satellite().kill();
+            instance().cpg().service().detach();
+            instance().cpg().stop();
+            instance = null;
         });
     }
 }

@@ -58,7 +58,7 @@ public final class NatsSwarm {
             var unused = bootstrap.connect(host, port).sync();
         }
         subscribed.await();
-        loop.execute(() -> flows.between(count, (number, bytes) -> publish(first, number, bytes)));
+        loop.execute(() -> flows.configure(count, (number, bytes) -> publish(first, number, bytes)));
     }
 
     private static boolean publish(Channel channel, long number, int bytes) {

@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 public final class Swarm {
     private final LocalSatellites satellites = new LocalSatellites();
     private final NodeEventLoop loop = satellites.loop();
-    private final List<Guest> guests = new ArrayList<>();
+    private final List<SwarmMember> members = new ArrayList<>();
     private final FlowCommands flows = new FlowCommands(loop);
 
     private Swarm() {}
@@ -63,9 +63,9 @@ public final class Swarm {
                 TestSatellite satellite = satellites.add(new SatelliteHost.Place(
                         cluster, firstId + i, new InetSocketAddress(address(first.add(BigInteger.valueOf(i))), port)));
                 satellite.start();
-                guests.add(new Guest(satellite, loop, flows::arrived, flows::pump));
+                members.add(new SwarmMember(satellite, loop, flows::arrived, flows::pump));
             }
-            flows.between(guests.size(), guests.get(0)::send);
+            flows.configure(members.size(), members.get(0)::send);
             return count;
         });
     }
@@ -86,24 +86,27 @@ public final class Swarm {
         return CompletableFuture.supplyAsync(task, loop).join();
     }
 
-    private String run(String[] words) throws InterruptedException {
-        return switch (words[0]) {
+    private String run(String[] arguments) throws InterruptedException {
+        return switch (arguments[0]) {
             case "parents" -> onLoop(this::parents);
             case "join" ->
                 onLoop(() -> {
-                    guests.forEach(guest -> guest.join(words[1]));
-                    return "joined " + guests.size();
+                    members.forEach(member -> member.join(arguments[1]));
+                    return "joined " + members.size();
                 });
             case "members" ->
-                onLoop(() -> guests.stream().mapToInt(Guest::members).min().orElse(0) + " "
-                        + guests.stream().mapToInt(Guest::members).max().orElse(0));
-            default -> flows.run(words);
+                onLoop(() -> members.stream()
+                                .mapToInt(SwarmMember::members)
+                                .min()
+                                .orElse(0) + " "
+                        + members.stream().mapToInt(SwarmMember::members).max().orElse(0));
+            default -> flows.run(arguments);
         };
     }
 
     private String parents() {
         TreeMap<Integer, Integer> counts = new TreeMap<>();
-        guests.forEach(guest -> counts.merge(guest.parentId(), 1, Integer::sum));
+        members.forEach(member -> counts.merge(member.parentId(), 1, Integer::sum));
         StringBuilder text = new StringBuilder();
         counts.forEach((parent, count) -> text.append(text.length() == 0 ? "" : " ")
                 .append(parent)

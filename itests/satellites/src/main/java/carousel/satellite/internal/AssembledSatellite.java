@@ -18,7 +18,7 @@ import java.util.List;
 
 /** A satellite without a framework and an engine: its ring, its entrance, and one service. */
 public final class AssembledSatellite implements TotemListener, ServiceContext {
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     /** A barrier of the synchronisation, by which this one knows that all is there. */
     private static final ByteBuffer BARRIER = RequestHeader.message(0, 0, 32);
@@ -28,7 +28,7 @@ public final class AssembledSatellite implements TotemListener, ServiceContext {
     private final ClusterService service;
     private final ParentLink parent = new ParentLink();
     private final SatelliteRing ring;
-    private final Entrance entrance;
+    private final ParentAcceptor acceptor;
     private List<Integer> transitional = List.of();
     private boolean processing;
     private boolean synchronised;
@@ -39,7 +39,7 @@ public final class AssembledSatellite implements TotemListener, ServiceContext {
         this.loop = loop;
         this.service = service;
         ring = new SatelliteRing(nodeId, loop, this, parent);
-        entrance = new Entrance(loop, parent, new Entrance.Identity(cluster, nodeId, "s" + nodeId));
+        acceptor = new ParentAcceptor(loop, parent, new ParentAcceptor.Identity(cluster, nodeId, "s" + nodeId));
     }
 
     /** Runs; on the loop. */
@@ -50,12 +50,12 @@ public final class AssembledSatellite implements TotemListener, ServiceContext {
 
     /** Lets parents connect. */
     public void listen(NettyEventLoop netty, InetSocketAddress address, LinkSecurity security) {
-        entrance.open(netty, address, security);
+        acceptor.open(netty, address, security);
     }
 
     /** Somebody has connected without a network; on the loop. */
-    public void arrived(Channel channel, ChannelHandler security) {
-        entrance.arrived(channel, () -> security);
+    public void accept(Channel channel, ChannelHandler security) {
+        acceptor.accept(channel, () -> security);
     }
 
     /** Says goodbye and ends; on the loop. */
@@ -66,7 +66,7 @@ public final class AssembledSatellite implements TotemListener, ServiceContext {
 
     /** Ends without a word; on the loop. */
     public void kill() {
-        entrance.close();
+        acceptor.close();
         ring.close();
     }
 
@@ -104,7 +104,7 @@ public final class AssembledSatellite implements TotemListener, ServiceContext {
         processing = true;
         service.syncProcess();
         processing = false;
-        ring.multicast(MessageGroup.SYNC, BARRIER, NOTHING);
+        ring.multicast(MessageGroup.SYNC, BARRIER, EMPTY);
     }
 
     @Override

@@ -21,7 +21,7 @@ final class Corruption {
     }
 
     /** Damage that no receiver can miss: in the first bytes, or cut off before the fixed part of any type ends. */
-    byte[] recognisable(byte[] datagram) {
+    byte[] detectable(byte[] datagram) {
         int at = random.nextInt(HEADER_BYTES_CHECKED + 1);
         if (at == HEADER_BYTES_CHECKED) {
             return Arrays.copyOf(datagram, random.nextInt(Math.min(datagram.length, 13)));

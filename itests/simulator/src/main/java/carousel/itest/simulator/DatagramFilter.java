@@ -6,5 +6,5 @@ import java.nio.ByteBuffer;
 @FunctionalInterface
 public interface DatagramFilter {
     /** Whether the datagram is lost on this way; it stands between position and limit, little endian. */
-    boolean loses(int from, int to, ByteBuffer datagram);
+    boolean drops(int from, int to, ByteBuffer datagram);
 }

@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** The groups and the satellites of one incarnation of a node, by the real services. */
-final class ParentMember implements Passenger, ServiceContext {
+final class ParentMember implements HostedServices, ServiceContext {
     private final SimulatedNode node;
     private final NodeLog log;
     private final SimulatedSatellites satellites;
@@ -48,7 +48,7 @@ final class ParentMember implements Passenger, ServiceContext {
 
     final SimulatedLoop loop;
     final AssembledParent parent;
-    final RingView view = new RingView();
+    final ParentView view = new ParentView();
     final CpgSession session;
 
     ParentMember(
@@ -63,7 +63,7 @@ final class ParentMember implements Passenger, ServiceContext {
         this.satellites = satellites;
         control = new FakeNode(node.id(), configuration(node.id(), configuration));
         parent = new AssembledParent(
-                cpg, cpg.relay(), this::quorum, (satellite, answer) -> satellites.call(this, satellite, answer));
+                cpg, cpg.relay(), this::quorum, (satellite, answer) -> satellites.connect(this, satellite, answer));
         services = List.of(cpg.service(), parent.service());
         session = cpg.join(JoinRequest.of(SimulatedSatellites.GROUP).onLoop(loop), view);
         services.forEach(service -> service.attach(this));
@@ -104,17 +104,17 @@ final class ParentMember implements Passenger, ServiceContext {
 
     @Override
     public void sent(Stream stream, int number) {
-        List<Consumer<ParentMember>> riders;
+        List<Consumer<ParentMember>> effects;
         if (stream == Stream.SYNCHRONISATION) {
             process();
-            riders = unsentLists;
+            effects = unsentLists;
             unsentLists = new ArrayList<>();
         } else {
-            riders = unsent;
+            effects = unsent;
             unsent = new ArrayList<>();
         }
-        if (!riders.isEmpty()) {
-            satellites.riders.put(new Carrier(stream, log.node, log.incarnation, number), riders);
+        if (!effects.isEmpty()) {
+            satellites.effects.put(new CarrierMessage(stream, log.node, log.incarnation, number), effects);
         }
     }
 
@@ -131,9 +131,9 @@ final class ParentMember implements Passenger, ServiceContext {
     @Override
     public void delivered(Stream stream, int sender, int incarnation, int number) {
         satellites
-                .riders
-                .getOrDefault(new Carrier(stream, sender, incarnation, number), List.of())
-                .forEach(deed -> deed.accept(this));
+                .effects
+                .getOrDefault(new CarrierMessage(stream, sender, incarnation, number), List.of())
+                .forEach(effect -> effect.accept(this));
     }
 
     @Override

@@ -18,60 +18,60 @@ import org.jspecify.annotations.Nullable;
  */
 final class SatelliteView implements GroupListener {
     /** Who can say what the satellite ought to hear. */
-    interface World {
+    interface Context {
         /** The views of the node that is the satellite's parent now, in each of its incarnations; null while the satellite is alone. */
         @Nullable
-        List<RingView> parent();
+        List<ParentView> parent();
 
         /** A property does not hold. Returns, since whoever calls listeners goes on whatever they throw. */
         void violated(String text);
     }
 
     private final int id;
-    private final World world;
-    private final Set<Long> heard = new HashSet<>();
+    private final Context context;
+    private final Set<Long> received = new HashSet<>();
     /** Own messages. */
     private final Set<Long> sent = new HashSet<>();
 
     /** Whether it was alone: the first message that the next parent tells is where it begins to follow. */
     private boolean isBeginning = true;
 
-    private @Nullable RingView followed;
+    private @Nullable ParentView currentView;
     private int next;
 
     NavigableSet<Integer> nodes = new TreeSet<>();
 
-    SatelliteView(int id, World world) {
+    SatelliteView(int id, Context context) {
         this.id = id;
-        this.world = world;
+        this.context = context;
     }
 
     @Override
     public void delivered(GroupMember sender, ByteBuffer message) {
         long number = message.duplicate().getLong();
-        if (heard.contains(number)) {
-            world.violated("L-2: satellite " + id + " is told message " + number + " of " + sender + " twice");
+        if (received.contains(number)) {
+            context.violated("L-2: satellite " + id + " is told message " + number + " of " + sender + " twice");
         }
-        List<RingView> parent = world.parent();
+        List<ParentView> parent = context.parent();
         if (parent == null && sender.nodeId() != id) {
-            world.violated("L-3: satellite " + id + " is alone and hears message " + number + " of " + sender);
+            context.violated("L-3: satellite " + id + " is alone and hears message " + number + " of " + sender);
         }
         if (parent != null && !isNext(parent, number)) {
-            world.violated("L-1: satellite " + id + " is told message " + number + " of " + sender
-                    + " when it is not its turn" + places(parent, number));
+            context.violated("L-1: satellite " + id + " is told message " + number + " of " + sender
+                    + " when it is not its turn" + describePositions(parent, number));
         }
-        heard.add(number);
+        received.add(number);
     }
 
-    private boolean isNext(List<RingView> parent, long number) {
-        RingView last = followed;
+    private boolean isNext(List<ParentView> parent, long number) {
+        ParentView last = currentView;
         if (last != null && parent.contains(last) && isAt(last, next, number)) {
             return true;
         }
-        for (RingView view : parent) {
-            for (int begin : isBeginning ? placeOf(view, number) : view.joins.getOrDefault(id, List.of())) {
+        for (ParentView view : parent) {
+            for (int begin : isBeginning ? positionOf(view, number) : view.joins.getOrDefault(id, List.of())) {
                 if (isAt(view, begin, number)) {
-                    followed = view;
+                    currentView = view;
                     return true;
                 }
             }
@@ -79,46 +79,47 @@ final class SatelliteView implements GroupListener {
         return false;
     }
 
-    private static List<Integer> placeOf(RingView view, long number) {
-        int place = view.messages.stream().map(RingView.Told::number).toList().indexOf(number);
-        return place < 0 ? List.of() : List.of(place);
+    private static List<Integer> positionOf(ParentView view, long number) {
+        int position =
+                view.messages.stream().map(ParentView.Delivery::number).toList().indexOf(number);
+        return position < 0 ? List.of() : List.of(position);
     }
 
-    private boolean isAt(RingView view, int from, long number) {
-        int place = unheard(view, from);
-        if (place == view.messages.size() || view.messages.get(place).number() != number) {
+    private boolean isAt(ParentView view, int from, long number) {
+        int position = nextExpected(view, from);
+        if (position == view.messages.size() || view.messages.get(position).number() != number) {
             return false;
         }
-        next = place + 1;
+        next = position + 1;
         isBeginning = false;
         return true;
     }
 
     /** The place of the next message that it ought to be told. */
-    private int unheard(RingView view, int from) {
-        int place = from;
-        while (place < view.messages.size() && !isDue(view.messages.get(place))) {
-            place++;
+    private int nextExpected(ParentView view, int from) {
+        int position = from;
+        while (position < view.messages.size() && !isDue(view.messages.get(position))) {
+            position++;
         }
-        return place;
+        return position;
     }
 
     /** Its own may come into the ring late, when it has heard them alone; or when it was killed and started again, and has never said them. */
-    private boolean isDue(RingView.Told message) {
-        return !heard.contains(message.number()) && (message.sender() != id || sent.contains(message.number()));
+    private boolean isDue(ParentView.Delivery message) {
+        return !received.contains(message.number()) && (message.sender() != id || sent.contains(message.number()));
     }
 
     /** Where the satellite stands in what each incarnation of its parent was told, and where the message is. */
-    private String places(List<RingView> parent, long number) {
+    private String describePositions(List<ParentView> parent, long number) {
         StringBuilder text = new StringBuilder();
-        for (RingView view : parent) {
+        for (ParentView view : parent) {
             text.append(
-                            view.equals(followed)
-                                    ? "; next is " + unheard(view, next)
+                            view.equals(currentView)
+                                    ? "; next is " + nextExpected(view, next)
                                     : "; joined at " + view.joins.get(id))
                     .append(", the message is ")
                     .append(view.messages.stream()
-                            .map(RingView.Told::number)
+                            .map(ParentView.Delivery::number)
                             .toList()
                             .indexOf(number))
                     .append(" of ")
@@ -128,19 +129,19 @@ final class SatelliteView implements GroupListener {
     }
 
     /** It has sent a message. */
-    void said(long number) {
+    void noteSent(long number) {
         sent.add(number);
     }
 
     /** Whether it has heard all that its parent has, and all that it has said. */
     boolean isUpToDate() {
-        RingView last = followed;
-        List<RingView> parent = world.parent();
-        return heard.containsAll(sent)
+        ParentView last = currentView;
+        List<ParentView> parent = context.parent();
+        return received.containsAll(sent)
                 && last != null
                 && parent != null
                 && parent.contains(last)
-                && unheard(last, next) == last.messages.size();
+                && nextExpected(last, next) == last.messages.size();
     }
 
     @Override
@@ -150,6 +151,6 @@ final class SatelliteView implements GroupListener {
 
     @Override
     public void membershipChanged(GroupChange change) {
-        nodes = RingView.nodes(change);
+        nodes = ParentView.nodes(change);
     }
 }

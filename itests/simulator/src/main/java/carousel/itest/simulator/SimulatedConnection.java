@@ -38,7 +38,7 @@ final class SimulatedConnection {
         satellite = new End(satelliteLoop, parentId);
     }
 
-    private long soonNanos() {
+    private long arrivalNanos() {
         return time.nowNanos() + random.nextInt(MAX_DELAY_NANOS);
     }
 
@@ -46,14 +46,14 @@ final class SimulatedConnection {
     void breakSilently() {
         broken = true;
         for (End end : new End[] {parent, satellite}) {
-            end.loop.at(time.nowNanos() + (long) (random.nextDouble() * SILENCE_NANOS), end::shut);
+            end.loop.at(time.nowNanos() + (long) (random.nextDouble() * SILENCE_NANOS), end::closeNow);
         }
     }
 
     /** Whoever was at one end is gone, and its system says so. */
     void hangUp() {
-        parent.arrive(parent::shut);
-        satellite.arrive(satellite::shut);
+        parent.arrive(parent::closeNow);
+        satellite.arrive(satellite::closeNow);
     }
 
     boolean isOpen() {
@@ -80,13 +80,13 @@ final class SimulatedConnection {
             return equals(parent) ? satellite : parent;
         }
 
-        private void shut() {
+        private void closeNow() {
             var unused = close();
         }
 
         /** Does something at this end, behind all that is on its way. */
         private void arrive(Runnable what) {
-            lastArrivalNanos = Math.max(lastArrivalNanos, soonNanos());
+            lastArrivalNanos = Math.max(lastArrivalNanos, arrivalNanos());
             loop.at(lastArrivalNanos, () -> {
                 if (isOpen() && !broken) {
                     what.run();
@@ -95,7 +95,7 @@ final class SimulatedConnection {
         }
 
         /** The peer has proved itself. */
-        void prove() {
+        void authenticate() {
             arrive(() -> {
                 pipeline().fireUserEventTriggered(SslHandshakeCompletionEvent.SUCCESS);
                 runPendingTasks();
@@ -113,7 +113,7 @@ final class SimulatedConnection {
         @Override
         protected void doClose() throws Exception {
             super.doClose();
-            peer().arrive(peer()::shut);
+            peer().arrive(peer()::closeNow);
         }
 
         @Override

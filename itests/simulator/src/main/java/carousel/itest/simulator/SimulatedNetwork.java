@@ -41,7 +41,7 @@ public final class SimulatedNetwork {
     private final Map<Integer, SimulatedNode> nodesById = new HashMap<>();
     private final Map<Integer, Integer> sides = new HashMap<>();
     private final Set<Long> cut = new HashSet<>();
-    private final Map<Long, Double> lossyWays = new HashMap<>();
+    private final Map<Long, Double> lossyPaths = new HashMap<>();
     private final List<DatagramFilter> filters = new ArrayList<>();
     private long[][] lastArrivals = new long[0][0];
     private @Nullable Trace trace;
@@ -102,15 +102,15 @@ public final class SimulatedNetwork {
 
     /** Cuts one direction. */
     public void cut(int from, int to) {
-        cut.add(way(from, to));
+        cut.add(path(from, to));
     }
 
     /** Loses a share of what goes one way; 0 stands for every node. */
-    public void lossOnWay(int from, int to, double rate) {
+    public void lossOnPath(int from, int to, double rate) {
         if (rate > 0) {
-            lossyWays.put(way(from, to), rate);
+            lossyPaths.put(path(from, to), rate);
         } else {
-            lossyWays.remove(way(from, to));
+            lossyPaths.remove(path(from, to));
         }
     }
 
@@ -124,7 +124,7 @@ public final class SimulatedNetwork {
     public void clearFaults() {
         heal();
         filters.clear();
-        lossyWays.clear();
+        lossyPaths.clear();
         loss = 0;
         duplication = 0;
         reordering = 0;
@@ -132,7 +132,7 @@ public final class SimulatedNetwork {
     }
 
     /** Adds a filter. */
-    public void lose(DatagramFilter filter) {
+    public void addFilter(DatagramFilter filter) {
         filters.add(filter);
     }
 
@@ -165,7 +165,7 @@ public final class SimulatedNetwork {
         carried++;
         if (isLost(from.id(), to.id(), bytes)) {
             lost++;
-            tell(from, to, bytes, time.nowNanos(), Trace.Fate.LOST);
+            traceCopy(from, to, bytes, time.nowNanos(), Trace.Fate.LOST);
             return;
         }
         int times = duplication > 0 && random.nextDouble() < duplication ? 1 + copies : 1;
@@ -188,15 +188,15 @@ public final class SimulatedNetwork {
         }
         byte[] arriving = bytes;
         if (corruption > 0 && random.nextDouble() < corruption) {
-            arriving = corruptsAnywhere ? damage.anywhere(bytes) : damage.recognisable(bytes);
+            arriving = corruptsAnywhere ? damage.anywhere(bytes) : damage.detectable(bytes);
             damaged++;
             fate = Trace.Fate.DAMAGED;
         }
         to.deliverAt(arrival, arriving);
-        tell(from, to, bytes, arrival, fate);
+        traceCopy(from, to, bytes, arrival, fate);
     }
 
-    private void tell(SimulatedNode from, SimulatedNode to, byte[] bytes, long arrival, Trace.Fate fate) {
+    private void traceCopy(SimulatedNode from, SimulatedNode to, byte[] bytes, long arrival, Trace.Fate fate) {
         Trace observer = trace;
         if (observer != null) {
             observer.carried(from.id(), to.id(), bytes, arrival, fate);
@@ -207,34 +207,34 @@ public final class SimulatedNetwork {
         if (!sides.isEmpty() && !sides.getOrDefault(from, 0).equals(sides.getOrDefault(to, 0))) {
             return true;
         }
-        if (!cut.isEmpty() && cut.contains(way(from, to))) {
+        if (!cut.isEmpty() && cut.contains(path(from, to))) {
             return true;
         }
         if (loss > 0 && random.nextDouble() < loss) {
             return true;
         }
-        if (!lossyWays.isEmpty() && random.nextDouble() < lossOf(from, to)) {
+        if (!lossyPaths.isEmpty() && random.nextDouble() < lossRate(from, to)) {
             return true;
         }
         for (int i = 0; i < filters.size(); i++) {
-            if (filters.get(i).loses(from, to, littleEndian(bytes))) {
+            if (filters.get(i).drops(from, to, littleEndian(bytes))) {
                 return true;
             }
         }
         return false;
     }
 
-    private double lossOf(int from, int to) {
-        double most = lossyWays.getOrDefault(way(from, to), 0.0);
-        most = Math.max(most, lossyWays.getOrDefault(way(from, 0), 0.0));
-        return Math.max(most, lossyWays.getOrDefault(way(0, to), 0.0));
+    private double lossRate(int from, int to) {
+        double highest = lossyPaths.getOrDefault(path(from, to), 0.0);
+        highest = Math.max(highest, lossyPaths.getOrDefault(path(from, 0), 0.0));
+        return Math.max(highest, lossyPaths.getOrDefault(path(0, to), 0.0));
     }
 
     static ByteBuffer littleEndian(byte[] bytes) {
         return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    private static long way(int from, int to) {
+    private static long path(int from, int to) {
         return (long) from << 32 | Integer.toUnsignedLong(to);
     }
 }

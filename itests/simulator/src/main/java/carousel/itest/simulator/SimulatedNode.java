@@ -56,11 +56,11 @@ public final class SimulatedNode implements TotemListener {
     private List<Integer> members = List.of();
     private boolean synchronised;
     private int service;
-    private int refusals;
+    private int rejectedSends;
     /** Null while it does not run, or nobody counts votes. */
     private @Nullable VotingMember voting;
     /** What takes part in its ring besides its application. */
-    private final List<Passenger> passengers = new ArrayList<>();
+    private final List<HostedServices> hostedServices = new ArrayList<>();
     /** Who came along from the ring before. */
     private List<Integer> transitional = List.of();
 
@@ -106,14 +106,14 @@ public final class SimulatedNode implements TotemListener {
         loop = new SimulatedLoop(time);
         log = checker.started(id, storeLost, settings.maxMessages(), settings.windowSize());
         storeLost = false;
-        Votes votes = simulation.votes();
+        QuorumCheck votes = simulation.votes();
         voting = votes == null ? null : votes.started(id, loop);
         if (votes != null && voting != null) {
-            passengers.add(votes.seat(voting, log));
+            hostedServices.add(votes.hostedServices(voting, log));
         }
         SimulatedSatellites satellites = simulation.satellites();
         if (satellites != null) {
-            passengers.add(satellites.started(this, loop, log));
+            hostedServices.add(satellites.started(this, loop, log));
         }
         Totem made = factory.open(settings, loop, new Port(), new Disk(), this);
         totem = made;
@@ -126,8 +126,8 @@ public final class SimulatedNode implements TotemListener {
             loop.kill();
             totem = null;
             voting = null;
-            passengers.forEach(Passenger::ended);
-            passengers.clear();
+            hostedServices.forEach(HostedServices::ended);
+            hostedServices.clear();
             synchronised = false;
             checker.ended(log);
         }
@@ -141,7 +141,7 @@ public final class SimulatedNode implements TotemListener {
     }
 
     /** Knet says that another node's process has ended. */
-    public void learnGone(int node) {
+    public void reportGone(int node) {
         loop.execute(() -> {
             Totem member = totem;
             if (member != null) {
@@ -235,8 +235,8 @@ public final class SimulatedNode implements TotemListener {
     }
 
     /** How often the member refused a message. */
-    public int refusals() {
-        return refusals;
+    public int rejectedSends() {
+        return rejectedSends;
     }
 
     /** The log of the running or last incarnation. */
@@ -279,11 +279,11 @@ public final class SimulatedNode implements TotemListener {
             head.putInt(0, id).putInt(4, log.incarnation).putInt(8, number).putInt(12, bytes);
             ByteBuffer rest = bytes == MIN_MESSAGE_BYTES ? EMPTY : pattern(id, number, bytes - MIN_MESSAGE_BYTES);
             if (!totem.multicast(MessageGroup.EXECUTIVE, head, rest)) {
-                refusals++;
+                rejectedSends++;
                 return;
             }
-            checker.taken(log, Stream.APPLICATION, bytes);
-            passengers.forEach(passenger -> passenger.sent(Stream.APPLICATION, number));
+            checker.accepted(log, Stream.APPLICATION, bytes);
+            hostedServices.forEach(services -> services.sent(Stream.APPLICATION, number));
             undelivered++;
             backlog.remove();
         }
@@ -308,15 +308,15 @@ public final class SimulatedNode implements TotemListener {
         barrier.putInt(ring.representative()).putLong(ring.sequence());
         barrier.putInt(service).putInt(log.incarnation).putInt(number).flip();
         if (totem().multicast(MessageGroup.SYNC, barrier, EMPTY)) {
-            checker.taken(log, Stream.SYNCHRONISATION, BARRIER_BYTES);
+            checker.accepted(log, Stream.SYNCHRONISATION, BARRIER_BYTES);
             if (service == 0) {
-                passengers.forEach(passenger -> passenger.sent(Stream.SYNCHRONISATION, number));
+                hostedServices.forEach(services -> services.sent(Stream.SYNCHRONISATION, number));
             }
         }
     }
 
-    private void tellPassengers(Stream stream, int sender, int incarnation, int number) {
-        passengers.forEach(passenger -> passenger.delivered(stream, sender, incarnation, number));
+    private void notifyServices(Stream stream, int sender, int incarnation, int number) {
+        hostedServices.forEach(services -> services.delivered(stream, sender, incarnation, number));
     }
 
     @Override
@@ -343,7 +343,7 @@ public final class SimulatedNode implements TotemListener {
         }
         simulation.delivered(id, senderNodeId);
         checker.delivered(log, Stream.APPLICATION, senderNodeId, incarnation, number);
-        tellPassengers(Stream.APPLICATION, senderNodeId, incarnation, number);
+        notifyServices(Stream.APPLICATION, senderNodeId, incarnation, number);
         if (senderNodeId == id && incarnation == log.incarnation) {
             undelivered--;
         }
@@ -359,12 +359,12 @@ public final class SimulatedNode implements TotemListener {
         int ofService = message.getInt(at + 12);
         checker.delivered(log, Stream.SYNCHRONISATION, sender, message.getInt(at + 16), message.getInt(at + 20));
         checker.barrier(log, sender, of, ofService);
-        tellPassengers(Stream.SYNCHRONISATION, sender, message.getInt(at + 16), message.getInt(at + 20));
+        notifyServices(Stream.SYNCHRONISATION, sender, message.getInt(at + 16), message.getInt(at + 20));
         if (!of.equals(ring) || ofService != service || !barriers.add(sender) || barriers.size() < members.size()) {
             return;
         }
         if (service == 0) {
-            passengers.forEach(Passenger::activate);
+            hostedServices.forEach(HostedServices::activate);
         }
         if (service < SERVICES - 1) {
             service++;
@@ -375,7 +375,7 @@ public final class SimulatedNode implements TotemListener {
             checker.synchronised(log, SERVICES);
             simulation.noted(id, "synchronised");
             totem().synchronised();
-            passengers.forEach(Passenger::synchronised);
+            hostedServices.forEach(HostedServices::synchronised);
             drain();
         }
     }
@@ -391,7 +391,7 @@ public final class SimulatedNode implements TotemListener {
             synchronised = false;
             service = 0;
             barriers.clear();
-            passengers.forEach(passenger -> passenger.ringFormed(transitional, members, ring));
+            hostedServices.forEach(services -> services.ringFormed(transitional, members, ring));
             totem().wantTokenSteps(true);
         } else {
             transitional = List.copyOf(change.members());

@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One life of a satellite, with a member of the group. */
-final class SimulatedSatellite implements SatelliteView.World {
+final class SimulatedSatellite implements SatelliteView.Context {
     private final SimulatedSatellites satellites;
     private final AssembledSatellite satellite;
     private final CpgSession session;
@@ -32,19 +32,19 @@ final class SimulatedSatellite implements SatelliteView.World {
 
     /** A parent has connected. */
     void arrived(SimulatedConnection.End end) {
-        satellite.arrived(end, new ChannelInboundHandlerAdapter());
+        satellite.accept(end, new ChannelInboundHandlerAdapter());
     }
 
     /** Sends a message, if it is taken. */
     void send(long number) {
         if (session.offer(ByteBuffer.allocate(Long.BYTES).putLong(0, number))) {
-            view.said(number);
+            view.noteSent(number);
         }
     }
 
     /** Sends a message as soon as it is taken. */
-    void insist(long number) {
-        view.said(number);
+    void sendWhenPossible(long number) {
+        view.noteSent(number);
         var unused = session.multicast(ByteBuffer.allocate(Long.BYTES).putLong(0, number));
     }
 
@@ -63,7 +63,7 @@ final class SimulatedSatellite implements SatelliteView.World {
     }
 
     @Override
-    public @Nullable List<RingView> parent() {
+    public @Nullable List<ParentView> parent() {
         return satellite.isAlone() ? null : satellites.views(satellite.parentId());
     }
 

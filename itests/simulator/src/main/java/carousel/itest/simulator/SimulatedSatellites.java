@@ -25,20 +25,20 @@ public final class SimulatedSatellites {
     static final String CLUSTER = "simulated";
     static final String GROUP = "everybody";
 
-    private static final int FIRST = 1001;
+    private static final int FIRST_ID = 1001;
     private static final int MAX_FAULT_GAP_MILLIS = 2000;
     private static final int MAX_MESSAGE_GAP_MILLIS = 20;
-    private static final int GOODBYE_NANOS = 50_000_000;
+    private static final int LEAVE_NANOS = 50_000_000;
 
     /** For those that were tried in vain to be tried again, by every parent, and for connections that broke in silence. */
-    private static final int MAX_REUNION_MILLIS = 60_000;
+    private static final int MAX_RECONNECT_MILLIS = 60_000;
 
     private final Simulation simulation;
     private final VirtualTime time;
     private final Random random;
     private final NavigableMap<String, String> configuration = new TreeMap<>();
     private final Map<Integer, ParentMember> parents = new TreeMap<>();
-    private final Map<Integer, List<RingView>> views = new HashMap<>();
+    private final Map<Integer, List<ParentView>> views = new HashMap<>();
     private final TreeMap<Integer, SimulatedSatellite> satellites = new TreeMap<>();
     private final List<SimulatedConnection> connections = new ArrayList<>();
     private final int count;
@@ -46,14 +46,14 @@ public final class SimulatedSatellites {
     private long messages;
 
     /** What the services of nodes say, by the messages that it rides on. */
-    final Map<Carrier, List<Consumer<ParentMember>>> riders = new HashMap<>();
+    final Map<CarrierMessage, List<Consumer<ParentMember>>> effects = new HashMap<>();
 
     SimulatedSatellites(Simulation simulation, VirtualTime time, int count, Random random) {
         this.simulation = simulation;
         this.time = time;
         this.count = count;
         this.random = random;
-        configuration.put("satellites.s.nodeid", Integer.toString(FIRST));
+        configuration.put("satellites.s.nodeid", Integer.toString(FIRST_ID));
         configuration.put("satellites.s.address", "10.1.0.1");
         configuration.put("satellites.s.count", Integer.toString(count));
         startAll();
@@ -62,7 +62,7 @@ public final class SimulatedSatellites {
     }
 
     private void startAll() {
-        for (int id = FIRST; id < FIRST + count; id++) {
+        for (int id = FIRST_ID; id < FIRST_ID + count; id++) {
             if (!satellites.containsKey(id)) {
                 satellites.put(id, new SimulatedSatellite(id, new SimulatedLoop(time), this));
             }
@@ -81,7 +81,7 @@ public final class SimulatedSatellites {
     }
 
     private void fault() {
-        int id = FIRST + random.nextInt(count);
+        int id = FIRST_ID + random.nextInt(count);
         SimulatedSatellite satellite = satellites.get(id);
         int choice = random.nextInt(6);
         if (satellite == null) {
@@ -89,12 +89,12 @@ public final class SimulatedSatellites {
             satellites.put(id, new SimulatedSatellite(id, new SimulatedLoop(time), this));
         } else if (choice == 0) {
             simulation.note(id, "is killed");
-            end(satellite);
+            kill(satellite);
         } else if (choice == 1) {
             simulation.note(id, "leaves");
             satellites.remove(id);
             satellite.loop.execute(satellite::leave);
-            time.at(time.nowNanos() + GOODBYE_NANOS, satellite.loop::kill);
+            time.at(time.nowNanos() + LEAVE_NANOS, satellite.loop::kill);
         } else if (choice == 2) {
             move(id);
         } else {
@@ -102,16 +102,16 @@ public final class SimulatedSatellites {
         }
     }
 
-    private void end(SimulatedSatellite satellite) {
+    private void kill(SimulatedSatellite satellite) {
         satellites.remove(satellite.id);
         satellite.loop.kill();
         connections.stream()
                 .filter(connection -> connection.satellite.isOn(satellite.loop))
-                .forEach(this::die);
+                .forEach(this::breakConnection);
     }
 
     /** One end is gone: the system closes the connection, or there is none any more. */
-    private void die(SimulatedConnection connection) {
+    private void breakConnection(SimulatedConnection connection) {
         if (random.nextBoolean()) {
             connection.hangUp();
         } else {
@@ -122,10 +122,10 @@ public final class SimulatedSatellites {
     private void move(int id) {
         List<ParentMember> running = List.copyOf(parents.values());
         if (!running.isEmpty()) {
-            ParentMember asked = running.get(random.nextInt(running.size()));
+            ParentMember coordinator = running.get(random.nextInt(running.size()));
             int next = running.get(random.nextInt(running.size())).nodeId();
             simulation.note(id, "is to be moved to " + next);
-            asked.loop.execute(() -> asked.parent.move(id, next));
+            coordinator.loop.execute(() -> coordinator.parent.move(id, next));
         }
     }
 
@@ -133,7 +133,7 @@ public final class SimulatedSatellites {
         connections.removeIf(connection -> !connection.isOpen());
         if (!connections.isEmpty()) {
             simulation.note(0, "a satellite's connection breaks");
-            die(connections.get(random.nextInt(connections.size())));
+            breakConnection(connections.get(random.nextInt(connections.size())));
         }
     }
 
@@ -155,7 +155,7 @@ public final class SimulatedSatellites {
         }
     }
 
-    private void insist(CpgSession session) {
+    private void sendWhenPossible(CpgSession session) {
         var unused = session.multicast(ByteBuffer.allocate(Long.BYTES).putLong(0, ++messages));
     }
 
@@ -165,7 +165,7 @@ public final class SimulatedSatellites {
 
     // ---- for nodes and satellites
 
-    Passenger started(SimulatedNode node, SimulatedLoop loop, NodeLog log) {
+    HostedServices started(SimulatedNode node, SimulatedLoop loop, NodeLog log) {
         ParentMember member = new ParentMember(node, loop, log, this, configuration);
         parents.put(node.id(), member);
         views.computeIfAbsent(node.id(), unused -> new ArrayList<>()).add(member.view);
@@ -176,11 +176,11 @@ public final class SimulatedSatellites {
         parents.remove(member.nodeId(), member);
         connections.stream()
                 .filter(connection -> connection.parent.isOn(member.loop))
-                .forEach(this::die);
+                .forEach(this::breakConnection);
     }
 
     /** A parent connects to a satellite. */
-    void call(ParentMember from, int id, AssembledParent.Answer answer) {
+    void connect(ParentMember from, int id, AssembledParent.ConnectListener answer) {
         from.loop.at(time.nowNanos() + 1 + random.nextInt(2_000_000), () -> {
             SimulatedSatellite to = satellites.get(id);
             if (to == null) {
@@ -191,13 +191,13 @@ public final class SimulatedSatellites {
             connections.add(made);
             answer.opened(made.parent, new ChannelInboundHandlerAdapter());
             to.loop.execute(() -> to.arrived(made.satellite));
-            made.satellite.prove();
-            made.parent.prove();
+            made.satellite.authenticate();
+            made.parent.authenticate();
         });
     }
 
     /** What was told on a node, in each of its incarnations. */
-    List<RingView> views(int nodeId) {
+    List<ParentView> views(int nodeId) {
         return views.getOrDefault(nodeId, List.of());
     }
 
@@ -211,7 +211,7 @@ public final class SimulatedSatellites {
     // ---- the end
 
     /** No more faults; who does not run is started. */
-    public void mend() {
+    public void stopFaults() {
         faulty = false;
         startAll();
     }
@@ -221,14 +221,14 @@ public final class SimulatedSatellites {
         long noticedNanos = time.nowNanos() + SimulatedConnection.SILENCE_NANOS;
         simulation.runUntil(
                 "L-4: each satellite has a parent, and all agree about it",
-                MAX_REUNION_MILLIS,
-                () -> time.nowNanos() > noticedNanos && isWhole());
-        parents.values().forEach(member -> insist(member.session));
-        satellites.values().forEach(satellite -> satellite.insist(++messages));
-        simulation.runUntil("L-4: all have heard all", MAX_REUNION_MILLIS, this::isQuiet);
+                MAX_RECONNECT_MILLIS,
+                () -> time.nowNanos() > noticedNanos && isComplete());
+        parents.values().forEach(member -> sendWhenPossible(member.session));
+        satellites.values().forEach(satellite -> satellite.sendWhenPossible(++messages));
+        simulation.runUntil("L-4: all have heard all", MAX_RECONNECT_MILLIS, this::isUpToDate);
     }
 
-    private boolean isWhole() {
+    private boolean isComplete() {
         NavigableSet<Integer> all = new TreeSet<>(satellites.keySet());
         all.addAll(parents.keySet()); // some nodes are gone for good
         Map<Integer, Integer> parentsOf = new TreeMap<>();
@@ -240,7 +240,7 @@ public final class SimulatedSatellites {
                                 && member.parent.parents().equals(parentsOf));
     }
 
-    private boolean isQuiet() {
-        return isWhole() && satellites.values().stream().allMatch(satellite -> satellite.view.isUpToDate());
+    private boolean isUpToDate() {
+        return isComplete() && satellites.values().stream().allMatch(satellite -> satellite.view.isUpToDate());
     }
 }

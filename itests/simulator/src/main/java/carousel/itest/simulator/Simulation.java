@@ -46,7 +46,7 @@ public final class Simulation {
     private final TotemFactory factory;
     private final long seed;
     private @Nullable Trace trace;
-    private @Nullable Votes votes;
+    private @Nullable QuorumCheck votes;
     private @Nullable SimulatedSatellites satellites;
 
     /** An empty simulation. */
@@ -59,17 +59,17 @@ public final class Simulation {
 
     /** From now on nodes that start count votes by a file (V-1). */
     public void countVotes(VoteFile file) {
-        votes = new Votes(this, VoteCounter::real, file, new Random(seed ^ VOTES));
+        votes = new QuorumCheck(this, VoteCounter::real, file, new Random(seed ^ VOTES));
     }
 
     /** The same, by files of chance and with these counters. */
     public void countVotes(Supplier<VoteCounter> counters) {
         VoteFile file = VoteFile.random(nodes.keySet(), new Random(seed ^ VOTE_FILE));
-        votes = new Votes(this, counters, file, new Random(seed ^ VOTES));
+        votes = new QuorumCheck(this, counters, file, new Random(seed ^ VOTES));
     }
 
     @Nullable
-    Votes votes() {
+    QuorumCheck votes() {
         return votes;
     }
 
@@ -94,15 +94,15 @@ public final class Simulation {
     public void observed(int from, ByteBuffer datagram) {
         byte[] copy = new byte[datagram.remaining()];
         datagram.get(datagram.position(), copy);
-        tellObservers(from, copy);
+        notifyObservers(from, copy);
     }
 
     void sent(SimulatedNode from, byte[] datagram) {
         checker.sent(from.log(), SimulatedNetwork.littleEndian(datagram));
-        tellObservers(from.id(), datagram);
+        notifyObservers(from.id(), datagram);
     }
 
-    private void tellObservers(int from, byte[] datagram) {
+    private void notifyObservers(int from, byte[] datagram) {
         for (int i = 0; i < observers.size(); i++) {
             observers.get(i).sent(from, SimulatedNetwork.littleEndian(datagram));
         }
@@ -197,34 +197,34 @@ public final class Simulation {
     }
 
     /** Lets time pass until something is so; fails when it takes longer. Returns the milliseconds it took. */
-    public long runUntil(String what, long atMostMillis, BooleanSupplier condition) {
+    public long runUntil(String what, long timeoutMillis, BooleanSupplier condition) {
         long begin = nowMillis();
-        long until = time.nowNanos() + atMostMillis * NANOS_PER_MILLI;
+        long until = time.nowNanos() + timeoutMillis * NANOS_PER_MILLI;
         while (!condition.getAsBoolean()) {
             if (!time.step(until)) {
-                throw new Violation(describe("not within " + atMostMillis + " ms: " + what));
+                throw new Violation(describe("not within " + timeoutMillis + " ms: " + what));
             }
         }
         return nowMillis() - begin;
     }
 
     /** Lets time pass until all running nodes are synchronised in one ring without backlog. Returns the milliseconds it took. */
-    public long runUntilOneRing(long atMostMillis) {
+    public long runUntilOneRing(long timeoutMillis) {
         return runUntilSteady(
-                "E-23: all running nodes in one ring, with nothing to send", atMostMillis, this::isOneRing);
+                "E-23: all running nodes in one ring, with nothing to send", timeoutMillis, this::isOneRing);
     }
 
     /** Lets time pass until all running nodes are synchronised in one ring. Returns the milliseconds it took. */
-    public long runUntilOneView(long atMostMillis) {
-        return runUntilSteady("E-23: all running nodes in one ring", atMostMillis, this::isOneView);
+    public long runUntilOneView(long timeoutMillis) {
+        return runUntilSteady("E-23: all running nodes in one ring", timeoutMillis, this::isOneView);
     }
 
     /** For what does not pass by in a millisecond. */
-    private long runUntilSteady(String what, long atMostMillis, BooleanSupplier condition) {
+    private long runUntilSteady(String what, long timeoutMillis, BooleanSupplier condition) {
         long begin = nowMillis();
         while (!condition.getAsBoolean()) {
-            if (nowMillis() - begin > atMostMillis) {
-                throw new Violation(describe(what + " not within " + atMostMillis + " ms"));
+            if (nowMillis() - begin > timeoutMillis) {
+                throw new Violation(describe(what + " not within " + timeoutMillis + " ms"));
             }
             runMillis(1);
         }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The section {@code quorum} and the votes of the nodelist, as an administrator writes them for all nodes, and writes them anew. */
 public final class VoteFile {
-    private static final int MOST_VOTES = 3;
+    private static final int MAX_VOTES = 3;
 
     private final Supplier<QuorumConfiguration> administrator;
     private QuorumConfiguration current;
@@ -32,7 +32,7 @@ public final class VoteFile {
         return new VoteFile(() -> {
             boolean isUneven = random.nextInt(3) == 0;
             SortedMap<Integer, Long> votes = new TreeMap<>();
-            nodeIds.forEach(id -> votes.put(id, isUneven ? random.nextInt(MOST_VOTES + 1) : 1L));
+            nodeIds.forEach(id -> votes.put(id, isUneven ? random.nextInt(MAX_VOTES + 1) : 1L));
             votes.merge(votes.firstKey(), 1L, Math::max);
             long sum = votes.values().stream().mapToLong(Long::longValue).sum();
             Long expected = random.nextInt(4) == 0 ? Long.valueOf(sum + random.nextInt(3)) : null;

@@ -39,16 +39,16 @@ final class VotingMember implements ServiceContext {
                 throw new UnsupportedOperationException(method.getName());
             });
     private ClusterConfiguration configuration;
-    private boolean heardOfAnother;
+    private boolean sawOtherConfiguration;
     private boolean synchronised;
     private boolean processing;
     /** What each member is to do when the next message of this node is delivered there. */
     private List<Consumer<VotingMember>> unsent = new ArrayList<>();
 
     /** Messages with deeds that were sent after a synchronisation and have not come back. */
-    int underWay;
+    int inFlight;
     /** Such messages of all members, since the ring was formed. */
-    int heard;
+    int received;
 
     VotingMember(int nodeId, EventLoop loop, VoteCounter counter, QuorumConfiguration file) {
         this.nodeId = nodeId;
@@ -83,8 +83,8 @@ final class VotingMember implements ServiceContext {
     }
 
     /** Whether it counts by this file: it has read it, and heard since of nobody's votes by another. */
-    boolean follows(QuorumConfiguration file) {
-        return !heardOfAnother && file.equals(configuration.quorum());
+    boolean uses(QuorumConfiguration file) {
+        return !sawOtherConfiguration && file.equals(configuration.quorum());
     }
 
     boolean isQuorate() {
@@ -93,7 +93,7 @@ final class VotingMember implements ServiceContext {
 
     /** It reads a file again. */
     void reread(QuorumConfiguration file) {
-        heardOfAnother = false;
+        sawOtherConfiguration = false;
         ClusterConfiguration before = configuration;
         configuration = configuration(nodeId, file);
         ReloadPlan change = new ReloadPlan(
@@ -102,8 +102,8 @@ final class VotingMember implements ServiceContext {
     }
 
     /** Every member does this, at the same place in the order of messages. */
-    void tellAll(Consumer<VotingMember> deed) {
-        unsent.add(deed);
+    void applyOnAll(Consumer<VotingMember> effect) {
+        unsent.add(effect);
     }
 
     /** What rides on the next message. */
@@ -114,13 +114,13 @@ final class VotingMember implements ServiceContext {
     }
 
     /** Whether it has nothing more to say. */
-    boolean isAtRest() {
-        return unsent.isEmpty() && underWay == 0;
+    boolean isIdle() {
+        return unsent.isEmpty() && inFlight == 0;
     }
 
     void ringFormed(List<Integer> transitional, List<Integer> members, RingId ring) {
         synchronised = false;
-        heard = 0;
+        received = 0;
         services.forEach(service -> service.syncInit(transitional, members, ring));
     }
 
@@ -167,12 +167,12 @@ final class VotingMember implements ServiceContext {
         byte[] message = new byte[header.remaining()];
         header.get(header.position(), message);
         QuorumConfiguration file = configuration.quorum();
-        tellAll(member -> member.deliver(nodeId, file, message));
+        applyOnAll(member -> member.deliver(nodeId, file, message));
         return true;
     }
 
     private void deliver(int sender, QuorumConfiguration file, byte[] message) {
-        heardOfAnother |= !file.equals(configuration.quorum());
+        sawOtherConfiguration |= !file.equals(configuration.quorum());
         ByteBuffer buffer = ByteBuffer.wrap(message).order(ByteOrder.LITTLE_ENDIAN);
         services.get(0).deliver(buffer.getInt(0) & FUNCTION, sender, buffer);
     }

@@ -24,13 +24,13 @@ final class Await {
      * @param expectation a clause for the failure message, for example {@code node 1 is quorate}
      * @throws AssertionError on timeout; the message describes the actual state
      */
-    static void until(String expectation, Duration patience, Condition condition, Description seen) {
-        long deadlineNanos = System.nanoTime() + patience.toNanos();
+    static void until(String expectation, Duration timeout, Condition condition, Description currentState) {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
         try {
             while (!condition.holds()) {
                 if (System.nanoTime() - deadlineNanos > 0) {
-                    throw new AssertionError("Within " + patience.toMillis() + " ms it did not come to be that "
-                            + expectation + ". Instead: " + seen.text() + ".");
+                    throw new AssertionError("Within " + timeout.toMillis() + " ms it did not come to be that "
+                            + expectation + ". Instead: " + currentState.text() + ".");
                 }
                 Thread.sleep(POLL_MILLIS);
             }

@@ -49,7 +49,7 @@ public final class CarouselOptions {
      * <p>The bundle {@code carousel.native} is omitted, so that the node cannot apply real-time scheduling or memory
      * locking to the test's JVM.
      *
-     * @param cluster a prepared cluster whose plan lists this node in {@link ClusterPlan#outside(int...)}
+     * @param cluster a prepared cluster whose plan lists this node in {@link ClusterPlan#external(int...)}
      * @throws IllegalArgumentException if the cluster has no such node
      */
     public static Option node(TestCluster cluster, int nodeId) {

@@ -28,19 +28,19 @@ public final class ClusterPlan {
     /** The node id of the first satellite. Further satellites have consecutive ids. */
     public static final int FIRST_SATELLITE = 1001;
 
-    private static final int MOST_SATELLITES = 10_000;
+    private static final int MAX_SATELLITES = 10_000;
 
     private static final int KEY_BYTES = 256;
 
     final int size;
     private final ConfigurationText text;
-    private final TreeSet<Integer> outside = new TreeSet<>();
+    private final TreeSet<Integer> external = new TreeSet<>();
     private final List<Path> deployed = new ArrayList<>();
     private final List<String> shared = new ArrayList<>();
     private @Nullable NodeBundles bundles;
     private int links = 1;
     private int satellites;
-    private Duration patience = Duration.ofSeconds(15);
+    private Duration timeout = Duration.ofSeconds(15);
 
     ClusterPlan(int size) {
         if (size < 1 || size > LoopbackNetwork.MAX_NODE_ID) {
@@ -67,13 +67,13 @@ public final class ClusterPlan {
     ClusterPlan(ClusterPlan other) {
         size = other.size;
         text = new ConfigurationText(other.text);
-        outside.addAll(other.outside);
+        external.addAll(other.external);
         deployed.addAll(other.deployed);
         shared.addAll(other.shared);
         bundles = other.bundles;
         links = other.links;
         satellites = other.satellites;
-        patience = other.patience;
+        timeout = other.timeout;
     }
 
     /**
@@ -138,9 +138,9 @@ public final class ClusterPlan {
      * @param count 0 to 10000; the default is 0
      */
     public ClusterPlan satellites(int count) {
-        if (count < 0 || count > MOST_SATELLITES) {
+        if (count < 0 || count > MAX_SATELLITES) {
             throw new IllegalArgumentException(
-                    "The cluster has " + count + " satellites, expected 0 to " + MOST_SATELLITES + ".");
+                    "The cluster has " + count + " satellites, expected 0 to " + MAX_SATELLITES + ".");
         }
         satellites = count;
         return this;
@@ -152,19 +152,19 @@ public final class ClusterPlan {
      *
      * @param ids node ids, from 1 to the number of nodes
      */
-    public ClusterPlan outside(int... ids) {
+    public ClusterPlan external(int... ids) {
         for (int id : ids) {
             if (id < 1 || id > size) {
                 throw new IllegalArgumentException("There is no node " + id + ", expected 1 to " + size + ".");
             }
-            outside.add(id);
+            external.add(id);
         }
         return this;
     }
 
     /** Uses the bundles of an unpacked distribution. The default is the one named by {@link #DISTRIBUTION_PROPERTY}. */
-    public ClusterPlan distribution(Path folder) {
-        bundles = NodeBundles.ofDistribution(folder);
+    public ClusterPlan distribution(Path directory) {
+        bundles = NodeBundles.ofDistribution(directory);
         return this;
     }
 
@@ -192,8 +192,8 @@ public final class ClusterPlan {
     }
 
     /** Sets the timeout of the cluster's await methods and of {@link TestNode#service}. The default is 15 seconds. */
-    public ClusterPlan patience(Duration time) {
-        patience = time;
+    public ClusterPlan timeout(Duration duration) {
+        timeout = duration;
         return this;
     }
 
@@ -210,8 +210,8 @@ public final class ClusterPlan {
         } catch (RuntimeException | Error e) {
             try {
                 cluster.close();
-            } catch (RuntimeException late) {
-                e.addSuppressed(late);
+            } catch (RuntimeException closeFailure) {
+                e.addSuppressed(closeFailure);
             }
             throw e;
         }
@@ -226,8 +226,8 @@ public final class ClusterPlan {
         }
     }
 
-    Set<Integer> outside() {
-        return outside;
+    Set<Integer> external() {
+        return external;
     }
 
     int links() {
@@ -242,21 +242,21 @@ public final class ClusterPlan {
         return text.value("totem", "cluster_name");
     }
 
-    Duration patience() {
-        return patience;
+    Duration timeout() {
+        return timeout;
     }
 
     NodeBundles nodeBundles() {
         NodeBundles chosen = bundles;
         if (chosen == null) {
-            String folder = System.getProperty(DISTRIBUTION_PROPERTY);
-            if (folder == null) {
+            String directory = System.getProperty(DISTRIBUTION_PROPERTY);
+            if (directory == null) {
                 throw new IllegalStateException(
                         "No bundles for the nodes: neither distribution() nor bundles() was called,"
                                 + " and the system property " + DISTRIBUTION_PROPERTY
                                 + " is not set, expected the folder of an unpacked distribution.");
             }
-            chosen = NodeBundles.ofDistribution(Path.of(folder));
+            chosen = NodeBundles.ofDistribution(Path.of(directory));
         }
         return chosen.with(deployed);
     }
@@ -276,10 +276,11 @@ public final class ClusterPlan {
             }
             members.add(new ConfigurationText.Member(node, TestCluster.name(node), addresses));
         }
-        String whole = text.text(members, LoopbackNetwork.LINK_KEYS);
+        String nodesOnly = text.text(members, LoopbackNetwork.LINK_KEYS);
         return satellites == 0
-                ? whole
-                : whole + "satellites {\n    satellite {\n        nodeid: " + FIRST_SATELLITE + "\n        address: "
+                ? nodesOnly
+                : nodesOnly + "satellites {\n    satellite {\n        nodeid: " + FIRST_SATELLITE
+                        + "\n        address: "
                         + network.satellite(0).getHostAddress() + "\n        port: " + LoopbackNetwork.PORT
                         + "\n        count: " + satellites + "\n    }\n}\n";
     }

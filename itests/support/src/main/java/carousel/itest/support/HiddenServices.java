@@ -30,7 +30,7 @@ final class HiddenServices implements FindHook, EventListenerHook {
     private static final Set<String> HIDDEN = Set.of(TransportProvider.class.getName(), ProcessControl.class.getName());
 
     private final BundleContext system;
-    private final Map<ServiceReference<?>, ServiceRegistration<TransportProvider>> places = new ConcurrentHashMap<>();
+    private final Map<ServiceReference<?>, ServiceRegistration<TransportProvider>> wrappers = new ConcurrentHashMap<>();
 
     private HiddenServices(BundleContext system) {
         this.system = system;
@@ -97,7 +97,7 @@ final class HiddenServices implements FindHook, EventListenerHook {
             }
             TransportProvider real = system.getService(reference);
             if (real != null) {
-                places.put(
+                wrappers.put(
                         reference,
                         system.registerService(TransportProvider.class, replacement.apply(real), ranking(reference)));
             }
@@ -116,10 +116,10 @@ final class HiddenServices implements FindHook, EventListenerHook {
 
         @Override
         public void removedService(ServiceReference<TransportProvider> reference, TransportProvider real) {
-            ServiceRegistration<TransportProvider> place = places.remove(reference);
-            if (place != null) {
+            ServiceRegistration<TransportProvider> wrapper = wrappers.remove(reference);
+            if (wrapper != null) {
                 try {
-                    place.unregister();
+                    wrapper.unregister();
                 } catch (IllegalStateException e) {
                     return; // The framework has stopped and has already unregistered all services.
                 }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * and the endpoints of the shell, the console and the metrics.
  */
 final class NodeBundles {
-    private static final Set<String> LEFT_OUT = Set.of(
+    private static final Set<String> EXCLUDED = Set.of(
             "carousel.api",
             "carousel.recorder",
             "carousel.ipc",
@@ -62,15 +62,15 @@ final class NodeBundles {
      *
      * @throws IllegalArgumentException if the directory is not a distribution
      */
-    static NodeBundles ofDistribution(Path folder) {
-        Path jars = folder.resolve("bundles");
+    static NodeBundles ofDistribution(Path directory) {
+        Path jars = directory.resolve("bundles");
         if (!Files.isDirectory(jars)) {
             throw new IllegalArgumentException(
-                    "The distribution " + folder + " has no folder \"bundles\", expected an unpacked distribution.");
+                    "The distribution " + directory + " has no folder \"bundles\", expected an unpacked distribution.");
         }
         Properties levels = startLevels();
         for (String settings : List.of("defaults", "etc")) {
-            Path own = folder.resolve(settings).resolve("start-levels.properties");
+            Path own = directory.resolve(settings).resolve("start-levels.properties");
             if (Files.isReadable(own)) {
                 try (Reader reader = Files.newBufferedReader(own)) {
                     levels.load(reader);
@@ -112,7 +112,7 @@ final class NodeBundles {
         List<NodeBundle> bundles = new ArrayList<>();
         for (Path file : files) {
             NodeBundle bundle = read(file, levels);
-            if (!LEFT_OUT.contains(bundle.symbolicName())) {
+            if (!EXCLUDED.contains(bundle.symbolicName())) {
                 bundles.add(bundle);
             }
         }
@@ -140,9 +140,9 @@ final class NodeBundles {
     }
 
     /** Returns the bundles for installation by reference, so that the framework reads each jar in place. */
-    List<NodeFramework.Part> parts() {
+    List<NodeFramework.BundleSpec> parts() {
         return bundles.stream()
-                .map(bundle -> new NodeFramework.Part(
+                .map(bundle -> new NodeFramework.BundleSpec(
                         "reference:" + bundle.file().toUri(), bundle.startLevel(), bundle.fragment()))
                 .toList();
     }
@@ -176,29 +176,29 @@ final class NodeBundles {
 
     /** Returns the {@code Export-Package} header of the API bundle on the class path. */
     private static String apiPackages() {
-        URL place =
+        URL location =
                 TransportProvider.class.getProtectionDomain().getCodeSource().getLocation();
         try {
-            Manifest manifest = manifest(Path.of(place.toURI()));
+            Manifest manifest = manifest(Path.of(location.toURI()));
             String exported =
                     manifest == null ? null : manifest.getMainAttributes().getValue("Export-Package");
             if (exported == null) {
                 throw new IllegalStateException(
-                        "carousel.api on the class path, " + place + ", has no manifest with Export-Package.");
+                        "carousel.api on the class path, " + location + ", has no manifest with Export-Package.");
             }
             return exported;
         } catch (IOException | URISyntaxException e) {
-            throw new IllegalStateException("The manifest of " + place + " cannot be read: " + e.getMessage(), e);
+            throw new IllegalStateException("The manifest of " + location + " cannot be read: " + e.getMessage(), e);
         }
     }
 
-    private static @Nullable Manifest manifest(Path place) throws IOException {
-        if (Files.isDirectory(place)) {
-            try (InputStream in = Files.newInputStream(place.resolve("META-INF/MANIFEST.MF"))) {
+    private static @Nullable Manifest manifest(Path location) throws IOException {
+        if (Files.isDirectory(location)) {
+            try (InputStream in = Files.newInputStream(location.resolve("META-INF/MANIFEST.MF"))) {
                 return new Manifest(in);
             }
         }
-        try (JarFile jar = new JarFile(place.toFile())) {
+        try (JarFile jar = new JarFile(location.toFile())) {
             return jar.getManifest();
         }
     }

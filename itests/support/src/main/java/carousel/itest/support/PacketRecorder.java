@@ -16,7 +16,7 @@ public final class PacketRecorder implements TransportListener {
     public final BlockingQueue<Packet> packets = new LinkedBlockingQueue<>();
 
     /** The link problems that were reported, each in the form {@code event: detail}. */
-    public final BlockingQueue<String> news = new LinkedBlockingQueue<>();
+    public final BlockingQueue<String> problems = new LinkedBlockingQueue<>();
 
     /** If set, the listener throws after recording the next packet and clears the flag. Not synchronized. */
     public boolean throwsNext;
@@ -33,16 +33,16 @@ public final class PacketRecorder implements TransportListener {
 
     @Override
     public void packetTooLong(TransportLink link, int packetSizeBytes, int pathMtuBytes) {
-        news.add("too long: " + packetSizeBytes);
+        problems.add("too long: " + packetSizeBytes);
     }
 
     @Override
     public void unreachable(TransportLink link, String reason) {
-        news.add("unreachable: " + reason);
+        problems.add("unreachable: " + reason);
     }
 
     @Override
-    public void refused(TransportLink link, String reason) {
-        news.add("refused: " + reason);
+    public void portClosed(TransportLink link, String reason) {
+        problems.add("refused: " + reason);
     }
 }

@@ -24,7 +24,7 @@ final class Satellites {
      *
      * @param host the result of {@link #host}
      */
-    Satellites(@Nullable SatelliteHost host, ClusterPlan plan, LoopbackNetwork network, Path folder)
+    Satellites(@Nullable SatelliteHost host, ClusterPlan plan, LoopbackNetwork network, Path directory)
             throws IOException {
         this.host = host;
         if (host == null) {
@@ -32,7 +32,7 @@ final class Satellites {
         }
         byte[] key = new byte[KEY_BYTES];
         new SecureRandom().nextBytes(key);
-        Path file = folder.resolve("authkey");
+        Path file = directory.resolve("authkey");
         Files.write(file, key);
         plan.set("totem.keyfile", file.toString());
         host.open(key);
@@ -71,7 +71,7 @@ final class Satellites {
     }
 
     /** Returns whether every running satellite has a parent. */
-    boolean areHeld() {
+    boolean areAttached() {
         return all.stream().allMatch(satellite -> !satellite.isRunning() || satellite.parent() != 0);
     }
 

@@ -62,8 +62,8 @@ public final class TestCluster implements AutoCloseable {
     private static final long RELOAD_SECONDS = 10;
 
     private final LoopbackNetwork network;
-    private final Cuts cuts = new Cuts();
-    private final Path folder;
+    private final NetworkFaults faults = new NetworkFaults();
+    private final Path directory;
     private final NodeBundles bundles;
     private final List<TestNode> nodes = new ArrayList<>();
     private final Satellites satellites;
@@ -83,23 +83,23 @@ public final class TestCluster implements AutoCloseable {
         this.plan = plan;
         bundles = plan.nodeBundles();
         SatelliteHost host = Satellites.host(plan);
-        folder = Files.createTempDirectory("carousel-test");
-        network = reserve(plan, folder);
+        directory = Files.createTempDirectory("carousel-test");
+        network = reserve(plan, directory);
         for (int id = 1; id <= plan.size; id++) {
-            TestNode node = new TestNode(id, folder.resolve(name(id)), network, plan.patience());
+            TestNode node = new TestNode(id, directory.resolve(name(id)), network, plan.timeout());
             Files.createDirectories(node.state());
             nodes.add(node);
         }
-        satellites = new Satellites(host, plan, network, folder);
+        satellites = new Satellites(host, plan, network, directory);
         writeConfigurations();
-        OPEN.put(folder.toString(), this);
+        OPEN.put(directory.toString(), this);
     }
 
-    private static LoopbackNetwork reserve(ClusterPlan plan, Path folder) throws IOException {
+    private static LoopbackNetwork reserve(ClusterPlan plan, Path directory) throws IOException {
         try {
             return LoopbackNetwork.reserve(plan.size, plan.links());
         } catch (IOException e) {
-            Files.delete(folder);
+            Files.delete(directory);
             throw e;
         }
     }
@@ -114,7 +114,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     String key() {
-        return folder.toString();
+        return directory.toString();
     }
 
     NodeBundles bundles() {
@@ -168,7 +168,7 @@ public final class TestCluster implements AutoCloseable {
         try {
             List<Future<?>> starts = new ArrayList<>();
             for (TestNode node : nodes) {
-                if (!plan.outside().contains(node.id()) && !node.isRunning()) {
+                if (!plan.external().contains(node.id()) && !node.isRunning()) {
                     starts.add(starters.submit(() -> start(node.id())));
                 }
             }
@@ -202,20 +202,21 @@ public final class TestCluster implements AutoCloseable {
      */
     public void start(int id) {
         TestNode node = node(id);
-        checkInside(node);
+        checkNotExternal(node);
         if (closed || node.isRunning()) {
             throw new IllegalStateException(
                     closed ? "The cluster is closed." : "Node " + id + " runs, expected one that was stopped.");
         }
-        end(node); // A node that exited by itself may still be stopping.
+        stopFramework(node); // A node that exited by itself may still be stopping.
         try {
-            AtomicBoolean dead = new AtomicBoolean();
+            AtomicBoolean killed = new AtomicBoolean();
             NodeFramework started = NodeFramework.start(
                     new NodeFramework.Identity(node.name(), node.configuration(), node.state(), plan.sharedPackages()),
                     bundles.parts(),
                     null,
-                    context -> HiddenServices.hide(context, real -> new CutTransport(real, network, cuts, dead::get)));
-            node.framework(started, dead);
+                    context -> HiddenServices.hide(
+                            context, real -> new FaultInjectingTransport(real, network, faults, killed::get)));
+            node.framework(started, killed);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("Interrupted while " + node + " started.", e);
@@ -230,8 +231,8 @@ public final class TestCluster implements AutoCloseable {
      */
     public void stop(int id) {
         TestNode node = node(id);
-        checkInside(node);
-        end(node);
+        checkNotExternal(node);
+        stopFramework(node);
     }
 
     /**
@@ -242,25 +243,25 @@ public final class TestCluster implements AutoCloseable {
      */
     public void kill(int id) {
         TestNode node = node(id);
-        checkInside(node);
-        node.die();
-        end(node);
+        checkNotExternal(node);
+        node.disconnect();
+        stopFramework(node);
     }
 
-    private void checkInside(TestNode node) {
-        if (plan.outside().contains(node.id())) {
+    private void checkNotExternal(TestNode node) {
+        if (plan.external().contains(node.id())) {
             throw new IllegalStateException(node + " is outside of this cluster: who started it stops it.");
         }
     }
 
-    private static void end(TestNode node) {
+    private static void stopFramework(TestNode node) {
         NodeFramework running = node.framework();
         if (running == null) {
             return;
         }
         try {
             running.stop();
-            node.ended();
+            node.markStopped();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("Interrupted while " + node + " stopped.", e);
@@ -281,13 +282,13 @@ public final class TestCluster implements AutoCloseable {
         plan = next;
         try {
             writeConfigurations();
-            Set<Integer> told = new HashSet<>();
+            Set<Integer> reloaded = new HashSet<>();
             for (TestNode node : nodes) {
-                if (node.isRunning() && told.add(node.id())) {
+                if (node.isRunning() && reloaded.add(node.id())) {
                     reload(node);
                     NodeStatus status = node.status();
                     if (status != null) {
-                        told.addAll(status.ring().members());
+                        reloaded.addAll(status.ring().members());
                     }
                 }
             }
@@ -322,12 +323,12 @@ public final class TestCluster implements AutoCloseable {
         for (Set<Integer> side : sides) {
             side.forEach(this::node);
         }
-        cuts.part(List.of(sides));
+        faults.partition(List.of(sides));
     }
 
     /** Removes the partition and restores all cut links. Stopped nodes stay stopped. */
     public void heal() {
-        cuts.heal();
+        faults.heal();
     }
 
     /**
@@ -336,12 +337,12 @@ public final class TestCluster implements AutoCloseable {
      * @param link the link number, 0 to 7; the link need not be configured yet
      */
     public void cutLink(int id, int link) {
-        cuts.pull(node(id).id(), checkLink(link));
+        faults.cutLink(node(id).id(), checkLink(link));
     }
 
     /** Restores a link that {@link #cutLink} has cut. */
-    public void mendLink(int id, int link) {
-        cuts.plug(node(id).id(), checkLink(link));
+    public void restoreLink(int id, int link) {
+        faults.restoreLink(node(id).id(), checkLink(link));
     }
 
     private static int checkLink(int link) {
@@ -364,7 +365,7 @@ public final class TestCluster implements AutoCloseable {
     /** Waits until all running nodes and all external nodes are in one ring. */
     public void awaitRing() {
         awaitMembership(nodes.stream()
-                .filter(node -> node.isRunning() || plan.outside().contains(node.id()))
+                .filter(node -> node.isRunning() || plan.external().contains(node.id()))
                 .mapToInt(TestNode::id)
                 .toArray());
     }
@@ -377,20 +378,20 @@ public final class TestCluster implements AutoCloseable {
      */
     public void awaitMembership(int... members) {
         List<Integer> expected = Arrays.stream(members).sorted().boxed().toList();
-        List<TestNode> asked = expected.stream()
+        List<TestNode> queried = expected.stream()
                 .map(this::node)
-                .filter(node -> node.isRunning() || !plan.outside().contains(node.id()))
+                .filter(node -> node.isRunning() || !plan.external().contains(node.id()))
                 .toList();
         Await.until(
                 "nodes " + expected + " are the members of one ring",
-                plan.patience(),
-                () -> areOneRing(asked, expected),
-                () -> describe(asked));
+                plan.timeout(),
+                () -> areOneRing(queried, expected),
+                () -> describe(queried));
     }
 
-    private static boolean areOneRing(Collection<TestNode> asked, List<Integer> expected) {
+    private static boolean areOneRing(Collection<TestNode> queried, List<Integer> expected) {
         Set<RingId> rings = new HashSet<>();
-        for (TestNode node : asked) {
+        for (TestNode node : queried) {
             NodeStatus status = node.status();
             if (status == null
                     || !status.synchronised()
@@ -412,7 +413,7 @@ public final class TestCluster implements AutoCloseable {
         TestNode node = node(id);
         Await.until(
                 node + (quorate ? " is quorate" : " is not quorate"),
-                plan.patience(),
+                plan.timeout(),
                 () -> {
                     QuorumState state = node.quorum();
                     return state.quorate() == quorate
@@ -431,7 +432,7 @@ public final class TestCluster implements AutoCloseable {
         TestNode node = node(id);
         Await.until(
                 "link " + link + " of " + node + " to " + node(peer) + (connected ? " is up" : " is down"),
-                plan.patience(),
+                plan.timeout(),
                 () -> {
                     NodeStatus status = node.status();
                     return status != null
@@ -453,16 +454,16 @@ public final class TestCluster implements AutoCloseable {
                         .collect(Collectors.joining(", "));
     }
 
-    private String describe(Collection<TestNode> asked) {
-        return asked.stream().map(TestNode::describe).collect(Collectors.joining("; ")) + "; " + cuts;
+    private String describe(Collection<TestNode> queried) {
+        return queried.stream().map(TestNode::describe).collect(Collectors.joining("; ")) + "; " + faults;
     }
 
     /** Waits until every running satellite has a parent. */
     public void awaitSatellites() {
         Await.until(
                 "each satellite has a parent",
-                plan.patience(),
-                satellites::areHeld,
+                plan.timeout(),
+                satellites::areAttached,
                 () -> satellites.describe() + "; " + describe(nodes));
     }
 
@@ -486,17 +487,18 @@ public final class TestCluster implements AutoCloseable {
         IllegalStateException failure = null;
         for (TestNode node : nodes) {
             try {
-                end(node);
+                stopFramework(node);
             } catch (IllegalStateException e) {
                 failure = e;
             }
         }
         network.close();
         try {
-            removeFolders();
+            deleteDirectories();
         } catch (IOException e) {
             if (failure == null) {
-                failure = new IllegalStateException("The folder " + folder + " is not removed: " + e.getMessage(), e);
+                failure =
+                        new IllegalStateException("The folder " + directory + " is not removed: " + e.getMessage(), e);
             }
         }
         if (failure != null) {
@@ -505,29 +507,29 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** An external node may still be running and writing, so its directory is deleted when the JVM exits. */
-    private void removeFolders() throws IOException {
+    private void deleteDirectories() throws IOException {
         for (TestNode node : nodes) {
-            if (!plan.outside().contains(node.id())) {
-                remove(folder.resolve(node.name()));
+            if (!plan.external().contains(node.id())) {
+                deleteRecursively(directory.resolve(node.name()));
             }
         }
-        if (plan.outside().isEmpty()) {
-            remove(folder);
+        if (plan.external().isEmpty()) {
+            deleteRecursively(directory);
         } else {
-            Runtime.getRuntime().addShutdownHook(new Thread(this::removeRest, "carousel-test-folder"));
+            Runtime.getRuntime().addShutdownHook(new Thread(this::deleteAtExit, "carousel-test-folder"));
         }
     }
 
-    private void removeRest() {
+    private void deleteAtExit() {
         try {
-            remove(folder);
+            deleteRecursively(directory);
         } catch (IOException e) {
-            System.err.println("The folder " + folder + " is not removed: " + e.getMessage());
+            System.err.println("The folder " + directory + " is not removed: " + e.getMessage());
         }
     }
 
-    private static void remove(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static void deleteRecursively(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(file);
             }

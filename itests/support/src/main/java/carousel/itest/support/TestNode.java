@@ -15,21 +15,21 @@ import org.osgi.framework.BundleContext;
 /** A node of a {@link TestCluster}. The same object represents the node across restarts. Thread-safe. */
 public final class TestNode {
     private final int id;
-    private final Path folder;
+    private final Path directory;
     private final LoopbackNetwork network;
-    private final Duration patience;
+    private final Duration timeout;
     private final NodeServices services = new NodeServices(this::findContext);
     private volatile @Nullable NodeFramework framework;
     private volatile @Nullable BundleContext attached;
 
     /** Set to drop all packets to and from the running node. */
-    private AtomicBoolean dead = new AtomicBoolean();
+    private AtomicBoolean killed = new AtomicBoolean();
 
-    TestNode(int id, Path folder, LoopbackNetwork network, Duration patience) {
+    TestNode(int id, Path directory, LoopbackNetwork network, Duration timeout) {
         this.id = id;
-        this.folder = folder;
+        this.directory = directory;
         this.network = network;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /** Returns the node id, starting at 1. */
@@ -44,12 +44,12 @@ public final class TestNode {
 
     /** Returns the path of the node's {@code corosync.conf}. */
     public Path configuration() {
-        return folder.resolve("corosync.conf");
+        return directory.resolve("corosync.conf");
     }
 
     /** Returns the node's state directory, which survives restarts and is deleted with the cluster. */
     public Path state() {
-        return folder.resolve("state");
+        return directory.resolve("state");
     }
 
     /**
@@ -75,7 +75,7 @@ public final class TestNode {
     public <T> T service(Class<T> type) {
         Await.until(
                 name() + " has a service " + type.getName(),
-                patience,
+                timeout,
                 () -> services.find(type) != null,
                 this::describe);
         T found = services.find(type);
@@ -126,10 +126,9 @@ public final class TestNode {
                     + running.exitStatus().getAsInt() + " (its log, by SLF4J, says why)";
         }
         try {
-            String complaints = running == null || running.complaints().isEmpty()
-                    ? ""
-                    : "; bundles failed: " + running.complaints();
-            return name() + " is " + services.describe() + complaints;
+            String bundleFailures =
+                    running == null || running.errors().isEmpty() ? "" : "; bundles failed: " + running.errors();
+            return name() + " is " + services.describe() + bundleFailures;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return name() + " was not asked";
@@ -149,19 +148,19 @@ public final class TestNode {
     /**
      * Records that the node has started.
      *
-     * @param cutOff the flag that disconnects the node from the network when set
+     * @param killedFlag the flag that disconnects the node from the network when set
      */
-    void framework(NodeFramework running, AtomicBoolean cutOff) {
-        dead = cutOff;
+    void framework(NodeFramework running, AtomicBoolean killedFlag) {
+        killed = killedFlag;
         framework = running;
     }
 
     /** Drops all further packets to and from the node. */
-    void die() {
-        dead.set(true);
+    void disconnect() {
+        killed.set(true);
     }
 
-    void ended() {
+    void markStopped() {
         framework = null;
     }
 

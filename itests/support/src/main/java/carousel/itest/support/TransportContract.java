@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
  * }</pre>
  */
 public abstract class TransportContract {
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
 
     /** The listener of the sending endpoint. */
     protected final PacketRecorder here = new PacketRecorder();
@@ -55,7 +55,7 @@ public abstract class TransportContract {
      * @param provider a provider that has not opened any endpoint yet
      */
     protected TransportContract(TransportProvider provider) {
-        this(provider, new ThreadLoop());
+        this(provider, new ExecutorEventLoop());
     }
 
     /** Tests a transport that needs a particular event loop. An {@link AutoCloseable} loop is closed after the test. */
@@ -86,7 +86,7 @@ public abstract class TransportContract {
             }
         });
         try {
-            return result.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return result.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof Exception cause ? cause : e;
         }
@@ -94,9 +94,9 @@ public abstract class TransportContract {
 
     /** Polls a condition on the event loop until it is true, and fails the test on timeout. */
     protected final void await(String what, Callable<Boolean> condition) throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (!run(condition)) {
-            assertTrue(System.nanoTime() - end < 0, what + " not within " + PATIENCE_SECONDS + " s");
+            assertTrue(System.nanoTime() - end < 0, what + " not within " + TIMEOUT_SECONDS + " s");
             Thread.onSpinWait();
         }
     }
@@ -134,8 +134,8 @@ public abstract class TransportContract {
 
     /** Waits for the next packet, and fails the test on timeout. */
     protected static PacketRecorder.Packet take(PacketRecorder listener) throws InterruptedException {
-        PacketRecorder.Packet packet = listener.packets.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        assertNotNull(packet, "no packet within " + PATIENCE_SECONDS + " s");
+        PacketRecorder.Packet packet = listener.packets.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        assertNotNull(packet, "no packet within " + TIMEOUT_SECONDS + " s");
         return packet;
     }
 
@@ -148,7 +148,7 @@ public abstract class TransportContract {
 
     /** The node uses the source address to find the link that a packet belongs to. */
     @Test
-    void aPacketArrivesFromTheAddressOfItsSender() throws Exception {
+    void reportsSenderAddressAsSource() throws Exception {
         TransportEndpoint one = open(1, here);
         send(connect(one, open(2, there)), new byte[] {1, 2, 3}, 3);
         PacketRecorder.Packet packet = take(there);
@@ -158,7 +158,7 @@ public abstract class TransportContract {
 
     /** A frame is split into packets of equal size, except that the last may be shorter. */
     @Test
-    void packetsThatAreSentAtOnceStayApart() throws Exception {
+    void preservesPacketBoundariesInBatch() throws Exception {
         TransportLink link = connect(open(1, here), open(2, there));
         for (int size : new int[] {1, 1_000, 1_446, 16_000}) {
             byte[] frame = bytes(size * 9 + (size + 1) / 2, size);
@@ -171,7 +171,7 @@ public abstract class TransportContract {
     }
 
     @Test
-    void sendingLeavesTheBufferAsItWas() throws Exception {
+    void sendDoesNotChangePositionOrLimit() throws Exception {
         TransportLink link = connect(open(1, here), open(2, there));
         ByteBuffer packets = ByteBuffer.allocateDirect(100).position(10).limit(31);
         run(() -> {
@@ -188,7 +188,7 @@ public abstract class TransportContract {
     }
 
     @Test
-    void whatAListenerThrowsIsNoneOfTheNextPackets() throws Exception {
+    void listenerExceptionDoesNotAffectLaterPackets() throws Exception {
         TransportLink link = connect(open(1, here), open(2, there));
         there.throwsNext = true;
         send(link, new byte[] {0, 1, 2, 3}, 1);
@@ -199,7 +199,7 @@ public abstract class TransportContract {
 
     /** The same address is reopened when a bundle is replaced at run time. */
     @Test
-    void anAddressThatWasClosedCanBeOpenedAgain() throws Exception {
+    void reopensClosedAddress() throws Exception {
         TransportEndpoint one = open(1, here);
         TransportEndpoint before = open(2, there);
         TransportLink link = connect(one, before);
@@ -228,7 +228,7 @@ public abstract class TransportContract {
     }
 
     @Test
-    void aClosedLinkSendsNothing() throws Exception {
+    void closedLinkSendsNothing() throws Exception {
         TransportEndpoint one = open(1, here);
         TransportEndpoint other = open(2, there);
         TransportLink closed = connect(one, other);
@@ -246,13 +246,13 @@ public abstract class TransportContract {
      * one-line error, and the node retries.
      */
     @Test
-    void anAddressThatIsNotThereIsAwaitedOrNamed() throws Exception {
-        byte[] nobodys = {(byte) 203, 0, 113, 7};
+    void unassignedAddressOpensOrIsNamedInError() throws Exception {
+        byte[] unassigned = {(byte) 203, 0, 113, 7};
         try {
-            open(new InetSocketAddress(InetAddress.getByAddress(nobodys), 5405), here);
+            open(new InetSocketAddress(InetAddress.getByAddress(unassigned), 5405), here);
         } catch (IOException e) {
-            String sentence = String.valueOf(e.getMessage());
-            assertTrue(sentence.contains("203.0.113.7") && !sentence.contains("\n"), sentence);
+            String message = String.valueOf(e.getMessage());
+            assertTrue(message.contains("203.0.113.7") && !message.contains("\n"), message);
         }
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class ClusterPlanTest {
     @Test
-    void theConfigurationHasEveryNodeWithAnAddressForEachLink() throws Exception {
+    void configuresOneAddressPerNodeAndLink() throws Exception {
         try (LoopbackNetwork network = LoopbackNetwork.reserve(2, 2)) {
             String text =
                     TestCluster.of(2).links(2).tokenMillis(700).expectedVotes(5).configuration(network);
@@ -39,7 +39,7 @@ class ClusterPlanTest {
     }
 
     @Test
-    void cryptoHasANewKeyEachTime() throws Exception {
+    void generatesNewKeyForEachPlan() throws Exception {
         try (LoopbackNetwork network = LoopbackNetwork.reserve(1, 1)) {
             String one = TestCluster.of(1).crypto("aes256", "sha256").configuration(network);
             String other = TestCluster.of(1).crypto("aes256", "sha256").configuration(network);
@@ -49,7 +49,7 @@ class ClusterPlanTest {
     }
 
     @Test
-    void twoClustersHaveAddressesOfTheirOwn() throws Exception {
+    void clustersUseDistinctAddresses() throws Exception {
         try (LoopbackNetwork one = LoopbackNetwork.reserve(3, 1);
                 LoopbackNetwork other = LoopbackNetwork.reserve(3, 1)) {
             assertNotEquals(one.address(1, 0), other.address(1, 0));
@@ -59,22 +59,21 @@ class ClusterPlanTest {
     }
 
     @Test
-    void wrongPlansAreRefusedInSentences() {
-        assertRefused("The cluster has 0 nodes, expected 1 to 250.", () -> TestCluster.of(0));
-        assertRefused(
+    void rejectsInvalidPlansWithClearMessages() {
+        assertRejected("The cluster has 0 nodes, expected 1 to 250.", () -> TestCluster.of(0));
+        assertRejected(
                 "The nodes have 9 links, expected 1 to 8.",
                 () -> TestCluster.of(1).links(9));
-        assertRefused(
-                "There is no node 4, expected 1 to 3.", () -> TestCluster.of(3).outside(4));
-        assertRefused(
+        assertRejected(
+                "There is no node 4, expected 1 to 3.", () -> TestCluster.of(3).external(4));
+        assertRejected(
                 "The key \"nodelist.node\" is in the section \"nodelist\", expected one of [cfg, logging, quorum, resources,"
                         + " system, totem].",
                 () -> TestCluster.of(1).set("nodelist.node", "x"));
     }
 
-    private static void assertRefused(String sentence, Runnable plan) {
+    private static void assertRejected(String message, Runnable plan) {
         assertEquals(
-                sentence,
-                assertThrows(IllegalArgumentException.class, plan::run).getMessage());
+                message, assertThrows(IllegalArgumentException.class, plan::run).getMessage());
     }
 }

@@ -274,7 +274,7 @@ final class DeliveryCheck {
         }
 
         private void answer(int type, ByteBuffer header, byte[] plain, int lengthBytes, int slot) {
-            Header.answer(header, 0, type, id);
+            Header.convertToResponse(header, 0, type, id);
             byte[] sealed = seals.seal(slot, Arrays.copyOf(plain, lengthBytes));
             link.send(ByteBuffer.wrap(sealed), sealed.length);
         }

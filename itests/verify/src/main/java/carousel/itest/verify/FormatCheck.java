@@ -2,13 +2,13 @@ package carousel.itest.verify;
 
 import carousel.itest.doubles.VirtualNetwork;
 import carousel.itest.verify.network.Providers;
-import carousel.knet.internal.CryptoOverhead;
+import carousel.knet.internal.crypto.CryptoOverhead;
 import carousel.knet.internal.wire.Data;
 import carousel.knet.internal.wire.Header;
 import carousel.knet.internal.wire.KnetPacket;
 import carousel.knet.internal.wire.MtuProbe;
+import carousel.knet.internal.wire.PacketCheck;
 import carousel.knet.internal.wire.Ping;
-import carousel.knet.internal.wire.Verdict;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -164,9 +164,9 @@ final class FormatCheck {
     }
 
     private void checkHeader(Packet packet, ByteBuffer header) {
-        Verdict verdict = KnetPacket.validate(header, 0, packet.plain().length);
-        if (verdict != Verdict.ACCEPTED && !recording.isScripted()) {
-            throw new Mismatch(packet.number(), "it is taken for malformed: " + verdict.text());
+        PacketCheck verdict = KnetPacket.validate(header, 0, packet.plain().length);
+        if (verdict != PacketCheck.ACCEPTED && !recording.isScripted()) {
+            throw new Mismatch(packet.number(), "it is taken for malformed: " + verdict.description());
         }
         check(packet, "version", Header.version(header, 0));
         check(packet, "node", Header.node(header, 0));
@@ -252,10 +252,9 @@ final class FormatCheck {
                 packet.number(), "the size of the probe", MtuProbe.onWireBytes(pmtud, 0), payloadBytes + headersBytes);
         CryptoOverhead overhead = seals.overhead(packet.slot());
         int mtu = overhead.dataMtu(payloadBytes);
+        Mismatch.unlessEqual(packet.number(), "the plain length of the probe", bytes.length, mtu + Header.MAX_BYTES);
         Mismatch.unlessEqual(
-                packet.number(), "the plain length of the probe", bytes.length, mtu + Header.LONGEST_BYTES);
-        Mismatch.unlessEqual(
-                packet.number(), "the sealed length of the probe", payloadBytes, overhead.sealedBytes(bytes.length));
+                packet.number(), "the sealed length of the probe", payloadBytes, overhead.encryptedBytes(bytes.length));
         if (!packet.datagram().isDropped) {
             (packet.datagram().isFromA ? probedMtusOfA : probedMtusOfB).add(mtu);
         }
@@ -284,7 +283,7 @@ final class FormatCheck {
         for (Packet request : requests) {
             byte[] own = Arrays.copyOf(request.plain(), answer.plain().length);
             ByteBuffer packet = ByteBuffer.wrap(own);
-            Header.answer(packet, 0, type, Header.node(header, 0));
+            Header.convertToResponse(packet, 0, type, Header.node(header, 0));
             // a development node turns a 0 in this byte into 1 (knet-wire 1.4)
             own[Header.PAD1_OFFSET] = answer.plain()[Header.PAD1_OFFSET];
             if (request.datagram().isFromA != answer.datagram().isFromA && Arrays.equals(own, answer.plain())) {

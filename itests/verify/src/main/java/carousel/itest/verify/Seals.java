@@ -4,7 +4,7 @@ import carousel.api.crypto.CryptoProvider;
 import carousel.api.crypto.CryptoSettings;
 import carousel.api.crypto.PacketCrypto;
 import carousel.itest.verify.network.Providers;
-import carousel.knet.internal.CryptoOverhead;
+import carousel.knet.internal.crypto.CryptoOverhead;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ final class Seals {
     /** What the slot adds to packets; slot 0 is clear. */
     CryptoOverhead overhead(int slot) {
         if (slot == 0) {
-            return CryptoOverhead.CLEAR;
+            return CryptoOverhead.NONE;
         }
         PacketCrypto crypto = openers(slot).get(0).crypto();
         return new CryptoOverhead(crypto.saltBytes(), crypto.hashBytes(), crypto.blockBytes());

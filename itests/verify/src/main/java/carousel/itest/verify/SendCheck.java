@@ -9,7 +9,7 @@ import carousel.itest.doubles.VirtualLoop;
 import carousel.itest.doubles.VirtualNetwork;
 import carousel.itest.verify.network.KnetNode;
 import carousel.itest.verify.network.Providers;
-import carousel.knet.internal.CryptoOverhead;
+import carousel.knet.internal.crypto.CryptoOverhead;
 import carousel.knet.internal.wire.Data;
 import carousel.knet.internal.wire.Header;
 import carousel.knet.internal.wire.Ping;
@@ -234,7 +234,7 @@ final class SendCheck {
             return;
         }
         int wanted = isFragmented ? first : fullMtu(side.slot);
-        side.manualMtuBytes = seals.overhead(side.slot).sealedBytes(wanted + Header.LONGEST_BYTES)
+        side.manualMtuBytes = seals.overhead(side.slot).encryptedBytes(wanted + Header.MAX_BYTES)
                 + VirtualNetwork.headersBytes(recording.isIpv6());
         side.node.knet().setPathMtu(KnetSettings.defaults(0).pmtudIntervalMillis(), side.manualMtuBytes);
         Mismatch.unlessEqual(
@@ -251,7 +251,7 @@ final class SendCheck {
         }
         for (int link : recording.links()) {
             if (link > message.first().datagram().link && side.node.isConnected(side.peer(), link)) {
-                network.pulled.add(side.address(link).getAddress());
+                network.disconnected.add(side.address(link).getAddress());
                 for (long waited = 0; side.node.isConnected(side.peer(), link); waited += SETTLE_MILLIS) {
                     if (waited > LONGEST_LINK_DOWN_MILLIS) {
                         throw new Mismatch(message.first().number(), "link " + link + " does not go down");

@@ -13,20 +13,20 @@ import java.util.stream.Collectors;
 record ClosingBalance(boolean settled, String text) {
     static ClosingBalance of(List<NodeReport> reports) {
         List<NodeReport> running =
-                reports.stream().filter(report -> !report.isGone()).toList();
+                reports.stream().filter(report -> !report.isDown()).toList();
         if (running.isEmpty()) {
             return new ClosingBalance(true, "no node runs");
         }
         long rings = running.stream().map(NodeReport::ring).distinct().count();
         if (rings > 1) {
-            return open("the ring is in " + rings + " parts, whose accounts are merged when it is healed");
+            return unsettled("the ring is in " + rings + " parts, whose accounts are merged when it is healed");
         }
         List<String> waiting = running.stream()
-                .filter(report -> !report.isSynchronised() || report.hasOpenOrders())
+                .filter(report -> !report.isSynchronised() || report.hasPendingOperations())
                 .map(report -> report.name() + " (" + report.savings().getOrDefault("pending", "?") + ")")
                 .toList();
         if (!waiting.isEmpty()) {
-            return open("orders are not carried out yet, given at " + String.join(", ", waiting));
+            return unsettled("orders are not carried out yet, given at " + String.join(", ", waiting));
         }
         List<String> states = running.stream()
                 .map(report -> report.operations() + " operations, balance "
@@ -34,13 +34,13 @@ record ClosingBalance(boolean settled, String text) {
                 .distinct()
                 .toList();
         if (states.size() > 1) {
-            return open("DIFFERENT at the end: " + states);
+            return unsettled("DIFFERENT at the end: " + states);
         }
         String names = running.stream().map(NodeReport::name).collect(Collectors.joining(", "));
         return new ClosingBalance(true, "nothing lost: every order was carried out on " + names + ": " + states.get(0));
     }
 
-    private static ClosingBalance open(String text) {
+    private static ClosingBalance unsettled(String text) {
         return new ClosingBalance(false, text);
     }
 }

@@ -24,7 +24,7 @@ record Comparison(Verdict verdict, String text) {
 
     static Comparison of(List<NodeReport> reports) {
         List<NodeReport> running =
-                reports.stream().filter(report -> !report.isGone()).toList();
+                reports.stream().filter(report -> !report.isDown()).toList();
         if (running.isEmpty()) {
             return waiting("no node runs");
         }

@@ -19,7 +19,7 @@ final class DemoActions {
             case 'k' -> kill();
             case 'c' -> cutLink();
             case 'p' -> {
-                ring.cables().cutNode(1);
+                ring.relay().cutNode(1);
                 yield "node1 is parted from the others, on all its links";
             }
             case 'h' -> {
@@ -48,7 +48,7 @@ final class DemoActions {
         if (nextLink == DemoRing.LINKS) {
             return "every link is cut; h heals";
         }
-        ring.cables().cutLink(nextLink);
+        ring.relay().cutLink(nextLink);
         return "link " + nextLink++ + " is cut between all nodes";
     }
 }

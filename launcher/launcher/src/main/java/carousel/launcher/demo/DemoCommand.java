@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
         exitCodeListHeading = "%nExit status:%n",
         exitCodeList = {"0:ended as asked", "1:a node could not run", "2:wrong options"})
 public final class DemoCommand implements Callable<Integer> {
-    private static final long ROUND_MILLIS = 500;
+    private static final long POLL_MILLIS = 500;
     private static final int FAILED = 1;
 
     /** On a busy machine, the nodes need several seconds after forming a ring to synchronise the account. */
@@ -73,7 +73,7 @@ public final class DemoCommand implements Callable<Integer> {
         } catch (IOException e) {
             if (end.getCount() > 0) { // Otherwise the shutdown caused the failure.
                 status = FAILED;
-                terminal.giveBack(); // Leave the alternate screen first, or the message would vanish with it.
+                terminal.restore(); // Leave the alternate screen first, or the message would vanish with it.
                 System.err.println("carousel-demo: " + e.getMessage());
             }
         }
@@ -88,7 +88,7 @@ public final class DemoCommand implements Callable<Integer> {
     private void end(DemoRing ring) {
         try {
             end.countDown();
-            terminal.giveBack();
+            terminal.restore();
             ring.dispose();
         } catch (IOException e) {
             status = FAILED;
@@ -102,8 +102,8 @@ public final class DemoCommand implements Callable<Integer> {
 
     private void show(DemoRing ring) throws IOException, InterruptedException {
         Path sample = home.resolve("samples/savings.jar");
-        List<NodeWatch> watches = ring.nodes().stream()
-                .map(node -> new NodeWatch(node, sample, end))
+        List<NodePoller> watches = ring.nodes().stream()
+                .map(node -> new NodePoller(node, sample, end))
                 .toList();
         boolean onScreen = interactive && !isDumb(System.getenv("TERM")) && terminal.open();
         DemoView view = onScreen ? terminal : new PlainView(System.out);
@@ -118,12 +118,12 @@ public final class DemoCommand implements Callable<Integer> {
         boolean ended = false;
         Comparison before = Comparison.none();
         while (!ended && end.getCount() > 0) {
-            for (NodeWatch watch : watches) {
-                if (watch.refusal() != null) {
-                    throw new IOException(watch.refusal());
+            for (NodePoller watch : watches) {
+                if (watch.installFailure() != null) {
+                    throw new IOException(watch.installFailure());
                 }
             }
-            List<NodeReport> reports = watches.stream().map(NodeWatch::report).toList();
+            List<NodeReport> reports = watches.stream().map(NodePoller::report).toList();
             Comparison comparison = Comparison.of(reports);
             view.show(reports, comparison.confirmedBy(before));
             before = comparison;
@@ -131,7 +131,7 @@ public final class DemoCommand implements Callable<Integer> {
                 open = true;
                 endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
             }
-            Character key = keys.next(ROUND_MILLIS);
+            Character key = keys.next(POLL_MILLIS);
             if (key != null) {
                 ended = key == 'q';
                 if (!ended) {
@@ -143,7 +143,7 @@ public final class DemoCommand implements Callable<Integer> {
         ClosingBalance closing = close(watches);
         boolean waited = end.getCount() > 0; // After Ctrl-C, pending operations were not awaited.
         end.countDown();
-        terminal.giveBack();
+        terminal.restore();
         if (waited || closing.settled()) {
             System.out.println("savings: " + closing.text());
         }
@@ -155,14 +155,14 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     /** Stops the customers and waits for the account to settle. Returns its current state on timeout or Ctrl-C. */
-    private ClosingBalance close(List<NodeWatch> watches) throws InterruptedException {
-        watches.forEach(NodeWatch::sendCustomersHome);
+    private ClosingBalance close(List<NodePoller> watches) throws InterruptedException {
+        watches.forEach(NodePoller::stopCustomers);
         long beginNanos = System.nanoTime();
         ClosingBalance closing;
         boolean interrupted;
         do {
-            interrupted = end.await(ROUND_MILLIS / 5, TimeUnit.MILLISECONDS);
-            closing = ClosingBalance.of(watches.stream().map(NodeWatch::report).toList());
+            interrupted = end.await(POLL_MILLIS / 5, TimeUnit.MILLISECONDS);
+            closing = ClosingBalance.of(watches.stream().map(NodePoller::report).toList());
         } while (!closing.settled()
                 && !interrupted
                 && System.nanoTime() - beginNanos < TimeUnit.MILLISECONDS.toNanos(CLOSING_MILLIS));

@@ -78,7 +78,7 @@ final class DemoNode {
     }
 
     /** Returns the last lines of the node's output. */
-    String lastWords() throws IOException {
+    String outputTail() throws IOException {
         List<String> lines = Files.readAllLines(state.resolve("console.log"));
         return String.join("\n", lines.subList(Math.max(0, lines.size() - 10), lines.size()));
     }
@@ -88,7 +88,7 @@ final class DemoNode {
     }
 
     /** Runs a shell command and returns its output lines. */
-    static List<String> ask(ShellConnection connection, String command) throws IOException {
+    static List<String> execute(ShellConnection connection, String command) throws IOException {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         connection.execute(command, output, output);
         return output.toString(StandardCharsets.UTF_8).lines().toList();

@@ -24,14 +24,14 @@ final class DemoRing {
     private static final long READY_TIMEOUT_MILLIS = 30_000;
     private static final long POLL_MILLIS = 50;
 
-    private final Path folder;
+    private final Path directory;
     private final List<DemoNode> nodes = new ArrayList<>();
-    private @Nullable LinkRelay cables;
+    private @Nullable LinkRelay relay;
     private boolean closed;
 
     /** Creates the directory without starting any node. */
     DemoRing() throws IOException {
-        this.folder = Files.createTempDirectory("carousel-demo");
+        this.directory = Files.createTempDirectory("carousel-demo");
     }
 
     /**
@@ -41,7 +41,7 @@ final class DemoRing {
      */
     void start(Path home) throws IOException, InterruptedException {
         int port = freePort();
-        lay(port);
+        startRelay(port);
         for (int i = 1; i <= SIZE; i++) {
             launch(home, i, port);
         }
@@ -54,15 +54,15 @@ final class DemoRing {
         return List.copyOf(nodes);
     }
 
-    private synchronized void lay(int port) throws IOException {
+    private synchronized void startRelay(int port) throws IOException {
         if (!closed) {
-            cables = new LinkRelay(SIZE, LINKS, port);
+            relay = new LinkRelay(SIZE, LINKS, port);
         }
     }
 
     /** Returns the relay that carries the traffic between the nodes. */
-    synchronized LinkRelay cables() {
-        return Objects.requireNonNull(cables, "the ring has not been started");
+    synchronized LinkRelay relay() {
+        return Objects.requireNonNull(relay, "the ring has not been started");
     }
 
     /** Kills the node with the given number, starting at 1. */
@@ -72,7 +72,7 @@ final class DemoRing {
 
     /** Restores all links and restarts all nodes that are not running. */
     synchronized void heal() throws IOException {
-        cables().heal();
+        relay().heal();
         for (DemoNode node : nodes) {
             if (!closed && !node.isAlive()) {
                 node.restart();
@@ -83,7 +83,7 @@ final class DemoRing {
     private synchronized void launch(Path home, int number, int port) throws IOException {
         if (!closed) {
             String name = "node" + number;
-            Path state = folder.resolve(name);
+            Path state = directory.resolve(name);
             nodes.add(DemoNode.start(home, state, name, configuration(state, port, number)));
         }
     }
@@ -92,11 +92,11 @@ final class DemoRing {
         long deadlineNanos = System.nanoTime() + READY_TIMEOUT_MILLIS * 1_000_000;
         while (!node.isReady()) {
             if (!node.isAlive()) {
-                throw new IOException(node.name() + " ended before it was ready:\n" + node.lastWords());
+                throw new IOException(node.name() + " ended before it was ready:\n" + node.outputTail());
             }
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw new IOException(
-                        node.name() + " is not ready after " + READY_TIMEOUT_MILLIS + " ms:\n" + node.lastWords());
+                        node.name() + " is not ready after " + READY_TIMEOUT_MILLIS + " ms:\n" + node.outputTail());
             }
             Thread.sleep(POLL_MILLIS);
         }
@@ -182,19 +182,19 @@ final class DemoRing {
         for (DemoNode node : nodes) {
             node.awaitStop();
         }
-        if (cables != null) {
-            cables.close();
+        if (relay != null) {
+            relay.close();
         }
-        delete(folder);
+        delete(directory);
     }
 
-    private static void delete(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(file);
             }
         } catch (NoSuchFileException e) {
-            throw new IOException("the folder " + folder + " changed while it was removed: " + e.getMessage());
+            throw new IOException("the folder " + directory + " changed while it was removed: " + e.getMessage());
         }
     }
 }

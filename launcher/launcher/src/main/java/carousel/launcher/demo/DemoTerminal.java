@@ -27,7 +27,7 @@ final class DemoTerminal implements DemoView {
     private @Nullable Terminal terminal;
     private @Nullable Attributes original;
     private @Nullable ScreenView screen;
-    private boolean over;
+    private boolean restored;
 
     /**
      * Takes control of the terminal.
@@ -35,7 +35,7 @@ final class DemoTerminal implements DemoView {
      * @return false if the terminal is unusable or has already been restored
      */
     synchronized boolean open() {
-        if (over) {
+        if (restored) {
             return false;
         }
         try {
@@ -51,16 +51,16 @@ final class DemoTerminal implements DemoView {
             opened.puts(InfoCmp.Capability.enter_ca_mode);
             opened.puts(InfoCmp.Capability.cursor_invisible);
             opened.flush();
-            opened.setAttributes(keyByKey(original));
+            opened.setAttributes(rawMode(original));
             screen = new ScreenView(opened);
             return true;
         } catch (IOException | IOError | IllegalStateException e) {
-            giveBack();
+            restore();
             return false;
         }
     }
 
-    private static Attributes keyByKey(Attributes before) {
+    private static Attributes rawMode(Attributes before) {
         Attributes keys = new Attributes(before);
         keys.setLocalFlags(EnumSet.of(LocalFlag.ICANON, LocalFlag.ECHO, LocalFlag.IEXTEN, LocalFlag.ISIG), false);
         keys.setInputFlags(EnumSet.of(InputFlag.IXON, InputFlag.ICRNL, InputFlag.INLCR), false);
@@ -88,8 +88,8 @@ final class DemoTerminal implements DemoView {
     }
 
     /** Restores the terminal. Further calls do nothing. */
-    synchronized void giveBack() {
-        over = true;
+    synchronized void restore() {
+        restored = true;
         Terminal opened = terminal;
         if (opened == null) {
             return;

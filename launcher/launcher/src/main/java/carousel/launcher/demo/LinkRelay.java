@@ -20,19 +20,19 @@ import java.util.concurrent.ConcurrentHashMap;
  * link without root privileges, by dropping its packets.
  */
 final class LinkRelay implements AutoCloseable {
-    private static final int LARGEST_DATAGRAM_BYTES = 65_535;
+    private static final int MAX_DATAGRAM_BYTES = 65_535;
     private static final int SOCKET_BUFFER_BYTES = 4 << 20;
 
     private final Selector selector = Selector.open();
-    private final Map<Cable, DatagramChannel> channels = new HashMap<>();
+    private final Map<Direction, DatagramChannel> channels = new HashMap<>();
     private final Set<Integer> cutLinks = ConcurrentHashMap.newKeySet();
     private final Set<Integer> cutNodes = ConcurrentHashMap.newKeySet();
     private final int firstPort;
 
     /** One direction of a link: the relay socket that receives what {@code from} sends to {@code to}. */
-    private record Cable(int link, int from, int to) {
-        Cable back() {
-            return new Cable(link, to, from);
+    private record Direction(int link, int from, int to) {
+        Direction reverse() {
+            return new Direction(link, to, from);
         }
     }
 
@@ -47,7 +47,7 @@ final class LinkRelay implements AutoCloseable {
             for (int from = 1; from <= nodes; from++) {
                 for (int to = 1; to <= nodes; to++) {
                     if (from != to) {
-                        open(new Cable(link, from, to));
+                        open(new Direction(link, from, to));
                     }
                 }
             }
@@ -80,13 +80,13 @@ final class LinkRelay implements AutoCloseable {
         cutNodes.clear();
     }
 
-    private void open(Cable cable) throws IOException {
+    private void open(Direction direction) throws IOException {
         DatagramChannel channel = DatagramChannel.open();
-        channels.put(cable, channel);
+        channels.put(direction, channel);
         channel.setOption(java.net.StandardSocketOptions.SO_RCVBUF, SOCKET_BUFFER_BYTES);
-        channel.bind(socket(relayAddress(cable.link(), cable.from(), cable.to()), cable.link()));
+        channel.bind(socket(relayAddress(direction.link(), direction.from(), direction.to()), direction.link()));
         channel.configureBlocking(false);
-        channel.register(selector, SelectionKey.OP_READ, cable);
+        channel.register(selector, SelectionKey.OP_READ, direction);
     }
 
     private InetSocketAddress socket(String address, int link) {
@@ -94,12 +94,12 @@ final class LinkRelay implements AutoCloseable {
     }
 
     private void run() {
-        ByteBuffer packet = ByteBuffer.allocateDirect(LARGEST_DATAGRAM_BYTES);
+        ByteBuffer packet = ByteBuffer.allocateDirect(MAX_DATAGRAM_BYTES);
         try {
             while (true) {
                 selector.select();
                 for (SelectionKey key : selector.selectedKeys()) {
-                    carry((Cable) key.attachment(), packet);
+                    forward((Direction) key.attachment(), packet);
                 }
                 selector.selectedKeys().clear();
             }
@@ -110,27 +110,29 @@ final class LinkRelay implements AutoCloseable {
         }
     }
 
-    private void carry(Cable cable, ByteBuffer packet) throws IOException {
-        DatagramChannel in = channels.get(cable);
-        DatagramChannel out = channels.get(cable.back());
+    private void forward(Direction direction, ByteBuffer packet) throws IOException {
+        DatagramChannel in = channels.get(direction);
+        DatagramChannel out = channels.get(direction.reverse());
         if (in == null || out == null) {
-            throw new IllegalStateException("no channel for " + cable);
+            throw new IllegalStateException("no channel for " + direction);
         }
-        SocketAddress sender = socket(nodeAddress(cable.link(), cable.from()), cable.link());
-        SocketAddress receiver = socket(nodeAddress(cable.link(), cable.to()), cable.link());
+        SocketAddress sender = socket(nodeAddress(direction.link(), direction.from()), direction.link());
+        SocketAddress receiver = socket(nodeAddress(direction.link(), direction.to()), direction.link());
         while (true) {
             SocketAddress source = in.receive(packet.clear());
             if (source == null) {
                 return;
             }
-            if (source.equals(sender) && !isCut(cable)) {
+            if (source.equals(sender) && !isCut(direction)) {
                 out.send(packet.flip(), receiver);
             }
         }
     }
 
-    private boolean isCut(Cable cable) {
-        return cutLinks.contains(cable.link()) || cutNodes.contains(cable.from()) || cutNodes.contains(cable.to());
+    private boolean isCut(Direction direction) {
+        return cutLinks.contains(direction.link())
+                || cutNodes.contains(direction.from())
+                || cutNodes.contains(direction.to());
     }
 
     @Override

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * @param perSecond the rate of operations
  */
 record NodeReport(String name, String ring, List<LinkSummary> links, Map<String, String> savings, long perSecond) {
-    static NodeReport gone(String name) {
+    static NodeReport down(String name) {
         return new NodeReport(name, "", List.of(), Map.of(), 0);
     }
 
@@ -24,12 +24,12 @@ record NodeReport(String name, String ring, List<LinkSummary> links, Map<String,
     static Map<String, String> savings(List<String> lines) {
         return lines.stream()
                 .flatMap(line -> Arrays.stream(line.split(" ", -1)))
-                .map(word -> word.split("=", 2))
+                .map(field -> field.split("=", 2))
                 .filter(pair -> pair.length == 2)
                 .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (a, b) -> b));
     }
 
-    boolean isGone() {
+    boolean isDown() {
         return ring.isEmpty();
     }
 
@@ -38,7 +38,7 @@ record NodeReport(String name, String ring, List<LinkSummary> links, Map<String,
     }
 
     /** Returns whether this node has pending operations, or customers that will submit more. */
-    boolean hasOpenOrders() {
+    boolean hasPendingOperations() {
         return !"0".equals(savings.get("customers")) || !"0".equals(savings.get("pending"));
     }
 

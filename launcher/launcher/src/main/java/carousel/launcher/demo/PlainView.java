@@ -17,7 +17,7 @@ final class PlainView implements DemoView {
     @Override
     public void show(List<NodeReport> reports, Comparison comparison) {
         for (NodeReport report : reports) {
-            if (report.isGone()) {
+            if (report.isDown()) {
                 changed(report.name() + " ring", "gone");
             } else {
                 changed(report.name() + " ring", report.ring());

@@ -19,9 +19,9 @@ final class ScreenView implements DemoView {
     private static final String INDENT = "   ";
 
     /** Of a terminal that does not tell its size, as on a serial line. */
-    private static final int USUAL_WIDTH = 80;
+    private static final int DEFAULT_WIDTH = 80;
 
-    private static final int USUAL_HEIGHT = 24;
+    private static final int DEFAULT_HEIGHT = 24;
 
     private final Terminal terminal;
     private final Display display;
@@ -40,8 +40,8 @@ final class ScreenView implements DemoView {
     @Override
     public void show(List<NodeReport> reports, Comparison comparison) {
         Size size = terminal.getSize(); // each question starts a program
-        int width = size.getColumns() > 0 ? size.getColumns() : USUAL_WIDTH;
-        int height = size.getRows() > 0 ? size.getRows() : USUAL_HEIGHT;
+        int width = size.getColumns() > 0 ? size.getColumns() : DEFAULT_WIDTH;
+        int height = size.getRows() > 0 ? size.getRows() : DEFAULT_HEIGHT;
         List<AttributedString> lines = new ArrayList<>();
         lines.add(line("Carousel: one savings account on three nodes", AttributedStyle.BOLD));
         lines.add(AttributedString.EMPTY);
@@ -67,10 +67,10 @@ final class ScreenView implements DemoView {
 
     private void block(List<AttributedString> lines, NodeReport report) {
         AttributedStringBuilder title = new AttributedStringBuilder()
-                .append(report.isGone() ? gone : running, report.isGone() ? BAD : GOOD)
+                .append(report.isDown() ? gone : running, report.isDown() ? BAD : GOOD)
                 .append(report.name(), AttributedStyle.BOLD)
                 .append("  ")
-                .append(report.isGone() ? "gone" : report.ring());
+                .append(report.isDown() ? "gone" : report.ring());
         lines.add(title.toAttributedString());
         report.links().stream().map(LinkSummary::number).distinct().forEach(number -> {
             AttributedStringBuilder links = new AttributedStringBuilder().append(INDENT + "link " + number + "    ");
@@ -87,7 +87,7 @@ final class ScreenView implements DemoView {
             lines.add(links.toAttributedString());
         });
         lines.add(line(
-                report.isGone()
+                report.isDown()
                         ? INDENT + "account   -"
                         : String.format(
                                 Locale.ROOT,

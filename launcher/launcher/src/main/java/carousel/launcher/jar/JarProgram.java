@@ -23,7 +23,7 @@ public final class JarProgram {
     private JarProgram() {}
 
     /** Runs a node and exits with its status. */
-    public static void main(String[] words) {
+    public static void main(String[] arguments) {
         try {
             PackedDistribution distribution = new PackedDistribution(ownJar());
             String chosen = System.getProperty("carousel.home");
@@ -35,7 +35,7 @@ public final class JarProgram {
                     Files.readAllLines(Files.exists(options) ? options : home.resolve("defaults/jvm.options"))) {
                 setProperty(option.replace("\ufeff", "").strip()); // Strip a byte-order mark.
             }
-            run(home, words);
+            run(home, arguments);
         } catch (IOException | URISyntaxException | ReflectiveOperationException e) {
             System.err.println("carousel: the distribution cannot be run: " + e.getMessage());
             System.exit(CANNOT_RUN);
@@ -70,7 +70,7 @@ public final class JarProgram {
         }
     }
 
-    private static void run(Path home, String[] words) throws IOException, ReflectiveOperationException {
+    private static void run(Path home, String[] arguments) throws IOException, ReflectiveOperationException {
         List<URL> jars = new ArrayList<>();
         try (Stream<Path> files = Files.list(home.resolve("lib"))) {
             for (Path jar : files.filter(file -> file.toString().endsWith(".jar"))
@@ -86,7 +86,7 @@ public final class JarProgram {
         try {
             loader.loadClass("carousel.launcher.Main")
                     .getMethod("main", String[].class)
-                    .invoke(null, (Object) words);
+                    .invoke(null, (Object) arguments);
         } catch (InvocationTargetException e) {
             throw new ReflectiveOperationException(String.valueOf(e.getCause()), e);
         }

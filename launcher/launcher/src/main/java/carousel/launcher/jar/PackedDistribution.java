@@ -43,7 +43,7 @@ final class PackedDistribution {
      */
     void unpack(Path home) throws IOException {
         if (Files.exists(home, LinkOption.NOFOLLOW_LINKS)) {
-            requireOwn(home);
+            requireOwnedByUser(home);
             return;
         }
         Path parent = home.toAbsolutePath().getParent();
@@ -61,26 +61,27 @@ final class PackedDistribution {
             if (!(e instanceof FileAlreadyExistsException) && !Files.isDirectory(home.resolve("lib"))) {
                 throw e;
             }
-            requireOwn(home); // Another process unpacked it first.
+            requireOwnedByUser(home); // Another process unpacked it first.
         }
     }
 
-    private static void requireOwn(Path home) throws IOException {
+    private static void requireOwnedByUser(Path home) throws IOException {
         if (!Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS)
                 || !Files.getOwner(home, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(Path.of("/proc/self")))) {
             throw new IOException(home + " is not a folder of the user that starts this");
         }
     }
 
-    private void copyTo(Path folder) throws IOException {
+    private void copyTo(Path directory) throws IOException {
         try (JarFile opened = new JarFile(jar.toFile())) {
             for (JarEntry entry : opened.stream().toList()) {
                 if (!entry.getName().startsWith(PREFIX)) {
                     continue;
                 }
-                Path target = folder.resolve(entry.getName().substring(PREFIX.length()))
+                Path target = directory
+                        .resolve(entry.getName().substring(PREFIX.length()))
                         .normalize();
-                if (!target.startsWith(folder)) {
+                if (!target.startsWith(directory)) {
                     throw new IOException(jar + " has an entry that leads out of its folder: " + entry.getName());
                 }
                 if (entry.isDirectory()) {
@@ -96,13 +97,13 @@ final class PackedDistribution {
                 }
             }
         }
-        if (!Files.isDirectory(folder.resolve("lib"))) {
+        if (!Files.isDirectory(directory.resolve("lib"))) {
             throw new IOException(jar + " holds no distribution");
         }
     }
 
-    private static void delete(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             List<Path> reversed = files.sorted(Comparator.reverseOrder()).toList();
             for (Path file : reversed) {
                 Files.deleteIfExists(file);

@@ -32,7 +32,7 @@ final class InteractiveShell {
             terminal.handle(Terminal.Signal.INT, signal -> interrupt());
             terminal.writer().println(connection.version() + " on " + connection.nodeName() + "; Ctrl-D ends");
             LineReader reader = reader(terminal);
-            TerminalRun run = new TerminalRun(connection, terminal);
+            TerminalRunner run = new TerminalRunner(connection, terminal);
             String line = next(reader);
             while (line != null) {
                 if (!line.isBlank()) {
@@ -45,12 +45,12 @@ final class InteractiveShell {
 
     private LineReader reader(Terminal terminal) {
         // Gogo interprets quotes and braces, so the line editor must leave them alone.
-        DefaultParser words = new DefaultParser().escapeChars(null);
-        words.setEofOnUnclosedQuote(false);
+        DefaultParser parser = new DefaultParser().escapeChars(null);
+        parser.setEofOnUnclosedQuote(false);
         return LineReaderBuilder.builder()
                 .terminal(terminal)
                 .appName("carousel")
-                .parser(words)
+                .parser(parser)
                 .completer((reader, line, candidates) -> complete(line, candidates))
                 .variable(LineReader.HISTORY_FILE, history)
                 .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)

@@ -41,7 +41,7 @@ final class RunningNodes {
         }
     }
 
-    static List<Path> folders(Path sockets) throws IOException {
+    static List<Path> stateDirectories(Path sockets) throws IOException {
         String table = new String(Files.readAllBytes(sockets), StandardCharsets.UTF_8);
         return SHELL.matcher(table)
                 .results()
@@ -56,14 +56,14 @@ final class RunningNodes {
      *
      * @throws NodeAbsentException when none runs, or several do
      */
-    static Path only(List<Path> folders) throws NodeAbsentException {
-        if (folders.isEmpty()) {
+    static Path only(List<Path> stateDirectories) throws NodeAbsentException {
+        if (stateDirectories.isEmpty()) {
             throw new NodeAbsentException("no node with a shell is running on this machine; " + startAdvice());
         }
-        if (folders.size() > 1) {
-            throw new NodeAbsentException(folders.size() + " nodes run on this machine; name one by --state: "
-                    + folders.stream().map(Path::toString).collect(Collectors.joining(", ")));
+        if (stateDirectories.size() > 1) {
+            throw new NodeAbsentException(stateDirectories.size() + " nodes run on this machine; name one by --state: "
+                    + stateDirectories.stream().map(Path::toString).collect(Collectors.joining(", ")));
         }
-        return folders.get(0);
+        return stateDirectories.get(0);
     }
 }

@@ -82,8 +82,9 @@ public final class ShellCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try {
-            Path folder = state != null ? state : RunningNodes.only(RunningNodes.folders(RunningNodes.SOCKETS));
-            return talk(folder);
+            Path directory =
+                    state != null ? state : RunningNodes.only(RunningNodes.stateDirectories(RunningNodes.SOCKETS));
+            return connectAndRun(directory);
         } catch (NodeAbsentException e) {
             System.err.println("carousel-shell: " + e.getMessage());
             return NODE_ABSENT;
@@ -96,19 +97,19 @@ public final class ShellCommand implements Callable<Integer> {
         }
     }
 
-    private int talk(Path folder) throws IOException, NodeAbsentException {
-        try (ShellConnection connection = ShellConnection.open(folder)) {
+    private int connectAndRun(Path directory) throws IOException, NodeAbsentException {
+        try (ShellConnection connection = ShellConnection.open(directory)) {
             if (tool != null) {
                 return interactive && VIEWS.contains(tool)
-                        ? onTerminal(connection, tool, ToolRun.words(tool, arguments))
-                        : new ToolRun(connection, System.in)
+                        ? onTerminal(connection, tool, ToolRunner.command(tool, arguments))
+                        : new ToolRunner(connection, System.in)
                                 .run(tool, arguments, Path.of("").toAbsolutePath(), output, System.err);
             }
             if (line != null) {
                 return interactive ? onTerminal(connection, line, line) : connection.execute(line, output, System.err);
             }
             if (interactive) {
-                new InteractiveShell(connection, folder.resolve("shell.history")).run();
+                new InteractiveShell(connection, directory.resolve("shell.history")).run();
                 return 0;
             }
             return executeLines(connection);
@@ -121,15 +122,15 @@ public final class ShellCommand implements Callable<Integer> {
      * @param command the command, used to decide whether a key press ends it
      */
     private int onTerminal(ShellConnection connection, String command, String line) throws IOException {
-        boolean isEndedByKey = TerminalRun.isEndedByKey(command);
+        boolean isEndedByKey = TerminalRunner.isEndedByKey(command);
         String variables;
         try (Terminal terminal = terminal()) {
             if (isEndedByKey) {
                 terminal.handle(Terminal.Signal.INT, signal -> interrupt(connection));
-                return new TerminalRun(connection, terminal)
-                        .runUntilKey(TerminalRun.variables(terminal) + line, output, System.err);
+                return new TerminalRunner(connection, terminal)
+                        .runUntilKey(TerminalRunner.variables(terminal) + line, output, System.err);
             }
-            variables = TerminalRun.variables(terminal);
+            variables = TerminalRunner.variables(terminal);
         }
         // The terminal has been restored, so Ctrl-C terminates this client.
         return connection.execute(variables + line, output, System.err);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class DemoKeysTest {
     @Test
-    void ctrlCEndsTheKeysAndIsNone() throws Exception {
+    void ctrlCInterruptsAndIsNotQueued() throws Exception {
         CountDownLatch interrupted = new CountDownLatch(1);
         DemoKeys keys = new DemoKeys(new StringReader("k \u001b\n\u0003c"), false, interrupted::countDown);
         assertTrue(interrupted.await(10, TimeUnit.SECONDS));
@@ -21,7 +21,7 @@ class DemoKeysTest {
     }
 
     @Test
-    void demoEndsWithItsTerminalButNotWithAPipe() throws Exception {
+    void stopsWhenTerminalClosesButNotAtEndOfPipe() throws Exception {
         CountDownLatch terminalEnded = new CountDownLatch(1);
         CountDownLatch pipeEnded = new CountDownLatch(1);
         new DemoKeys(new StringReader(""), false, pipeEnded::countDown);
@@ -33,9 +33,9 @@ class DemoKeysTest {
 
     /** Ctrl-C may come when the nodes are ready and the terminal is about to be taken. */
     @Test
-    void aTerminalThatWasGivenBackIsNotTakenAgain() {
+    void doesNotReopenRestoredTerminal() {
         DemoTerminal terminal = new DemoTerminal();
-        terminal.giveBack();
+        terminal.restore();
         assertFalse(terminal.open());
     }
 }

@@ -62,7 +62,7 @@ class ViewTest {
         Comparison apart =
                 Comparison.of(List.of(report("node1", RING, "10:5:a"), report("node2", "another", "10:6:a")));
         assertEquals(Comparison.Verdict.WAITING, apart.verdict());
-        Comparison gone = Comparison.of(List.of(report("node1", RING, "10:5:a"), NodeReport.gone("node2")));
+        Comparison gone = Comparison.of(List.of(report("node1", RING, "10:5:a"), NodeReport.down("node2")));
         assertEquals("equal on node1: 10 operations, balance 5, order a", gone.text());
     }
 
@@ -81,9 +81,9 @@ class ViewTest {
     }
 
     @Test
-    void atTheEndEveryOrderMustHaveBeenCarriedOut() {
+    void finalCheckRequiresAllOperationsApplied() {
         ClosingBalance settled = ClosingBalance.of(
-                List.of(closed("node1", RING, 0, 0), closed("node2", RING, 0, 0), NodeReport.gone("node3")));
+                List.of(closed("node1", RING, 0, 0), closed("node2", RING, 0, 0), NodeReport.down("node3")));
         assertEquals(
                 new ClosingBalance(
                         true, "nothing lost: every order was carried out on node1, node2: 20 operations, balance 7"),
@@ -128,7 +128,7 @@ class ViewTest {
                             new LinkSummary("node3", "1", true, 123.4)),
                     Map.of("balance", "123456", "operations", "1234567", "refused", "12345"),
                     4000);
-            List<NodeReport> reports = List.of(node, NodeReport.gone("node2"), NodeReport.gone("node3"));
+            List<NodeReport> reports = List.of(node, NodeReport.down("node2"), NodeReport.down("node3"));
             view.show(reports, Comparison.of(reports));
             terminal.flush();
         }
@@ -146,7 +146,7 @@ class ViewTest {
     }
 
     @Test
-    void aSmallScreenHasWhatFits() throws Exception {
+    void clipsToSmallScreen() throws Exception {
         try (DumbTerminal terminal =
                 new DumbTerminal("test", "ansi", new ByteArrayInputStream(new byte[0]), bytes, UTF_8)) {
             terminal.setSize(new Size(20, 3));
@@ -160,7 +160,7 @@ class ViewTest {
     }
 
     @Test
-    void aTerminalWithoutASizeIsOfTheUsualOne() throws Exception {
+    void usesDefaultSizeIfUnknown() throws Exception {
         try (DumbTerminal terminal =
                 new DumbTerminal("test", "ansi", new ByteArrayInputStream(new byte[0]), bytes, UTF_8)) {
             terminal.setSize(new Size(0, 0));
@@ -171,7 +171,7 @@ class ViewTest {
     }
 
     @Test
-    void whoDiffersTwiceRunningDiffers() {
+    void reportsDifferenceOnlyIfSeenTwice() {
         Comparison different = Comparison.of(List.of(report("node1", RING, "10:5:a"), report("node2", RING, "10:5:b")));
         assertEquals(Comparison.Verdict.DIFFERENT, different.verdict());
         assertEquals(

@@ -24,7 +24,7 @@ class PackedDistributionTest {
     Path folder;
 
     @Test
-    void unpacksOnlyTheDistributionAndMakesProgramsOfBin() throws IOException {
+    void unpacksOnlyDistributionAndMakesScriptsExecutable() throws IOException {
         Path jar = jar(
                 "a.jar",
                 Map.of("distribution/bin/run", "x", "distribution/lib/one.jar", "y", "carousel/Some.class", "z"));
@@ -41,7 +41,7 @@ class PackedDistributionTest {
     }
 
     @Test
-    void whatIsThereStays() throws IOException {
+    void keepsExistingDirectory() throws IOException {
         PackedDistribution packed = new PackedDistribution(
                 jar("a.jar", Map.of("distribution/etc/a", "x", "distribution/lib/one.jar", "y")));
         Path home = folder.resolve("home");
@@ -54,7 +54,7 @@ class PackedDistributionTest {
     }
 
     @Test
-    void anotherBuildHasAnotherFolder() throws IOException {
+    void usesOneDirectoryPerBuild() throws IOException {
         Path one = new PackedDistribution(jar("a.jar", Map.of("distribution/lib/a", "1"))).home(folder);
         Path other = new PackedDistribution(jar("a.jar", Map.of("distribution/lib/a", "2"))).home(folder);
 
@@ -63,7 +63,7 @@ class PackedDistributionTest {
     }
 
     @Test
-    void anEntryThatLeadsOutIsRefused() throws IOException {
+    void rejectsPathTraversal() throws IOException {
         Path jar = jar("a.jar", Map.of("distribution/../../evil", "x"));
 
         IOException refusal =
@@ -74,7 +74,7 @@ class PackedDistributionTest {
     }
 
     @Test
-    void aFileInItsPlaceIsRefused() throws IOException {
+    void rejectsFileInsteadOfDirectory() throws IOException {
         Path home = Files.writeString(folder.resolve("home"), "a file");
         Path jar = jar("a.jar", Map.of("distribution/lib/a", "1"));
 
@@ -82,7 +82,7 @@ class PackedDistributionTest {
     }
 
     @Test
-    void propertiesOfTheOptionsAreTakenOver() {
+    void appliesSystemPropertyOptions() {
         System.clearProperty("carousel.test.jar");
         JarProgram.setProperty("-Dcarousel.test.jar=one=two");
         JarProgram.setProperty("-Dcarousel.test.jar=later");

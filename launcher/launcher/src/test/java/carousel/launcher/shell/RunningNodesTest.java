@@ -14,11 +14,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RunningNodesTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void socketsOfShellsThatListenAreFound() throws Exception {
-        Path table = Files.writeString(folder.resolve("unix"), """
+    void findsListeningShellSockets() throws Exception {
+        Path table = Files.writeString(directory.resolve("unix"), """
                 Num       RefCount Protocol Flags    Type St Inode Path
                 0000000000000000: 00000002 00000000 00010000 0001 01 15101 /var/lib/my node/shell.sock
                 0000000000000000: 00000003 00000000 00000000 0001 03 15103 /var/lib/my node/shell.sock
@@ -26,23 +26,23 @@ class RunningNodesTest {
                 0000000000000000: 00000002 00000000 00010000 0001 01 15105 @cmap
                 0000000000000000: 00000002 00000000 00010000 0001 01 15106 /a/shell.sock
                 """);
-        assertEquals(List.of(Path.of("/a"), Path.of("/var/lib/my node")), RunningNodes.folders(table));
+        assertEquals(List.of(Path.of("/a"), Path.of("/var/lib/my node")), RunningNodes.stateDirectories(table));
     }
 
     @Test
-    void theKernelsTableIsReadAsItIs() throws Exception {
+    void parsesTheKernelsSocketTable() throws Exception {
         try (ServerSocketChannel shell = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-            shell.bind(UnixDomainSocketAddress.of(folder.resolve("shell.sock")));
+            shell.bind(UnixDomainSocketAddress.of(directory.resolve("shell.sock")));
             assertEquals(
-                    List.of(folder),
-                    RunningNodes.folders(RunningNodes.SOCKETS).stream()
-                            .filter(folder::equals)
+                    List.of(directory),
+                    RunningNodes.stateDirectories(RunningNodes.SOCKETS).stream()
+                            .filter(directory::equals)
                             .toList());
         }
     }
 
     @Test
-    void oneOfSeveralNodesHasToBeNamed() throws Exception {
+    void requiresStateOptionIfSeveralNodesRun() throws Exception {
         assertEquals(Path.of("/a"), RunningNodes.only(List.of(Path.of("/a"))));
         assertEquals(
                 "2 nodes run on this machine; name one by --state: /a, /b",

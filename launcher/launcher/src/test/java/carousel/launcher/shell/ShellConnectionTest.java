@@ -35,7 +35,7 @@ class ShellConnectionTest {
     }
 
     @Test
-    void commandPrintsToBothStreamsAndEndsWithItsStatus() throws Exception {
+    void forwardsBothStreamsAndReturnsTheExitStatus() throws Exception {
         try (FakeShell shell = new FakeShell(state, client -> {
                     ShellFrame request = ShellFrame.read(client);
                     FakeShell.send(client, ShellFrame.OUTPUT, "did " + request.text());
@@ -89,7 +89,7 @@ class ShellConnectionTest {
     }
 
     @Test
-    void anEndlessCommandEndsWithItsReader() throws Exception {
+    void endlessCommandStopsWhenItsOutputCloses() throws Exception {
         OutputStream full = new OutputStream() {
             @Override
             public void write(int octet) throws IOException {
@@ -113,7 +113,7 @@ class ShellConnectionTest {
     }
 
     @Test
-    void endOfTheNodeIsToldInASentence() throws Exception {
+    void reportsThatTheNodeClosedTheConnection() throws Exception {
         try (FakeShell shell = new FakeShell(state, ShellFrame::read);
                 ShellConnection connection = shell.connect()) {
             IOException end = assertThrows(IOException.class, () -> connection.execute("exit", output, errors));
@@ -122,7 +122,7 @@ class ShellConnectionTest {
     }
 
     @Test
-    void overlongFrameIsRefusedBeforeItIsRead() throws Exception {
+    void rejectsAnOversizedFrameBeforeReadingIt() throws Exception {
         try (FakeShell shell = new FakeShell(state, client -> {
                     ShellFrame.read(client);
                     client.write(ByteBuffer.wrap(new byte[] {'O', 0x7f, 0, 0, 0}));
@@ -134,13 +134,13 @@ class ShellConnectionTest {
     }
 
     @Test
-    void absentNodeIsNamedByItsFolder() {
+    void errorNamesTheStateDirectoryOfAnAbsentNode() {
         NodeAbsentException absent = assertThrows(NodeAbsentException.class, () -> ShellConnection.open(state));
         assertTrue(absent.toString().contains(state.toString()), absent::toString);
     }
 
     @Test
-    void addressOfAKilledNodeIsAnAbsentNode() throws Exception {
+    void staleAddressFileMeansAbsentNode() throws Exception {
         Files.writeString(state.resolve("shell.address"), state.resolve("gone").toString());
         assertThrows(NodeAbsentException.class, () -> ShellConnection.open(state));
     }

@@ -31,7 +31,7 @@ import org.osgi.framework.BundleContext;
 @RunWith(PaxExam.class)
 @ExamReactorStrategy(PerClass.class)
 public class InjectedCpgTest {
-    private static final long PATIENCE_SECONDS = 10;
+    private static final long TIMEOUT_SECONDS = 10;
 
     @Inject
     private Cpg cpg;
@@ -46,7 +46,7 @@ public class InjectedCpgTest {
     public Option[] configuration() {
         return options(
                 junitBundles(),
-                CarouselOptions.node(TestCluster.of(3).outside(1).prepare(), 1));
+                CarouselOptions.node(TestCluster.of(3).external(1).prepare(), 1));
     }
 
     /** Starts the peers. */
@@ -64,20 +64,20 @@ public class InjectedCpgTest {
 
     /** A message goes from a peer to the injected service, and a partition parts this node too. */
     @Test
-    public void thisNodeHearsItsPeersAndLosesQuorumWithoutThem() throws Exception {
-        CompletableFuture<String> heard = new CompletableFuture<>();
+    public void receivesFromPeersAndLosesQuorumWhenPartitioned() throws Exception {
+        CompletableFuture<String> received = new CompletableFuture<>();
         CpgSession reader = cpg.join("orders", new GroupListener() {
             @Override
             public void delivered(GroupMember sender, ByteBuffer message) {
-                heard.complete(sender.nodeId() + " " + StandardCharsets.UTF_8.decode(message));
+                received.complete(sender.nodeId() + " " + StandardCharsets.UTF_8.decode(message));
             }
         });
-        reader.joined().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        reader.joined().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         CpgSession writer = cluster.node(2).service(Cpg.class).join("orders", (sender, message) -> {});
-        writer.joined().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        writer.joined().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         writer.multicast(ByteBuffer.wrap("hello".getBytes(StandardCharsets.UTF_8)))
-                .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        assertEquals("2 hello", heard.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        assertEquals("2 hello", received.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
 
         cluster.partition(Set.of(1));
         cluster.awaitMembership(1);

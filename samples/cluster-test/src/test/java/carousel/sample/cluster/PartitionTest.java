@@ -22,18 +22,18 @@ import org.junit.jupiter.api.Timeout;
 /** Three nodes of which one is cut off: it may not go on, the others may, and messages reach it again when the network is whole. */
 @Timeout(60)
 class PartitionTest {
-    private static final long PATIENCE_SECONDS = 10;
+    private static final long TIMEOUT_SECONDS = 10;
 
     @Test
-    void theMinorityLosesQuorumAndHearsMessagesAgainAfterTheNetworkIsHealed() throws Exception {
+    void minorityLosesQuorumAndReceivesMessagesAfterHealing() throws Exception {
         try (TestCluster cluster = TestCluster.of(3).start()) {
             cluster.awaitRing();
             cluster.awaitQuorum(3, true);
             Inbox inbox = new Inbox();
             CpgSession reader = cluster.node(3).service(Cpg.class).join("orders", inbox);
             CpgSession writer = cluster.node(1).service(Cpg.class).join("orders", new Inbox());
-            reader.joined().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-            writer.joined().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            reader.joined().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            writer.joined().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             inbox.awaitMembers(2);
             send(writer, "before");
             assertEquals("before", inbox.next());
@@ -57,7 +57,7 @@ class PartitionTest {
     }
 
     @Test
-    void aKilledNodeComesBackWithItsState() {
+    void killedNodeRejoinsAfterRestart() {
         try (TestCluster cluster = TestCluster.of(3).start()) {
             cluster.awaitRing();
             cluster.kill(2);
@@ -70,7 +70,7 @@ class PartitionTest {
 
     private static void send(CpgSession session, String text) throws Exception {
         session.multicast(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)))
-                .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     /** What a member hears. */
@@ -89,14 +89,14 @@ class PartitionTest {
         }
 
         String next() throws InterruptedException {
-            String text = messages.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
-            return text == null ? "nothing within " + PATIENCE_SECONDS + " s" : text;
+            String text = messages.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return text == null ? "nothing within " + TIMEOUT_SECONDS + " s" : text;
         }
 
         void awaitMembers(int count) throws InterruptedException {
             Integer size;
             do {
-                size = sizes.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+                size = sizes.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
                 assertTrue(size != null, "the group never had " + count + " members");
             } while (size != count);
         }

@@ -19,13 +19,13 @@ public final class FirstMessage {
     private FirstMessage() {}
 
     public static void main(String[] addresses) throws InterruptedException {
-        CountDownLatch everybody = new CountDownLatch(1);
+        CountDownLatch allJoined = new CountDownLatch(1);
         CountDownLatch greetings = new CountDownLatch(addresses.length);
         GroupListener listener = new GroupListener() {
             @Override
             public void membershipChanged(GroupChange change) {
                 if (change.members().size() == addresses.length) {
-                    everybody.countDown();
+                    allJoined.countDown();
                 }
             }
 
@@ -37,7 +37,7 @@ public final class FirstMessage {
         };
         try (ClusterNode node = Carousel.join("greetings", addresses)) {
             CpgSession session = node.cpg().join("hall", listener);
-            everybody.await();
+            allJoined.await();
             session.multicast(ByteBuffer.wrap(("hello from " + node.name()).getBytes(UTF_8)));
             greetings.await();
         }

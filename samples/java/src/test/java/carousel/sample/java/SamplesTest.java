@@ -47,7 +47,7 @@ class SamplesTest {
     }
 
     @Test
-    void whoComesLateReadsAllOfTheGuestBook() throws Exception {
+    void lateJoinerReadsWholeGuestBook() throws Exception {
         List<GuestBook> books = new ArrayList<>();
         for (ClusterNode node : cluster.nodes()) {
             GuestBook book = new GuestBook();
@@ -64,7 +64,7 @@ class SamplesTest {
     }
 
     @Test
-    void pricesAreRaisedByAllAtOnceAndNoneIsLost() throws Exception {
+    void concurrentPriceIncreasesAreNotLost() throws Exception {
         List<ReplicatedMap> maps = cluster.nodes().stream()
                 .map(node -> ReplicatedMap.join(node.cpg(), "prices", 3))
                 .toList();
@@ -82,7 +82,7 @@ class SamplesTest {
     }
 
     @Test
-    void theArchiveRefusesWhoHasLostTheLock() throws Exception {
+    void archiveRejectsFormerLockHolder() throws Exception {
         Invoices.Archive archive = new Invoices.Archive();
         ClusterLock one = ClusterLock.join(cluster.node(1).cpg(), "invoices", 3);
         ClusterLock two = ClusterLock.join(cluster.node(2).cpg(), "invoices", 3);
@@ -99,7 +99,7 @@ class SamplesTest {
     }
 
     @Test
-    void theLowestLeadsAndWithoutQuorumNobody() throws InterruptedException {
+    void lowestMemberLeadsOnlyWhileQuorate() throws InterruptedException {
         List<Leader> all = cluster.nodes().stream()
                 .map(node -> new Leader(node, "bridge"))
                 .toList();

@@ -42,7 +42,7 @@ public class Greeter {
 
     @Bean
     CpgSession hall(ClusterNode node) {
-        CompletableFuture<Void> everybody = new CompletableFuture<>();
+        CompletableFuture<Void> allJoined = new CompletableFuture<>();
         CpgSession hall = node.cpg().join("hall", new GroupListener() {
             @Override
             public void delivered(GroupMember sender, ByteBuffer message) {
@@ -52,12 +52,12 @@ public class Greeter {
             @Override
             public void membershipChanged(GroupChange change) {
                 if (change.members().size() == members.length) {
-                    everybody.complete(null);
+                    allJoined.complete(null);
                 }
             }
         });
         ByteBuffer greeting = UTF_8.encode("hello from " + node.name());
-        everybody.thenRun(() -> hall.multicast(greeting));
+        allJoined.thenRun(() -> hall.multicast(greeting));
         return hall;
     }
 

@@ -78,7 +78,7 @@ public record Frame(Kind kind, ByteBuffer content) {
     }
 
     /** Returns the kind that this {@link Kind#DONE} frame acknowledges, or null if it is missing or unknown. */
-    public @Nullable Kind answered() {
+    public @Nullable Kind acknowledgedKind() {
         return content.hasRemaining() ? Kind.of(content.get(content.position())) : null;
     }
 

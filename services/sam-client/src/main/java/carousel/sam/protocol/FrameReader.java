@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reassembles frames from the bytes of a channel. Not thread-safe. */
 public final class FrameReader {
-    private static final int ROOM_BYTES = 512;
+    private static final int INITIAL_CAPACITY_BYTES = 512;
 
     private final ReadableByteChannel channel;
-    private ByteBuffer received = ByteBuffer.allocate(ROOM_BYTES);
+    private ByteBuffer received = ByteBuffer.allocate(INITIAL_CAPACITY_BYTES);
 
     /** Creates a reader for a blocking or non-blocking channel. */
     public FrameReader(ReadableByteChannel channel) {
@@ -47,14 +47,14 @@ public final class FrameReader {
         }
         int end = Frame.HEADER_BYTES + length;
         if (received.position() < end) {
-            makeRoom(end);
+            growIfFull(end);
             return null;
         }
         byte[] content = new byte[length];
         received.get(Frame.HEADER_BYTES, content);
         received.flip().position(end);
-        if (received.capacity() > ROOM_BYTES && received.remaining() <= ROOM_BYTES) {
-            received = ByteBuffer.allocate(ROOM_BYTES).put(received);
+        if (received.capacity() > INITIAL_CAPACITY_BYTES && received.remaining() <= INITIAL_CAPACITY_BYTES) {
+            received = ByteBuffer.allocate(INITIAL_CAPACITY_BYTES).put(received);
         } else {
             received.compact();
         }
@@ -62,7 +62,7 @@ public final class FrameReader {
     }
 
     /** Grows the buffer only when it is full, so that a large length in a header alone allocates nothing. */
-    private void makeRoom(int end) {
+    private void growIfFull(int end) {
         if (!received.hasRemaining()) {
             int larger = Math.min(end, 4 * received.capacity());
             received = ByteBuffer.allocate(larger).put(received.flip());

@@ -65,7 +65,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void messagesOfAnySizeComeInAnyPieces() throws IOException {
+    void reassemblesFramesFromAnyChunks() throws IOException {
         List<Frame> sent = List.of(
                 Frame.of(Kind.START),
                 Frame.of(Kind.STORE, new byte[507]),
@@ -83,14 +83,14 @@ class FrameReaderTest {
     }
 
     @Test
-    void answersTellWhatTheyAnswer() {
-        assertEquals(Kind.START, Frame.done(Kind.START).answered());
-        assertNull(Frame.of(Kind.DONE).answered());
-        assertNull(Frame.of(Kind.DONE, new byte[] {99}).answered());
+    void acknowledgementNamesItsRequest() {
+        assertEquals(Kind.START, Frame.done(Kind.START).acknowledgedKind());
+        assertNull(Frame.of(Kind.DONE).acknowledgedKind());
+        assertNull(Frame.of(Kind.DONE, new byte[] {99}).acknowledgedKind());
     }
 
     @Test
-    void whatIsNoMessageIsRefusedBeforeItTakesMemory() {
+    void rejectsInvalidHeaderBeforeAllocating() {
         for (byte[] bytes : new byte[][] {
             {0, 0, 0, 0, 0}, {99, 0, 0, 0, 0}, {6, -1, -1, -1, -1}, {6, 0, 0x10, 0, 65}, {6, 0x7f, -1, -1, -1}
         }) {

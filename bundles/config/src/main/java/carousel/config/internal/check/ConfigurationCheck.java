@@ -11,8 +11,8 @@ import carousel.api.knet.CompressionSettings;
 import carousel.api.knet.KnetSettings;
 import carousel.api.knet.LinkPolicy;
 import carousel.api.totem.TotemSettings;
-import carousel.config.internal.grammar.CodePoint;
 import carousel.config.internal.grammar.ConfigurationKeys;
+import carousel.config.internal.grammar.Dscp;
 import carousel.config.internal.grammar.FileNames;
 import carousel.config.internal.grammar.Problems;
 import carousel.config.internal.grammar.Release;
@@ -47,7 +47,7 @@ public final class ConfigurationCheck {
     private final Set<String> transports;
 
     /** How packets are sealed; problems are reported to the same place. */
-    private final Supplier<@Nullable CryptoSettings> sealing;
+    private final Supplier<@Nullable CryptoSettings> cryptoSettings;
 
     private final Problems problems;
 
@@ -61,14 +61,14 @@ public final class ConfigurationCheck {
             HostSystem host,
             NameTable names,
             Set<String> transports,
-            Supplier<@Nullable CryptoSettings> sealing,
+            Supplier<@Nullable CryptoSettings> cryptoSettings,
             Problems problems,
             Problems startProblems) {
         this.keys = keys;
         this.host = host;
         this.names = names;
         this.transports = transports;
-        this.sealing = sealing;
+        this.cryptoSettings = cryptoSettings;
         this.problems = problems;
         this.startProblems = startProblems;
     }
@@ -79,7 +79,7 @@ public final class ConfigurationCheck {
         TotemTimers timers = new TotemTimers(keys, entries);
         Path stateDirectory = stateDirectory();
         TotemTransport transport = transport();
-        CryptoSettings crypto = sealing.get();
+        CryptoSettings crypto = cryptoSettings.get();
         String linkMode = keys.text("totem.link_mode", "passive");
         boolean linkModeTooLong = linkMode.getBytes(StandardCharsets.UTF_8).length > MAX_LINK_MODE_BYTES;
         if (linkModeTooLong) {
@@ -88,18 +88,18 @@ public final class ConfigurationCheck {
         AddressResolver resolver =
                 new AddressResolver(names, keys.text("totem.ip_version", transport.defaultIpVersion()));
         NodeEntry local = new LocalNodeFinder(entries, host, names).find(localName.text());
-        Nodes nodes = new Nodes(entries, local, "yes".equals(keys.text("totem.clear_node_high_bit")), warnings);
-        Links links = new Links(keys, transports);
+        NodeList nodes = new NodeList(entries, local, "yes".equals(keys.text("totem.clear_node_high_bit")), warnings);
+        LinkSections links = new LinkSections(keys, transports);
 
         nodes.resolve(resolver, problems);
-        links.validateTexts(transport, nodes.linkNumbers(), resolver, problems);
+        links.validateStrings(transport, nodes.linkNumbers(), resolver, problems);
         nodes.validateIds(transport, problems);
         links.validateNumbers(transport, nodes.linkNumbers(), problems);
         if (transport == TotemTransport.UDP) {
             links.validateGroups(nodes.localAddresses(), resolver, problems);
         }
         nodes.validateLocal(localName, problems);
-        if (keys.number("totem.version", 0) != 2 && !keys.isRefused("totem.version")) {
+        if (keys.number("totem.version", 0) != 2 && !keys.isRejected("totem.version")) {
             problems.invalid("This totem parser can only parse version 2 configurations.");
         }
         timers.validate(problems);
@@ -109,12 +109,13 @@ public final class ConfigurationCheck {
             checkLimitsOf(transport, nodes.linkNumbers().size(), crypto);
         }
         SystemConfiguration system = SystemSection.read(keys, startProblems);
-        QuorumConfiguration quorum = new QuorumSection(keys).read(transport.isKnet() ? entries : nodes.identified());
+        QuorumConfiguration quorum =
+                new QuorumSection(keys).read(transport.isKnet() ? entries : nodes.withGeneratedIds());
         QuorumCheck.checkProvider(keys.text("quorum.provider", ""), startProblems);
         new QuorumCheck(quorum, startProblems).check();
         nodes.noteLoopbackAddresses(problems);
         links.validatePingTimeouts(nodes.linkNumbers(), timers.tokenMillis, problems);
-        problems.settle(Release.of(keys));
+        problems.applyRelease(Release.of(keys));
         problems.throwIfAny();
 
         warnings.addAll(0, problems.notes());
@@ -129,7 +130,7 @@ public final class ConfigurationCheck {
                 .withPolicy(policy)
                 .withPathMtu(pmtudIntervalMillis(), manualMtuBytes())
                 .withAccessLists(!"no".equals(keys.text("totem.block_unlisted_ips", "yes")))
-                .withIpDscp(CodePoint.of(keys.text(CodePoint.KEY, "0")))
+                .withIpDscp(Dscp.of(keys.text(Dscp.KEY, "0")))
                 .withCompression(compression())
                 .withCrypto(crypto);
         var interfaces = links.settings(linkNumbers, timers.tokenMillis, warnings);
@@ -138,7 +139,7 @@ public final class ConfigurationCheck {
                 keys.published(),
                 new ConfigurationMap(keys)
                         .withLocalNode(nodes.local())
-                        .withNodeIds(nodes.identified())
+                        .withNodeIds(nodes.withGeneratedIds())
                         .withMulticastAddresses(
                                 transport == TotemTransport.UDP
                                         ? links.multicastAddresses(nodes.localAddresses())
@@ -167,7 +168,7 @@ public final class ConfigurationCheck {
 
     private SortedSet<Long> ids(String prefix) {
         SortedSet<Long> ids = new TreeSet<>();
-        keys.below(prefix).keySet().forEach(key -> ids.add(Long.valueOf(key.substring(prefix.length()))));
+        keys.withPrefix(prefix).keySet().forEach(key -> ids.add(Long.valueOf(key.substring(prefix.length()))));
         return Collections.unmodifiableSortedSet(ids);
     }
 
@@ -253,7 +254,7 @@ public final class ConfigurationCheck {
                     "nodeid in totem section is deprecated and ignored. Nodelist (or autogenerated) nodeid is going"
                             + " to be used.");
         }
-        var interfaces = keys.below("totem.interface.").keySet();
+        var interfaces = keys.withPrefix("totem.interface.").keySet();
         if (interfaces.stream().anyMatch(key -> key.endsWith(".bindnetaddr"))) {
             warnings.add("interface section bindnetaddr is used together with nodelist. Nodelist one is going to be"
                     + " used.");

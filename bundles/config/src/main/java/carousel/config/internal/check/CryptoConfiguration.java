@@ -29,11 +29,11 @@ public final class CryptoConfiguration {
      * @return null for clear traffic, or after a problem
      */
     public static @Nullable CryptoSettings read(ConfigurationKeys keys, Path authkey, Problems problems) {
-        boolean isAlwaysSealed = Release.of(keys).isAlwaysSealed();
-        boolean isSealed = isAlwaysSealed || "on".equals(keys.text("totem.secauth"));
-        String cipher = keys.text("totem.crypto_cipher", isSealed ? "aes256" : NONE);
-        String hash = keys.text("totem.crypto_hash", isSealed ? "sha256" : NONE);
-        if (isAlwaysSealed && (cipher.equals(NONE) || hash.equals(NONE))) {
+        boolean requiresEncryption = Release.of(keys).requiresEncryption();
+        boolean isEncrypted = requiresEncryption || "on".equals(keys.text("totem.secauth"));
+        String cipher = keys.text("totem.crypto_cipher", isEncrypted ? "aes256" : NONE);
+        String hash = keys.text("totem.crypto_hash", isEncrypted ? "sha256" : NONE);
+        if (requiresEncryption && (cipher.equals(NONE) || hash.equals(NONE))) {
             problems.plain("corosync is compiled to require enabled encryption");
             problems.note(
                     "Corosync encrypts always since the release after " + Release.NEWEST + ", unless \"corosync -v\""
@@ -41,7 +41,7 @@ public final class CryptoConfiguration {
             return null;
         }
         if (!cipher.equals(NONE) && hash.equals(NONE)) {
-            if (!keys.isRefused("totem.crypto_hash")) {
+            if (!keys.isRejected("totem.crypto_hash")) {
                 problems.plain("crypto_cipher requires crypto_hash with value other than none");
             }
             return null;

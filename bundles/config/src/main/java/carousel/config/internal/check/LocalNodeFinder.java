@@ -62,7 +62,7 @@ final class LocalNodeFinder {
      */
     private @Nullable NodeEntry byInterfaceNames() {
         boolean listHasNames =
-                nodes.stream().flatMap(node -> texts(node).stream()).anyMatch(AddressLiteral::isHostName);
+                nodes.stream().flatMap(node -> identifiers(node).stream()).anyMatch(AddressLiteral::isHostName);
         for (InetAddress address : host.localAddresses()) {
             Optional<String> name = listHasNames ? names.name(address) : Optional.empty();
             NodeEntry found = name.map(this::byText).orElse(null);
@@ -82,13 +82,13 @@ final class LocalNodeFinder {
     /** Matches the nodes' resolved addresses against the local addresses (rule 5). */
     private @Nullable NodeEntry byResolvedAddresses() {
         Set<InetAddress> local = new HashSet<>(host.localAddresses());
-        return first(node -> texts(node).stream()
+        return first(node -> identifiers(node).stream()
                 .flatMap(text -> names.addresses(text).stream())
                 .anyMatch(local::contains));
     }
 
     private @Nullable NodeEntry byText(String text) {
-        return text.isEmpty() ? null : first(node -> texts(node).contains(text));
+        return text.isEmpty() ? null : first(node -> identifiers(node).contains(text));
     }
 
     private @Nullable NodeEntry first(Predicate<NodeEntry> predicate) {
@@ -96,7 +96,7 @@ final class LocalNodeFinder {
     }
 
     /** Returns the strings that identify a node: its name and the address of link 0. Other links are not compared. */
-    private static List<String> texts(NodeEntry node) {
+    private static List<String> identifiers(NodeEntry node) {
         List<String> texts = new ArrayList<>(2);
         if (node.name() != null) {
             texts.add(node.name());

@@ -28,7 +28,7 @@ final class LoggingCheck {
     private static final String SUBSYSTEMS = "logging.logger_subsys.";
 
     /** libqb's limits. The count excludes the 15 subsystems that Corosync itself creates at startup. */
-    private static final int MAX_FURTHER_SUBSYSTEMS = 17;
+    private static final int MAX_EXTRA_SUBSYSTEMS = 17;
 
     private static final int MAX_SUBSYSTEM_BYTES = 63;
     private static final List<String> SUBSYSTEMS_AT_START = List.of(
@@ -73,7 +73,7 @@ final class LoggingCheck {
      */
     private SortedSet<String> subsystemNames() {
         SortedSet<String> names = new TreeSet<>();
-        for (String key : keys.below(SUBSYSTEMS).keySet()) {
+        for (String key : keys.withPrefix(SUBSYSTEMS).keySet()) {
             String rest = key.substring(SUBSYSTEMS.length());
             int dot = rest.indexOf('.');
             if (dot > 0 && rest.indexOf('.', dot + 1) < 0) {
@@ -84,22 +84,22 @@ final class LoggingCheck {
     }
 
     private void checkSubsystemNames(SortedMap<String, LogSettings> subsystems) {
-        long further = subsystems.keySet().stream()
+        long extraCount = subsystems.keySet().stream()
                 .filter(name -> !SUBSYSTEMS_AT_START.contains(name))
                 .count();
         boolean tooLong = subsystems.keySet().stream().anyMatch(name -> name.length() > MAX_SUBSYSTEM_BYTES);
-        if (tooLong || further > MAX_FURTHER_SUBSYSTEMS) {
+        if (tooLong || extraCount > MAX_EXTRA_SUBSYSTEMS) {
             problems.logging("unable to create new logging subsystem.");
         }
     }
 
     /** Reads a boolean option that accepts only "on" and "off". */
-    private boolean isOn(String name, boolean standard) {
-        String word = keys.text(COMMON + name);
-        if (word != null && !word.equals("on") && !word.equals("off")) {
+    private boolean isOn(String name, boolean defaultValue) {
+        String value = keys.text(COMMON + name);
+        if (value != null && !value.equals("on") && !value.equals("off")) {
             problems.logging("unknown value for " + name + ".");
         }
-        return word == null ? standard : word.equals("on");
+        return value == null ? defaultValue : value.equals("on");
     }
 
     private Timestamp timestamp() {
@@ -115,15 +115,15 @@ final class LoggingCheck {
     }
 
     private LogSettings settings(String prefix, LogSettings inherited) {
-        boolean toStandardError = goesTo(prefix, "to_stderr", inherited.toStandardError());
-        boolean toSyslog = goesTo(prefix, "to_syslog", inherited.toSyslog());
+        boolean toStandardError = isTargetEnabled(prefix, "to_stderr", inherited.toStandardError());
+        boolean toSyslog = isTargetEnabled(prefix, "to_syslog", inherited.toSyslog());
         int facility = facility(prefix, inherited.syslogFacility());
         LogPriority syslogPriority =
                 priority(prefix, "syslog_level", "unknown syslog level specified.", inherited.syslogPriority());
         syslogPriority = priority(prefix, "syslog_priority", "unknown syslog priority specified.", syslogPriority);
         Path logFile = logFile(prefix, inherited.logFile());
-        boolean toLogFile = goesTo(prefix, "to_file", inherited.toLogFile());
-        toLogFile = goesTo(prefix, "to_logfile", toLogFile);
+        boolean toLogFile = isTargetEnabled(prefix, "to_file", inherited.toLogFile());
+        toLogFile = isTargetEnabled(prefix, "to_logfile", toLogFile);
         LogPriority filePriority = priority(
                 prefix, "logfile_priority", "unknown logfile priority specified.", inherited.logFilePriority());
         Debug debug = debug(prefix, inherited.debug());
@@ -131,56 +131,56 @@ final class LoggingCheck {
                 toStandardError, toSyslog, toLogFile, logFile, filePriority, facility, syslogPriority, debug);
     }
 
-    private boolean goesTo(String prefix, String name, boolean standard) {
-        String word = keys.text(prefix + name);
-        if (word != null && !YES.contains(word) && !NO.contains(word)) {
+    private boolean isTargetEnabled(String prefix, String name, boolean defaultValue) {
+        String value = keys.text(prefix + name);
+        if (value != null && !YES.contains(value) && !NO.contains(value)) {
             problems.logging("unknown value for " + name + ".");
         }
-        return word == null ? standard : YES.contains(word);
+        return value == null ? defaultValue : YES.contains(value);
     }
 
-    private int facility(String prefix, int standard) {
-        String word = keys.text(prefix + "syslog_facility");
-        if (word == null) {
-            return standard;
+    private int facility(String prefix, int defaultValue) {
+        String value = keys.text(prefix + "syslog_facility");
+        if (value == null) {
+            return defaultValue;
         }
-        int number = FACILITIES.indexOf(word);
+        int number = FACILITIES.indexOf(value);
         for (int local = 0; local < LOCAL_FACILITIES; local++) {
-            if (word.equals("local" + local)) {
+            if (value.equals("local" + local)) {
                 number = FIRST_LOCAL_FACILITY + local;
             }
         }
         if (number < 0) {
             problems.logging("unknown syslog facility specified.");
         }
-        return number < 0 ? standard : number;
+        return number < 0 ? defaultValue : number;
     }
 
-    private LogPriority priority(String prefix, String name, String refusal, LogPriority standard) {
-        String word = keys.text(prefix + name);
-        if (word == null) {
-            return standard;
+    private LogPriority priority(String prefix, String name, String errorMessage, LogPriority defaultValue) {
+        String value = keys.text(prefix + name);
+        if (value == null) {
+            return defaultValue;
         }
-        if (word.equals("error")) {
+        if (value.equals("error")) {
             return LogPriority.ERR;
         }
         for (LogPriority priority : LogPriority.values()) {
-            if (priority.name().toLowerCase(Locale.ROOT).equals(word)) {
+            if (priority.name().toLowerCase(Locale.ROOT).equals(value)) {
                 return priority;
             }
         }
-        problems.logging(refusal);
-        return standard;
+        problems.logging(errorMessage);
+        return defaultValue;
     }
 
     /**
      * Returns the log file, and reports the problems that can be detected without writing to it. Like Corosync, the
      * node does not create the file's directory.
      */
-    private @Nullable Path logFile(String prefix, @Nullable Path standard) {
+    private @Nullable Path logFile(String prefix, @Nullable Path defaultValue) {
         String text = keys.text(prefix + "logfile");
         if (text == null) {
-            return standard;
+            return defaultValue;
         }
         Path file = FileNames.path(text);
         String reason = file == null ? "No such file or directory (2)" : whyNotWritable(file);
@@ -197,26 +197,28 @@ final class LoggingCheck {
         if (Files.exists(file)) {
             return Files.isWritable(file) ? null : "Permission denied (13)";
         }
-        Path folder = file.toAbsolutePath().getParent();
-        if (folder == null || !Files.exists(folder)) {
-            Path above = folder;
-            while (above != null && !Files.exists(above)) {
-                above = above.getParent();
+        Path directory = file.toAbsolutePath().getParent();
+        if (directory == null || !Files.exists(directory)) {
+            Path ancestor = directory;
+            while (ancestor != null && !Files.exists(ancestor)) {
+                ancestor = ancestor.getParent();
             }
-            return above == null || Files.isDirectory(above) ? "No such file or directory (2)" : "Not a directory (20)";
+            return ancestor == null || Files.isDirectory(ancestor)
+                    ? "No such file or directory (2)"
+                    : "Not a directory (20)";
         }
-        if (!Files.isDirectory(folder)) {
+        if (!Files.isDirectory(directory)) {
             return "Not a directory (20)";
         }
-        return Files.isWritable(folder) ? null : "Permission denied (13)";
+        return Files.isWritable(directory) ? null : "Permission denied (13)";
     }
 
-    private Debug debug(String prefix, Debug standard) {
-        String word = keys.text(prefix + "debug");
-        if (word == null) {
-            return standard;
+    private Debug debug(String prefix, Debug defaultValue) {
+        String value = keys.text(prefix + "debug");
+        if (value == null) {
+            return defaultValue;
         }
-        switch (word) {
+        switch (value) {
             case "off" -> {
                 return Debug.OFF;
             }
@@ -228,7 +230,7 @@ final class LoggingCheck {
             }
             default -> {
                 problems.logging("unknown value for debug.");
-                return standard;
+                return defaultValue;
             }
         }
     }

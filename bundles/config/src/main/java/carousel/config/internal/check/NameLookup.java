@@ -22,47 +22,47 @@ import org.slf4j.LoggerFactory;
  */
 public final class NameLookup {
     /** The default timeout. If the first name server is silent, the second one answers within 10 s. */
-    public static final long PATIENCE_MILLIS = 20_000;
+    public static final long TIMEOUT_MILLIS = 20_000;
 
     private static final long IDLE_SECONDS = 1;
 
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
     private final Supplier<HostNames> resolver;
-    private final long patienceMillis;
+    private final long timeoutMillis;
     private final Executor threads = new ThreadPoolExecutor(
             0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), NameLookup::thread);
 
     /**
      * @param resolver supplies the resolver, which may change between lookups
-     * @param patienceMillis the timeout for all queries together
+     * @param timeoutMillis the timeout for all queries together
      */
-    public NameLookup(Supplier<HostNames> resolver, long patienceMillis) {
+    public NameLookup(Supplier<HostNames> resolver, long timeoutMillis) {
         this.resolver = resolver;
-        this.patienceMillis = patienceMillis;
+        this.timeoutMillis = timeoutMillis;
     }
 
     /** A lookup result that is ready to be stored in the table. */
-    private interface Answer {
-        void enter(NameTable table);
+    private interface LookupResult {
+        void storeIn(NameTable table);
     }
 
     /** Resolves the table's missing entries. Do not use the table until the returned future completes. */
     public CompletableFuture<Void> complete(NameTable table) {
         HostNames names = resolver.get();
-        List<CompletableFuture<Answer>> answers = Stream.concat(
+        List<CompletableFuture<LookupResult>> results = Stream.concat(
                         table.missingAddresses().stream()
                                 .map(name -> CompletableFuture.supplyAsync(() -> addresses(names, name), threads)),
                         table.missingNames().stream()
                                 .map(address -> CompletableFuture.supplyAsync(() -> name(names, address), threads)))
                 .toList();
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .completeOnTimeout(null, patienceMillis, TimeUnit.MILLISECONDS)
+        return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, timeoutMillis, TimeUnit.MILLISECONDS)
                 .thenRun(() -> {
-                    answers.stream()
+                    results.stream()
                             .filter(CompletableFuture::isDone)
-                            .forEach(answer -> answer.join().enter(table));
-                    table.giveUp();
+                            .forEach(result -> result.join().storeIn(table));
+                    table.markMissingAsUnanswered();
                 });
     }
 
@@ -72,7 +72,7 @@ public final class NameLookup {
         return thread;
     }
 
-    private static Answer addresses(HostNames names, String name) {
+    private static LookupResult addresses(HostNames names, String name) {
         try {
             List<InetAddress> found = names.addresses(name);
             return table -> table.setAddresses(name, found);
@@ -84,7 +84,7 @@ public final class NameLookup {
         }
     }
 
-    private static Answer name(HostNames names, InetAddress address) {
+    private static LookupResult name(HostNames names, InetAddress address) {
         try {
             String found = names.name(address);
             return table -> table.setName(address, Optional.of(found));

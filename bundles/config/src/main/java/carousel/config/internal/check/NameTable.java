@@ -104,7 +104,7 @@ public final class NameTable {
     }
 
     /** Marks all entries that are still missing as unresolved, because their lookups got no answer. */
-    void giveUp() {
+    void markMissingAsUnanswered() {
         missingAddresses.forEach(name -> addresses.put(name, List.of()));
         unanswered.addAll(missingAddresses);
         missingAddresses.clear();

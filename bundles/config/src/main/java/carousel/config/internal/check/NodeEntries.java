@@ -21,7 +21,7 @@ final class NodeEntries {
     /** Returns all nodes in file order. */
     static List<NodeEntry> of(ConfigurationKeys keys) {
         TreeSet<Integer> positions = new TreeSet<>();
-        for (String key : keys.below("nodelist.node.").keySet()) {
+        for (String key : keys.withPrefix("nodelist.node.").keySet()) {
             Matcher matcher = NODE_KEY.matcher(key);
             if (matcher.matches()) {
                 positions.add(Integer.valueOf(matcher.group(1)));
@@ -31,7 +31,7 @@ final class NodeEntries {
         for (int position : positions) {
             String prefix = "nodelist.node." + position + ".";
             SortedMap<Integer, String> addresses = new TreeMap<>();
-            keys.below(prefix).forEach((key, value) -> {
+            keys.withPrefix(prefix).forEach((key, value) -> {
                 Matcher matcher = RING_ADDRESS.matcher(key.substring(prefix.length()));
                 if (matcher.matches()) {
                     addresses.put(Integer.valueOf(matcher.group(1)), value);
@@ -40,7 +40,7 @@ final class NodeEntries {
             entries.add(new NodeEntry(
                     position,
                     keys.number(prefix + "nodeid", 0),
-                    keys.isRefused(prefix + "nodeid"),
+                    keys.isRejected(prefix + "nodeid"),
                     keys.text(prefix + "name"),
                     addresses));
         }

@@ -8,20 +8,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param position the node's position in the file, from 0
  * @param nodeId 0 if absent
- * @param nodeIdRefused whether the file has a nodeid that is not a valid number
+ * @param nodeIdInvalid whether the file has a nodeid that is not a valid number
  * @param name null if absent
  * @param addresses the values of {@code ringX_addr}, keyed by X
  */
 record NodeEntry(
         int position,
         long nodeId,
-        boolean nodeIdRefused,
+        boolean nodeIdInvalid,
         @Nullable String name,
         SortedMap<Integer, String> addresses) {
 
     /** Returns a copy with the given node id. */
     NodeEntry withNodeId(long newNodeId) {
-        return new NodeEntry(position, newNodeId, nodeIdRefused, name, addresses);
+        return new NodeEntry(position, newNodeId, nodeIdInvalid, name, addresses);
     }
 
     /** Returns the name or, if there is none, the first address or else the node id. */

@@ -14,7 +14,7 @@ import java.util.TreeSet;
  */
 public record OfferedModels(Collection<String> crypto, Collection<String> compression) {
     /** Adds the models that a running node uses: while their provider is being replaced, other changes stay possible. */
-    public OfferedModels withThoseOf(ClusterConfiguration running) {
+    public OfferedModels withModelsUsedBy(ClusterConfiguration running) {
         List<String> allCrypto = new ArrayList<>(crypto);
         List<String> allCompression = new ArrayList<>(compression);
         CryptoSettings cryptoInUse = running.knet().crypto();

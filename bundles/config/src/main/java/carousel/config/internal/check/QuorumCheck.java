@@ -33,12 +33,12 @@ final class QuorumCheck {
             return;
         }
         if (quorum.twoNode() && quorum.device() != null) {
-            refuse("two_node and quorum device cannot be configured at the same time!");
+            reject("two_node and quorum device cannot be configured at the same time!");
         }
         boolean waitsForAll = quorum.waitForAll() == null ? quorum.twoNode() : quorum.waitForAll();
         boolean needsToWait = breaksTies() && sum() % 2 != 0 && !waitsForAll;
         if (needsToWait && quorum.lastManStanding()) {
-            refuse("auto_tie_breaker & last_man_standing not available in odd sized cluster");
+            reject("auto_tie_breaker & last_man_standing not available in odd sized cluster");
         }
         if (quorum.device() != null) {
             checkDevice(quorum.device(), breaksTies() && !needsToWait);
@@ -53,23 +53,23 @@ final class QuorumCheck {
     }
 
     private void checkDevice(Device device, boolean breaksTies) {
-        refuseWithDevice(quorum.lastManStanding(), "last_man_standing");
-        refuseWithDevice(breaksTies, "auto_tie_breaker");
-        refuseWithDevice(quorum.allowDownscale(), "allow_downscale");
+        rejectWithDevice(quorum.lastManStanding(), "last_man_standing");
+        rejectWithDevice(breaksTies, "auto_tie_breaker");
+        rejectWithDevice(quorum.allowDownscale(), "allow_downscale");
         Long expectedVotes = quorum.expectedVotes();
         Long votes = device.votes();
         if (votes == null && expectedVotes != null) {
-            refuse("quorum.device.votes must be specified when quorum.expected_votes is set");
+            reject("quorum.device.votes must be specified when quorum.expected_votes is set");
         } else if (votes == null && sum() != quorum.nodeVotes().size()) {
-            refuse("quorum.device.votes must be specified when not all nodes votes 1");
+            reject("quorum.device.votes must be specified when not all nodes votes 1");
         } else if (votes != null && votes > 0 && expectedVotes != null && expectedVotes - votes < 2) {
-            refuse("quorum.device.votes is too high or expected_votes is too low");
+            reject("quorum.device.votes is too high or expected_votes is too low");
         }
     }
 
-    private void refuseWithDevice(boolean isSet, String feature) {
+    private void rejectWithDevice(boolean isSet, String feature) {
         if (isSet) {
-            refuse("quorum.device is not compatible with " + feature);
+            reject("quorum.device is not compatible with " + feature);
         }
     }
 
@@ -78,7 +78,7 @@ final class QuorumCheck {
         return quorum.nodeVotes().values().stream().mapToLong(Long::longValue).sum();
     }
 
-    private void refuse(String reason) {
+    private void reject(String reason) {
         problems.quorum("corosync_votequorum", ERROR + reason);
     }
 }

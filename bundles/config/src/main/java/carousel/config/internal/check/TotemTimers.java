@@ -83,10 +83,10 @@ final class TotemTimers {
         checkTimeout(problems, "downcheck timeout parameter", downcheckMillis);
     }
 
-    private static void checkTimeout(Problems problems, String what, long millis) {
+    private static void checkTimeout(Problems problems, String parameter, long millis) {
         if (millis < MIN_TIMEOUT_MILLIS) {
             problems.invalid(
-                    "The " + what + " (" + millis + " ms) may not be less than (" + MIN_TIMEOUT_MILLIS + " ms).");
+                    "The " + parameter + " (" + millis + " ms) may not be less than (" + MIN_TIMEOUT_MILLIS + " ms).");
         }
     }
 
@@ -125,12 +125,12 @@ final class TotemTimers {
     }
 
     private int netMtuBytes(TotemTransport transport, List<String> warnings) {
-        int usual = transport.isKnet() ? MAX_NET_MTU_BYTES : ETHERNET_MTU_BYTES;
-        int configured = keys.intOrDefault("totem.netmtu", usual);
+        int defaultBytes = transport.isKnet() ? MAX_NET_MTU_BYTES : ETHERNET_MTU_BYTES;
+        int configured = keys.intOrDefault("totem.netmtu", defaultBytes);
         if (configured < MIN_NET_MTU_BYTES || configured > MAX_NET_MTU_BYTES) {
             warnings.add("totem.netmtu " + configured + " is not between " + MIN_NET_MTU_BYTES + " and "
-                    + MAX_NET_MTU_BYTES + ", using " + usual + ".");
-            return usual;
+                    + MAX_NET_MTU_BYTES + ", using " + defaultBytes + ".");
+            return defaultBytes;
         }
         return configured;
     }

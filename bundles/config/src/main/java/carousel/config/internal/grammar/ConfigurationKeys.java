@@ -21,7 +21,7 @@ public final class ConfigurationKeys {
 
     private final NavigableMap<String, String> texts = new TreeMap<>();
     private final Map<String, CmapValue.IntegerValue> numbers = new HashMap<>();
-    private final Set<String> refused = new HashSet<>();
+    private final Set<String> rejected = new HashSet<>();
 
     /** Returns the typed keys of a configuration, which do not include the private key. */
     public static ConfigurationKeys of(ClusterConfiguration configuration) {
@@ -38,7 +38,7 @@ public final class ConfigurationKeys {
         ConfigurationKeys copy = new ConfigurationKeys();
         copy.texts.putAll(texts);
         copy.numbers.putAll(numbers);
-        copy.refused.addAll(refused);
+        copy.rejected.addAll(rejected);
         return copy;
     }
 
@@ -57,13 +57,13 @@ public final class ConfigurationKeys {
     }
 
     /** Records that a key's value was rejected, so that the key is not also reported as missing. */
-    void refuse(String key) {
-        refused.add(key);
+    void markRejected(String key) {
+        rejected.add(key);
     }
 
     /** Returns whether a value of the key was rejected. */
-    public boolean isRefused(String key) {
-        return refused.contains(key);
+    public boolean isRejected(String key) {
+        return rejected.contains(key);
     }
 
     private static void check(String key) throws InvalidLineException {
@@ -91,18 +91,18 @@ public final class ConfigurationKeys {
     }
 
     /** Returns {@link #number}, but treats 0 as "use the default", as Corosync does for nearly all keys. */
-    public long numberOrDefault(String key, long standard) {
+    public long numberOrDefault(String key, long defaultValue) {
         long value = number(key, 0);
-        return value == 0 ? standard : value;
+        return value == 0 ? defaultValue : value;
     }
 
     /** Returns {@link #numberOrDefault}, capped at the maximum int value. */
-    public int intOrDefault(String key, int standard) {
-        return (int) Math.min(numberOrDefault(key, standard), Integer.MAX_VALUE);
+    public int intOrDefault(String key, int defaultValue) {
+        return (int) Math.min(numberOrDefault(key, defaultValue), Integer.MAX_VALUE);
     }
 
     /** Returns the keys that start with a prefix. */
-    public NavigableMap<String, String> below(String prefix) {
+    public NavigableMap<String, String> withPrefix(String prefix) {
         return texts.subMap(prefix, true, prefix + Character.MAX_VALUE, false);
     }
 

@@ -24,10 +24,10 @@ public final class GrammarParser {
     private final Deque<Section> open = new ArrayDeque<>();
     private int lineNumber;
     private boolean structureIntact = true;
-    private boolean lineIsBad;
+    private boolean lineHasError;
 
     /** Characters that were named already: a file may have one in every line. */
-    private final Set<String> named = new HashSet<>();
+    private final Set<String> reportedCharacters = new HashSet<>();
 
     public GrammarParser(String file, Problems problems) {
         this.file = file;
@@ -52,7 +52,7 @@ public final class GrammarParser {
             start = end + 1;
         }
         if (open.size() > 1) {
-            broken("Missing closing brace");
+            reportStructureError("Missing closing brace");
         }
         return structureIntact;
     }
@@ -63,10 +63,10 @@ public final class GrammarParser {
             zero++;
         }
         // Corosync reads lines as C strings: a zero byte ends them, and what then lacks its newline counts as too long.
-        boolean cutShort = zero < end && zero > start && !lastLine;
-        if (end - start > MAX_LINE_BYTES || cutShort) {
-            broken("Line too long");
-            if (cutShort) {
+        boolean isTruncated = zero < end && zero > start && !lastLine;
+        if (end - start > MAX_LINE_BYTES || isTruncated) {
+            reportStructureError("Line too long");
+            if (isTruncated) {
                 problems.noteAtLine(file, lineNumber, "the line has a zero byte; type it anew");
             }
             return;
@@ -77,11 +77,11 @@ public final class GrammarParser {
         if (line.isEmpty() || line.charAt(0) == '#') {
             return;
         }
-        lineIsBad = false;
+        lineHasError = false;
         read(line, () -> LineText.bytes(content, start, textEnd));
-        String odd = lineIsBad ? LineText.unusualCharacter(line) : LineText.invisibleCharacter(line);
-        if (odd != null && named.add(odd)) {
-            problems.noteAtLine(file, lineNumber, "the line has the character " + odd + "; type it anew");
+        String unusualCharacter = lineHasError ? LineText.unusualCharacter(line) : LineText.invisibleCharacter(line);
+        if (unusualCharacter != null && reportedCharacters.add(unusualCharacter)) {
+            problems.noteAtLine(file, lineNumber, "the line has the character " + unusualCharacter + "; type it anew");
         }
     }
 
@@ -92,105 +92,105 @@ public final class GrammarParser {
             openSection(line.substring(0, brace), LineText.trim(line.substring(brace + 1)));
         } else if (colon >= 0) {
             String key = LineText.trim(line.substring(0, colon));
-            boolean isRingKey = join(open.element().path(), key).equals(ConfigurationKeys.PRIVATE_KEY);
-            String whole = isRingKey ? bytes.get() : line;
+            boolean isClusterKey = join(open.element().path(), key).equals(ConfigurationKeys.PRIVATE_KEY);
+            String whole = isClusterKey ? bytes.get() : line;
             String value = LineText.trim(whole.substring(whole.indexOf(':') + 1));
-            LaterRule rule = LaterRule.ofItem(join(open.element().path(), key), value, line);
-            problems.laterAtLine(file, lineNumber, rule);
+            ReleaseRule rule = ReleaseRule.ofItem(join(open.element().path(), key), value, line);
+            problems.deferAtLine(file, lineNumber, rule);
             // Corosync takes the colon for the name where there is none.
             item(key.isEmpty() ? ":" : key, value, rule == null);
         } else if (line.indexOf('}') >= 0) {
             closeSection(line);
         } else {
-            broken("Line is not opening or closing section or key value");
+            reportStructureError("Line is not opening or closing section or key value");
         }
     }
 
-    private void openSection(String before, String behind) {
+    private void openSection(String before, String after) {
         Section parent = open.element();
         String name = trimName(before);
         if (name.isEmpty()) {
-            broken("Missing section name before opening bracket '{'");
+            reportStructureError("Missing section name before opening bracket '{'");
             open.push(new IgnoredSection(parent.path()));
             return;
         }
-        if (!behind.isEmpty()) {
-            broken("Extra characters after opening bracket '{'");
+        if (!after.isEmpty()) {
+            reportStructureError("Extra characters after opening bracket '{'");
             // A brace within a value opens nothing, one before a comment does.
-            if (name.indexOf(':') < 0 && behind.indexOf('}') < 0) {
+            if (name.indexOf(':') < 0 && after.indexOf('}') < 0) {
                 open.push(new IgnoredSection(parent.path()));
             }
             return;
         }
         String path = join(parent.path(), name);
         if (isTooLong(path)) {
-            broken("Start of section makes total cmap path too long");
+            reportStructureError("Start of section makes total cmap path too long");
             open.push(new IgnoredSection(parent.path()));
             return;
         }
         try {
             open.push(parent.child(path));
-            LaterRule rule = LaterRule.ofSection(parent.path());
-            problems.laterAtLine(file, lineNumber, rule);
-            String fault = rule == null ? Spelling.ofSection(parent.path(), path) : null;
-            if (fault != null && !(open.element() instanceof IgnoredSection)) {
-                problems.noteSection(path, file, lineNumber, fault);
+            ReleaseRule rule = ReleaseRule.ofSection(parent.path());
+            problems.deferAtLine(file, lineNumber, rule);
+            String warning = rule == null ? SpellingCheck.ofSection(parent.path(), path) : null;
+            if (warning != null && !(open.element() instanceof IgnoredSection)) {
+                problems.noteSection(path, file, lineNumber, warning);
             }
         } catch (InvalidLineException e) {
-            bad(e.text());
+            reportError(e.text());
             open.push(new IgnoredSection(parent.path()));
         }
     }
 
-    private void item(String key, String value, boolean isSpellingOpen) {
+    private void item(String key, String value, boolean checksSpelling) {
         Section section = open.element();
         // The note would quote the cluster key.
         if (!join(section.path(), key).equals(ConfigurationKeys.PRIVATE_KEY)) {
-            note(Spelling.ofValue(section.path(), value));
+            note(SpellingCheck.ofValue(section.path(), value));
         }
         if (isTooLong(join(section.path(), key))) {
-            bad("New key makes total cmap path too long");
+            reportError("New key makes total cmap path too long");
             return;
         }
         try {
             section.item(key, value);
-            note(isSpellingOpen ? Spelling.ofKey(section.path(), key) : null);
+            note(checksSpelling ? SpellingCheck.ofKey(section.path(), key) : null);
         } catch (InvalidLineException e) {
-            bad(e.text());
+            reportError(e.text());
         }
     }
 
     private void closeSection(String line) {
         if (!line.equals("}")) {
-            broken("Extra characters before or after closing bracket '}'");
+            reportStructureError("Extra characters before or after closing bracket '}'");
             if (open.size() > 1) {
                 open.pop();
             }
         } else if (open.size() == 1) {
-            broken("Unexpected closing brace");
+            reportStructureError("Unexpected closing brace");
         } else {
             try {
                 open.pop().end();
             } catch (InvalidLineException e) {
-                bad(e.text());
+                reportError(e.text());
             }
         }
     }
 
-    private void note(@Nullable String fault) {
-        if (fault != null && !(open.element() instanceof IgnoredSection)) {
-            problems.noteAtLine(file, lineNumber, fault);
+    private void note(@Nullable String warning) {
+        if (warning != null && !(open.element() instanceof IgnoredSection)) {
+            problems.noteAtLine(file, lineNumber, warning);
         }
     }
 
-    private void bad(String text) {
-        lineIsBad = true;
+    private void reportError(String text) {
+        lineHasError = true;
         problems.atLine(file, lineNumber, text);
     }
 
-    private void broken(String text) {
+    private void reportStructureError(String text) {
         structureIntact = false;
-        bad(text);
+        reportError(text);
     }
 
     private static boolean isTooLong(String path) {

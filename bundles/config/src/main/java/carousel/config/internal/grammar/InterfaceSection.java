@@ -14,7 +14,7 @@ import java.util.Set;
 final class InterfaceSection implements Section {
     private static final String PATH = "totem.interface";
     private static final String LINK_NUMBER = "linknumber";
-    private static final Set<String> TEXTS = Set.of("bindnetaddr", "mcastaddr", "broadcast", "knet_transport");
+    private static final Set<String> STRING_KEYS = Set.of("bindnetaddr", "mcastaddr", "broadcast", "knet_transport");
 
     private final ConfigurationKeys keys;
     private final Map<String, String> texts = new LinkedHashMap<>();
@@ -41,7 +41,7 @@ final class InterfaceSection implements Section {
             } else {
                 numbers.put(key, number);
             }
-        } else if (TEXTS.contains(key)) {
+        } else if (STRING_KEYS.contains(key)) {
             texts.put(key, value);
         } else {
             keys.putText(PATH + "." + key, value);

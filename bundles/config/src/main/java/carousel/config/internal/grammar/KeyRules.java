@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 /** Types and allowed words of the keys that the parser itself checks (config reference 2 and 4), by section. */
 public final class KeyRules {
     /** A key's allowed words and the text for any other. */
-    private record Words(List<String> allowed, String refusal) {}
+    private record AllowedValues(List<String> allowed, String errorMessage) {}
 
     private static final Map<String, Map<String, NumberType>> TYPES = new HashMap<>();
-    private static final Map<String, Map<String, Words>> WORDS = new HashMap<>();
+    private static final Map<String, Map<String, AllowedValues>> ALLOWED_VALUES = new HashMap<>();
 
     static {
         type(
@@ -46,28 +46,28 @@ public final class KeyRules {
         type("resources.system.memory_used", NumberType.U64, "poll_period");
         type("resources.system.load_15min", NumberType.U64, "poll_period");
 
-        words("totem", "ip_version", "Invalid ip_version type", "ipv4 ipv6 ipv4-6 ipv6-4");
+        allowedValues("totem", "ip_version", "Invalid ip_version type", "ipv4 ipv6 ipv4-6 ipv6-4");
         // The message is that of Corosync 3.1.10; gcrypt came with the release after it.
-        words("totem", "crypto_model", "Invalid crypto model. Should be nss or openssl", "nss openssl gcrypt");
-        words(
+        allowedValues("totem", "crypto_model", "Invalid crypto model. Should be nss or openssl", "nss openssl gcrypt");
+        allowedValues(
                 "totem",
                 "crypto_cipher",
                 "Invalid cipher type. Should be none, aes256, aes192 or aes128",
                 "none aes256 aes192 aes128");
-        words(
+        allowedValues(
                 "totem",
                 "crypto_hash",
                 "Invalid hash type. Should be none, md5, sha1, sha256, sha384 or sha512",
                 "none md5 sha1 sha256 sha384 sha512");
-        words(
+        allowedValues(
                 "totem",
                 "knet_compression_model",
                 "Invalid compression model. Should be zlib, lz4, lz4hc, lzo2, lzma, bzip2 or zstd",
                 "zlib lz4 lz4hc lzo2 lzma bzip2 zstd");
-        words("system", "qb_ipc_type", "Invalid system.qb_ipc_type", "native shm socket");
-        words("system", "sched_rr", "Invalid system.sched_rr value", "yes no");
-        words("system", "move_to_root_cgroup", "Invalid system.move_to_root_cgroup", "yes no auto");
-        words("system", "allow_knet_handle_fallback", "Invalid system.allow_knet_handle_fallback", "yes no");
+        allowedValues("system", "qb_ipc_type", "Invalid system.qb_ipc_type", "native shm socket");
+        allowedValues("system", "sched_rr", "Invalid system.sched_rr value", "yes no");
+        allowedValues("system", "move_to_root_cgroup", "Invalid system.move_to_root_cgroup", "yes no auto");
+        allowedValues("system", "allow_knet_handle_fallback", "Invalid system.allow_knet_handle_fallback", "yes no");
     }
 
     /** The number of a link or a node, which no rule asks for. */
@@ -81,9 +81,10 @@ public final class KeyRules {
         }
     }
 
-    private static void words(String section, String key, String refusal, String allowed) {
-        WORDS.computeIfAbsent(section, unused -> new HashMap<>())
-                .put(key, new Words(List.of(allowed.split(" ", -1)), refusal));
+    private static void allowedValues(String section, String key, String errorMessage, String allowed) {
+        ALLOWED_VALUES
+                .computeIfAbsent(section, unused -> new HashMap<>())
+                .put(key, new AllowedValues(List.of(allowed.split(" ", -1)), errorMessage));
     }
 
     /** The keys that have rules, by section. */
@@ -91,7 +92,7 @@ public final class KeyRules {
         Map<String, Set<String>> names = new HashMap<>();
         TYPES.forEach((section, keys) ->
                 names.computeIfAbsent(section, unused -> new TreeSet<>()).addAll(keys.keySet()));
-        WORDS.forEach((section, keys) ->
+        ALLOWED_VALUES.forEach((section, keys) ->
                 names.computeIfAbsent(section, unused -> new TreeSet<>()).addAll(keys.keySet()));
         return names;
     }
@@ -116,12 +117,13 @@ public final class KeyRules {
                 keys.putNumber(path, type.parse(path, value));
                 return;
             }
-            Words words = WORDS.getOrDefault(section, Map.of()).get(key);
-            if (words != null && !words.allowed.contains(value)) {
-                throw new InvalidLineException(words.refusal);
+            AllowedValues allowedValues =
+                    ALLOWED_VALUES.getOrDefault(section, Map.of()).get(key);
+            if (allowedValues != null && !allowedValues.allowed.contains(value)) {
+                throw new InvalidLineException(allowedValues.errorMessage);
             }
-            if (path.equals(CodePoint.KEY)) {
-                keys.putNumber(path, new CmapValue.IntegerValue(CmapType.UINT8, CodePoint.of(value)));
+            if (path.equals(Dscp.KEY)) {
+                keys.putNumber(path, new CmapValue.IntegerValue(CmapType.UINT8, Dscp.of(value)));
                 return;
             }
             if (path.equals(Release.KEY)) {
@@ -129,7 +131,7 @@ public final class KeyRules {
             }
             keys.putText(path, value);
         } catch (InvalidLineException e) {
-            keys.refuse(path);
+            keys.markRejected(path);
             throw e;
         }
     }

@@ -78,8 +78,8 @@ final class LineText {
         return nameOfFirst(line, character -> character != '\t' && (character < ' ' || character > '~'));
     }
 
-    private static @Nullable String nameOfFirst(String line, IntPredicate isMeant) {
-        int character = line.codePoints().filter(isMeant).findFirst().orElse(-1);
+    private static @Nullable String nameOfFirst(String line, IntPredicate matches) {
+        int character = line.codePoints().filter(matches).findFirst().orElse(-1);
         return character < 0 ? null : String.format("%s (U+%04X)", Character.getName(character), character);
     }
 }

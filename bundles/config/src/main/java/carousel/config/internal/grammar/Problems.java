@@ -21,9 +21,9 @@ public final class Problems {
     private final List<ConfigurationProblem> problems = new ArrayList<>();
 
     /** Problems that depend on the release of Corosync, which may be named later than their lines. */
-    private final List<Unsettled> unsettled = new ArrayList<>();
+    private final List<Deferred> deferred = new ArrayList<>();
 
-    private record Unsettled(int position, LaterRule rule, ConfigurationProblem problem) {}
+    private record Deferred(int position, ReleaseRule rule, ConfigurationProblem problem) {}
 
     /** What a reader of the file should know: behind the problems if there are any, else warnings. */
     private final List<String> notes = new ArrayList<>();
@@ -32,7 +32,7 @@ public final class Problems {
     private final Map<String, String> sectionsByNote = new HashMap<>();
 
     /** How many would not be, if a bundle came that offers what is asked for. */
-    private int awaiting;
+    private int awaitingProviderCount;
 
     /** Exit status of the first problem, as a daemon ends with it. */
     private int exitStatus = ExitStatus.CONFIGURATION;
@@ -47,26 +47,26 @@ public final class Problems {
     }
 
     /** A problem of one line for some releases; null for none. */
-    void laterAtLine(String lineFile, int line, @Nullable LaterRule rule) {
+    void deferAtLine(String lineFile, int line, @Nullable ReleaseRule rule) {
         if (rule != null) {
-            unsettled.add(
-                    new Unsettled(problems.size(), rule, new ConfigurationProblem(lineFile, line, rule.refusal(), "")));
+            deferred.add(new Deferred(
+                    problems.size(), rule, new ConfigurationProblem(lineFile, line, rule.errorMessage(), "")));
         }
     }
 
     /** A problem of the whole file for some releases; null for none. */
-    public void later(@Nullable LaterRule rule) {
+    public void defer(@Nullable ReleaseRule rule) {
         if (rule != null) {
-            unsettled.add(new Unsettled(
-                    problems.size(), rule, new ConfigurationProblem(file, 0, rule.refusal(), PARSE_ERROR)));
+            deferred.add(new Deferred(
+                    problems.size(), rule, new ConfigurationProblem(file, 0, rule.errorMessage(), PARSE_ERROR)));
         }
     }
 
     /** Decides what the release refuses, and what is a warning. */
-    public void settle(Release release) {
+    public void applyRelease(Release release) {
         int inserted = 0;
-        for (Unsettled entry : unsettled) {
-            if (!release.isFrom(entry.rule.first())) {
+        for (Deferred entry : deferred) {
+            if (!release.isAtLeast(entry.rule.first())) {
                 continue;
             }
             ConfigurationProblem problem = entry.problem;
@@ -80,7 +80,7 @@ public final class Problems {
                 note(entry.rule.warning());
             }
         }
-        unsettled.clear();
+        deferred.clear();
     }
 
     /** A problem that Corosync prints with {@code parse error in config:} before it. */
@@ -97,7 +97,7 @@ public final class Problems {
     public void awaitingProvider(String text) {
         int before = problems.size();
         plain(text);
-        awaiting += problems.size() - before;
+        awaitingProviderCount += problems.size() - before;
     }
 
     /** A problem of the section {@code logging}. */
@@ -118,7 +118,7 @@ public final class Problems {
     /** Adds the problems and notes of another check. */
     public void addAll(Problems others) {
         others.problems.forEach(problem -> add(others.exitStatus, problem));
-        awaiting += others.awaiting;
+        awaitingProviderCount += others.awaitingProviderCount;
         others.notes.forEach(this::note);
     }
 
@@ -132,28 +132,28 @@ public final class Problems {
     }
 
     /** A sentence that is no reason to refuse the file, but may explain one. */
-    public void note(String sentence) {
-        if (notes.size() < MAX_PROBLEMS && !notes.contains(sentence)) {
-            notes.add(sentence);
+    public void note(String message) {
+        if (notes.size() < MAX_PROBLEMS && !notes.contains(message)) {
+            notes.add(message);
         }
     }
 
     /** Adds a {@link #note} on one line. */
-    void noteAtLine(String lineFile, int line, String sentence) {
-        note(lineFile + ":" + line + ": " + sentence);
+    void noteAtLine(String lineFile, int line, String message) {
+        note(lineFile + ":" + line + ": " + message);
     }
 
     /** Adds a {@link #note} on the line that opens an unknown section. */
-    void noteSection(String section, String lineFile, int line, String sentence) {
+    void noteSection(String section, String lineFile, int line, String message) {
         if (notes.size() < MAX_PROBLEMS) {
-            sectionsByNote.put(lineFile + ":" + line + ": " + sentence, section);
-            noteAtLine(lineFile, line, sentence);
+            sectionsByNote.put(lineFile + ":" + line + ": " + message, section);
+            noteAtLine(lineFile, line, message);
         }
     }
 
     /** Removes the notes about the sections that {@code totem.extra_sections} lists, which may come after them in the file. */
     public void acceptExtraSections(ConfigurationKeys keys) {
-        List<String> extra = List.of(keys.text(Spelling.EXTRA_SECTIONS, "").split("[ ,\t]+", -1));
+        List<String> extra = List.of(keys.text(SpellingCheck.EXTRA_SECTIONS, "").split("[ ,\t]+", -1));
         sectionsByNote.forEach((note, section) -> {
             if (extra.contains(section)) {
                 notes.remove(note);
@@ -180,7 +180,7 @@ public final class Problems {
         if (!problems.isEmpty()) {
             List<ConfigurationProblem> all = new ArrayList<>(problems);
             notes.forEach(note -> all.add(new ConfigurationProblem(file, 0, note, "")));
-            throw new ConfigurationException(exitStatus, all, awaiting == problems.size());
+            throw new ConfigurationException(exitStatus, all, awaitingProviderCount == problems.size());
         }
     }
 }

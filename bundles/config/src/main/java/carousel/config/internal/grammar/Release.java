@@ -30,12 +30,12 @@ public record Release(Version version, boolean isNamed) {
     }
 
     /** Returns whether this release is {@code first} or later. */
-    boolean isFrom(Version first) {
+    boolean isAtLeast(Version first) {
         return version.compareTo(first) >= 0;
     }
 
     /** Returns whether encryption is mandatory, as in a standard build of the releases after {@link #NEWEST}. */
-    public boolean isAlwaysSealed() {
+    public boolean requiresEncryption() {
         return version.compareTo(NEWEST) > 0;
     }
 }

@@ -4,7 +4,7 @@ import carousel.config.internal.host.HostSystem;
 
 /** The top level of a file in {@code uidgid.d}, which may contain only {@code uidgid} sections. */
 public record UidGidFileTop(ConfigurationKeys keys, HostSystem host) implements Section {
-    private static final String REFUSAL = "uidgid: Can't add subsection different than uidgid";
+    private static final String SUBSECTION_ERROR = "uidgid: Can't add subsection different than uidgid";
 
     @Override
     public String path() {
@@ -19,7 +19,7 @@ public record UidGidFileTop(ConfigurationKeys keys, HostSystem host) implements 
     @Override
     public Section child(String path) throws InvalidLineException {
         if (!path.equals("uidgid")) {
-            throw new InvalidLineException(REFUSAL);
+            throw new InvalidLineException(SUBSECTION_ERROR);
         }
         return new FlatSection(new UidGidSection(keys, host));
     }
@@ -38,7 +38,7 @@ public record UidGidFileTop(ConfigurationKeys keys, HostSystem host) implements 
 
         @Override
         public Section child(String path) throws InvalidLineException {
-            throw new InvalidLineException(REFUSAL);
+            throw new InvalidLineException(SUBSECTION_ERROR);
         }
     }
 }

@@ -20,7 +20,7 @@ final class JvmHostNames implements HostNames {
     @Override
     public List<InetAddress> addresses(String name) throws IOException {
         if (System.getProperty(HOME) != null) {
-            keepNothing();
+            disableDnsCache();
         }
         try {
             List<InetAddress> addresses = new ArrayList<>();
@@ -37,7 +37,7 @@ final class JvmHostNames implements HostNames {
      * Disables the JVM's DNS cache, which would keep answers for 30 s and failures for 10 s. The JVM reads these
      * properties when it resolves its first name.
      */
-    private static void keepNothing() {
+    private static void disableDnsCache() {
         Security.setProperty("networkaddress.cache.ttl", "0");
         Security.setProperty("networkaddress.cache.negative.ttl", "0");
     }

@@ -112,12 +112,12 @@ public final class ConfigurationComparison {
                 interfaceChanged = true;
             }
         }
-        boolean noneStays = Collections.disjoint(
+        boolean noLinkRemains = Collections.disjoint(
                 running.interfaces().keySet(), next.interfaces().keySet());
-        if (noneStays) {
+        if (noLinkRemains) {
             problems.plain("No link of the running configuration is left in the new one.");
         }
-        if (interfaceChanged || noneStays) {
+        if (interfaceChanged || noLinkRemains) {
             problems.plain(
                     "Cannot configure new interface definitions: To reconfigure an interface it must be deleted and"
                             + " recreated. A working interface needs to be available to corosync at all times");

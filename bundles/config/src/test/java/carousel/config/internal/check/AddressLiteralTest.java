@@ -39,7 +39,7 @@ class AddressLiteralTest {
         "fe80::2%7, fe80::2",
         "fe80::2%not-there, fe80::2",
     })
-    void isAnAddress(String text, String address) {
+    void parsesAddresses(String text, String address) {
         InetAddress parsed = AddressLiteral.parse(text);
         assertNotNull(parsed);
         assertEquals(address, AddressText.of(parsed));
@@ -67,7 +67,7 @@ class AddressLiteralTest {
                 "١٠.٠.٠.١",
                 "[10.0.0.1]"
             })
-    void isAHostName(String text) {
+    void recognisesHostNames(String text) {
         assertNull(AddressLiteral.parse(text));
         assertTrue(AddressLiteral.isHostName(text));
     }
@@ -96,7 +96,7 @@ class AddressLiteralTest {
                 "fe80::2%an-interface-of-16",
                 "::1%%1"
             })
-    void isNeither(String text) {
+    void rejectsMalformedAddresses(String text) {
         assertNull(AddressLiteral.parse(text));
         assertFalse(AddressLiteral.isHostName(text));
     }

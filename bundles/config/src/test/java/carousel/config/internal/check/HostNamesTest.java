@@ -19,7 +19,7 @@ import carousel.api.config.ConfigurationProblem;
 import carousel.api.config.ReloadPlan;
 import carousel.api.os.HostNames;
 import carousel.config.internal.CorosyncConfigurationReader;
-import carousel.config.internal.Reading;
+import carousel.config.internal.ReaderFixture;
 import carousel.config.internal.host.HostSystem;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -43,11 +43,11 @@ class HostNamesTest {
     @TempDir
     Path folder;
 
-    private Reading reading;
+    private ReaderFixture reading;
 
     @BeforeEach
     void setUp() {
-        reading = new Reading(folder);
+        reading = new ReaderFixture(folder);
     }
 
     /** What a running node makes of another file, in the steps of its loop. */
@@ -62,7 +62,7 @@ class HostNamesTest {
     }
 
     @Test
-    void namesAreLookedUpBesideThePlan() throws Exception {
+    void resolvesNamesSeparatelyFromPlanning() throws Exception {
         ClusterConfiguration running = reading.read(ALONE);
         reading.host.name("two", "10.0.0.2");
         ConfigurationDraft draft = draft(running, WITH_TWO);
@@ -72,7 +72,7 @@ class HostNamesTest {
     }
 
     @Test
-    void eachReadingGoesByWhatTheSystemSaysThen() throws Exception {
+    void resolvesNamesAgainAtEachRead() throws Exception {
         ClusterConfiguration running = reading.read(ALONE);
         Files.writeString(reading.file(), WITH_TWO.replace(HOST, "here"));
         CorosyncConfigurationReader reader = reading.reader();
@@ -85,25 +85,25 @@ class HostNamesTest {
 
     /** Whatever becomes of it while names are looked up. */
     @Test
-    void aDraftIsTheFileAsItWasRead() throws Exception {
+    void draftKeepsContentAsRead() throws Exception {
         ClusterConfiguration running = reading.read(ALONE);
         reading.host.name("two", "10.0.0.2");
-        Files.write(reading.authkey(), Reading.key(200));
+        Files.write(reading.authkey(), ReaderFixture.key(200));
         ConfigurationDraft draft = draft(running, WITH_TWO.replace("version: 2", "version: 2\ncrypto_hash: sha1"));
         assertTrue(draft.plan(running).isEmpty());
         Files.writeString(reading.file(), "");
-        Files.write(reading.authkey(), Reading.key(201));
+        Files.write(reading.authkey(), ReaderFixture.key(201));
         draft.lookUpNames().join();
         ReloadPlan plan = draft.plan(running).orElseThrow();
         assertEquals(2, plan.next().nodes().size());
         assertArrayEquals(
-                Reading.key(200),
+                ReaderFixture.key(200),
                 Objects.requireNonNull(plan.next().knet().crypto()).key());
     }
 
     /** The host name is nobody's, so the local addresses are held against the list. */
     @Test
-    void addressesAskNobody() throws Exception {
+    void doesNotResolveAddressLiterals() throws Exception {
         reading.host.local("127.0.0.1").local("10.0.0.2");
         String text = totem()
                 + nodelist(
@@ -114,7 +114,7 @@ class HostNamesTest {
     }
 
     @Test
-    void aSettingLeavesNamesAsTheyAre() throws Exception {
+    void keyChangeKeepsResolvedAddresses() throws Exception {
         reading.host.name("two", "10.0.0.2");
         ClusterConfiguration running = reading.read(WITH_TWO);
         CorosyncConfigurationReader reader = reading.reader(reading.host.with(new Nobody()));
@@ -139,7 +139,7 @@ class HostNamesTest {
     }
 
     @Test
-    void whoFailsIsToldApartFromWhoDoesNotKnow() throws Exception {
+    void distinguishesResolverFailureFromUnknownName() throws Exception {
         ClusterConfiguration running = reading.read(ALONE);
         Files.writeString(reading.file(), WITH_TWO.replace(HOST, "here"));
         String unknown = "failed to parse node address 'two'";
@@ -169,7 +169,7 @@ class HostNamesTest {
 
     /** Debian and Ubuntu write 127.0.1.1 for a machine's own name into /etc/hosts. */
     @Test
-    void loopbackAddressAmongOthersIsNamed() throws Exception {
+    void warnsAboutLoopbackAmongNetworkAddresses() throws Exception {
         reading.host.name("here", "127.0.1.1").name("there", "10.0.0.2").name("also-here", "127.0.0.1");
         assertEquals(
                 List.of(
@@ -189,7 +189,7 @@ class HostNamesTest {
     }
 
     @Test
-    void whoNeverAnswersIsNotWaitedForForever() {
+    void timesOutIfResolverHangs() {
         CountDownLatch end = new CountDownLatch(1);
         HostNames silent = new HostNames() {
             @Override

@@ -30,7 +30,7 @@ class LocalNodeFinderTest {
     /** As a reading does, which goes on until nothing is missing. */
     private @Nullable NodeEntry find(String hostName) {
         NameTable names = new NameTable();
-        NameLookup lookup = new NameLookup(() -> host, NameLookup.PATIENCE_MILLIS);
+        NameLookup lookup = new NameLookup(() -> host, NameLookup.TIMEOUT_MILLIS);
         while (true) {
             NodeEntry found = new LocalNodeFinder(nodes, host, names).find(hostName);
             if (names.isComplete()) {
@@ -50,7 +50,7 @@ class LocalNodeFinderTest {
     }
 
     @Test
-    void exactName() {
+    void matchesExactName() {
         node("a", "10.0.0.1").node("b", "10.0.0.2");
         assertFound(1, "b");
     }
@@ -62,20 +62,20 @@ class LocalNodeFinderTest {
     }
 
     @Test
-    void exactNameAsFirstAddress() {
+    void matchesExactNameAsFirstAddress() {
         node("a", "a-ring0").node("b", "b-ring0");
         assertFound(1, "b-ring0");
     }
 
     @Test
-    void laterAddressIsNotEnough() {
+    void ignoresAddressesOfOtherLinks() {
         host.local("10.0.1.2");
         node("a", "10.0.0.1", "10.0.1.1").node("b", "10.0.0.2", "10.0.1.2");
         assertNotFound("nobody");
     }
 
     @Test
-    void labelsAreCutFromTheEndOneByOne() {
+    void removesDomainLabelsOneByOne() {
         node("a", "10.0.0.1").node("a.b", "10.0.0.2");
         assertFound(1, "a.b.c");
         assertFound(0, "a");
@@ -83,47 +83,47 @@ class LocalNodeFinderTest {
     }
 
     @Test
-    void shortHostNameAgainstTheBeginningOfNames() {
+    void matchesShortHostNameWithFirstLabel() {
         node("b.example", "10.0.0.1").node("a.example", "10.0.0.2");
         assertFound(1, "a");
         assertFound(1, "a.other");
     }
 
     @Test
-    void addressesAreNotCutAtTheirDots() {
+    void doesNotShortenAddresses() {
         node(null, "10.0.0.1");
         assertNotFound("10");
     }
 
     @Test
-    void exactNameWinsOverAnEarlierNodesBeginning() {
+    void prefersExactNameToEarlierShortName() {
         node("a.example", "10.0.0.1").node("a", "10.0.0.2");
         assertFound(1, "a");
     }
 
     @Test
-    void reverseNameOfAnInterface() {
+    void matchesReverseNameOfInterface() {
         host.local("192.0.2.1").local("192.0.2.2").reverse("192.0.2.2", "b.example");
         node("a", "10.0.0.1").node("b.example", "10.0.0.2");
         assertFound(1, "nobody");
     }
 
     @Test
-    void shortReverseNameOfAnInterface() {
+    void matchesShortReverseNameOfInterface() {
         host.local("192.0.2.2").reverse("192.0.2.2", "b.example");
         node("a", "10.0.0.1").node("b", "10.0.0.2");
         assertFound(1, "nobody");
     }
 
     @Test
-    void numberOfAnInterface() {
+    void matchesAddressOfInterface() {
         host.local("fd00::2");
         node("a", "fd00::1").node("b", "fd00::2");
         assertFound(1, "nobody");
     }
 
     @Test
-    void resolvedNameOrAddress() {
+    void matchesResolvedNameOrAddress() {
         host.local("192.0.2.2").name("b-alias", "198.51.100.1", "192.0.2.2");
         node("a", "10.0.0.1").node("b", "b-alias");
         assertFound(1, "nobody");
@@ -133,14 +133,14 @@ class LocalNodeFinderTest {
     }
 
     @Test
-    void sameAddressInAnotherSpelling() {
+    void matchesAddressInOtherNotation() {
         host.local("fd00::2");
         node("a", "fd00::1").node("b", "fd00:0:0:0:0:0:0:2");
         assertFound(1, "nobody");
     }
 
     @Test
-    void tenComesBeforeTwo() {
+    void searchesNodesInKeyOrder() {
         for (int i = 0; i < 11; i++) {
             node(i == 2 || i == 10 ? "twin" : "n" + i, "10.0.0." + i);
         }
@@ -148,7 +148,7 @@ class LocalNodeFinderTest {
     }
 
     @Test
-    void emptyTextsMatchNothing() {
+    void emptyStringsMatchNothing() {
         node("", "");
         assertNotFound("");
         assertNotFound(".");

@@ -52,7 +52,7 @@ public final class CfgIpcService implements IpcService {
 
     @Override
     public int smallestRequestBytes(int requestId) {
-        return CfgRequests.smallestBytes(requestId);
+        return CfgRequests.minBytes(requestId);
     }
 
     @Override

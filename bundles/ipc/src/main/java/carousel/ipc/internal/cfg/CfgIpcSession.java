@@ -27,9 +27,9 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
     private final Replies replies;
     private @Nullable CfgTrack track;
     /** The question that the program has not answered yet. */
-    private @Nullable CompletableFuture<Boolean> question;
+    private @Nullable CompletableFuture<Boolean> pendingVote;
     /** To the last question. */
-    private boolean refused;
+    private boolean vetoed;
     /** It asked itself for the shutdown, and so has nothing against it. */
     private @Nullable CompletableFuture<Void> shutdown;
 
@@ -44,55 +44,56 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
     @Override
     public Progress request(int requestId, ByteBuffer request) {
         return switch (requestId) {
-            case CfgRequests.RING_STATUS -> replies.when(cfg.nodes(), CfgAnswers::ringStatus, CfgAnswers::noRingStatus);
+            case CfgRequests.RING_STATUS ->
+                replies.when(cfg.nodes(), CfgResponses::ringStatus, CfgResponses::ringStatusError);
             case CfgRequests.REENABLE ->
-                replies.now(Messages.error(CfgAnswers.REENABLED, CorosyncStatus.NOT_SUPPORTED));
+                replies.now(Messages.error(CfgResponses.REENABLED, CorosyncStatus.NOT_SUPPORTED));
             case CfgRequests.KILL_NODE -> killNode(request);
             case CfgRequests.SHUT_DOWN -> shutDown(request);
-            case CfgRequests.ANSWER -> answer(request);
+            case CfgRequests.SHUTDOWN_REPLY -> vote(request);
             case CfgRequests.ADDRESSES -> addresses(request);
             case CfgRequests.LOCAL_NODE ->
                 replies.when(
-                        nodeId, CfgAnswers::localNode, status -> CfgAnswers.refusal(CfgAnswers.LOCAL_NODE, status));
+                        nodeId, CfgResponses::localNode, status -> CfgResponses.error(CfgResponses.LOCAL_NODE, status));
             case CfgRequests.RELOAD ->
                 replies.when(
-                        cfg.reload(), CfgIpcSession::reloaded, status -> Messages.error(CfgAnswers.RELOADED, status));
-            case CfgRequests.REOPEN_LOGS -> replies.status(CfgAnswers.LOGS_REOPENED, cfg.reopenLogFiles());
+                        cfg.reload(), CfgIpcSession::reloaded, status -> Messages.error(CfgResponses.RELOADED, status));
+            case CfgRequests.REOPEN_LOGS -> replies.status(CfgResponses.LOGS_REOPENED, cfg.reopenLogFiles());
             case CfgRequests.NODE_STATUS -> nodeStatus(request);
             case CfgRequests.TRACK -> track();
-            default -> trackNoMore();
+            default -> trackStop();
         };
     }
 
     private static ByteBuffer reloaded(ReloadResult result) {
         return result.isApplied()
-                ? Messages.ok(CfgAnswers.RELOADED)
-                : Messages.error(CfgAnswers.RELOADED, CorosyncStatus.INVALID_PARAM);
+                ? Messages.ok(CfgResponses.RELOADED)
+                : Messages.error(CfgResponses.RELOADED, CorosyncStatus.INVALID_PARAM);
     }
 
     private Progress killNode(ByteBuffer request) {
         String reason = CfgRequests.reason(request);
         return reason == null
-                ? replies.now(Messages.error(CfgAnswers.KILLED, CorosyncStatus.NAME_TOO_LONG))
-                : replies.status(CfgAnswers.KILLED, cfg.killNode(CfgRequests.nodeId(request), reason));
+                ? replies.now(Messages.error(CfgResponses.KILLED, CorosyncStatus.NAME_TOO_LONG))
+                : replies.status(CfgResponses.KILLED, cfg.killNode(CfgRequests.nodeId(request), reason));
     }
 
     private Progress addresses(ByteBuffer request) {
-        int asked = CfgRequests.nodeId(request);
-        CompletableFuture<Integer> node = asked == 0 ? nodeId : CompletableFuture.completedFuture(asked);
+        int requested = CfgRequests.nodeId(request);
+        CompletableFuture<Integer> node = requested == 0 ? nodeId : CompletableFuture.completedFuture(requested);
         return replies.when(
                 node.thenCompose(cfg::addresses),
-                CfgAnswers::addresses,
-                status -> CfgAnswers.refusal(CfgAnswers.ADDRESSES, status));
+                CfgResponses::addresses,
+                status -> CfgResponses.error(CfgResponses.ADDRESSES, status));
     }
 
     private Progress nodeStatus(ByteBuffer request) {
         return CfgRequests.version(request) == STATUS_VERSION
                 ? replies.when(
                         cfg.node(CfgRequests.nodeId(request)),
-                        node -> CfgAnswers.nodeStatus(node, wireVersion.getNow((byte) 0)),
-                        status -> CfgAnswers.refusal(CfgAnswers.NODE_STATUS, status))
-                : replies.now(CfgAnswers.refusal(CfgAnswers.NODE_STATUS, CorosyncStatus.NOT_SUPPORTED));
+                        node -> CfgResponses.nodeStatus(node, wireVersion.getNow((byte) 0)),
+                        status -> CfgResponses.error(CfgResponses.NODE_STATUS, status))
+                : replies.now(CfgResponses.error(CfgResponses.NODE_STATUS, CorosyncStatus.NOT_SUPPORTED));
     }
 
     // ---- shutdown
@@ -101,20 +102,21 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
         int flags = CfgRequests.flags(request);
         for (ShutdownMode mode : ShutdownMode.values()) {
             if (mode.number() == flags) {
-                CompletableFuture<Void> asked = cfg.tryShutdown(mode);
-                shutdown = asked;
-                var unused = asked.whenCompleteAsync((none, failure) -> isOver(mode, failure), client.loop());
-                return replies.status(CfgAnswers.SHUTS_DOWN, asked);
+                CompletableFuture<Void> requested = cfg.tryShutdown(mode);
+                shutdown = requested;
+                var unused =
+                        requested.whenCompleteAsync((none, failure) -> shutdownCompleted(mode, failure), client.loop());
+                return replies.status(CfgResponses.SHUTDOWN, requested);
             }
         }
-        return replies.now(Messages.error(CfgAnswers.SHUTS_DOWN, CorosyncStatus.INVALID_PARAM));
+        return replies.now(Messages.error(CfgResponses.SHUTDOWN, CorosyncStatus.INVALID_PARAM));
     }
 
     /** Tells the program that asked, by an event, too, that another did not answer in time; that one is told nothing. */
-    private void isOver(ShutdownMode mode, @Nullable Throwable failure) {
+    private void shutdownCompleted(ShutdownMode mode, @Nullable Throwable failure) {
         shutdown = null;
         if (track != null && isTimeout(failure)) {
-            client.send(CfgAnswers.mayIt(mode, CfgAnswers.TIMEOUT));
+            client.send(CfgResponses.shutdownVote(mode, CfgResponses.TIMEOUT));
         }
     }
 
@@ -126,19 +128,19 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
         if (track == null) {
             track = cfg.track(this);
         }
-        return replies.now(Messages.ok(CfgAnswers.TRACK));
+        return replies.now(Messages.ok(CfgResponses.TRACK));
     }
 
-    private Progress trackNoMore() {
+    private Progress trackStop() {
         stopTracking();
-        return replies.now(Messages.ok(CfgAnswers.TRACK_NO_MORE));
+        return replies.now(Messages.ok(CfgResponses.TRACK_STOP));
     }
 
     private void stopTracking() {
         CfgTrack tracked = track;
-        CompletableFuture<Boolean> open = question;
+        CompletableFuture<Boolean> open = pendingVote;
         track = null;
-        question = null;
+        pendingVote = null;
         if (tracked != null) {
             tracked.close();
         }
@@ -150,43 +152,43 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
     /** Called by any thread. */
     @Override
     public CompletionStage<Boolean> shutdownRequested(ShutdownMode mode) {
-        CompletableFuture<Boolean> asked = new CompletableFuture<>();
-        client.loop().execute(() -> ask(mode, asked));
-        return asked;
+        CompletableFuture<Boolean> requested = new CompletableFuture<>();
+        client.loop().execute(() -> requestVote(mode, requested));
+        return requested;
     }
 
-    private void ask(ShutdownMode mode, CompletableFuture<Boolean> asked) {
-        boolean asksItself = shutdown != null;
-        if (asksItself || !client.isOpen() || track == null) {
-            asked.complete(true);
+    private void requestVote(ShutdownMode mode, CompletableFuture<Boolean> requested) {
+        boolean isRequester = shutdown != null;
+        if (isRequester || !client.isOpen() || track == null) {
+            requested.complete(true);
             return;
         }
-        question = asked;
-        refused = false;
-        client.send(CfgAnswers.mayIt(mode, Messages.OK));
+        pendingVote = requested;
+        vetoed = false;
+        client.send(CfgResponses.shutdownVote(mode, Messages.OK));
     }
 
-    private Progress answer(ByteBuffer request) {
-        CompletableFuture<Boolean> asked = question;
-        question = null;
-        if (asked == null || asked.isDone()) {
-            return replies.now(Messages.error(CfgAnswers.ANSWERED, CorosyncStatus.ACCESS));
+    private Progress vote(ByteBuffer request) {
+        CompletableFuture<Boolean> requested = pendingVote;
+        pendingVote = null;
+        if (requested == null || requested.isDone()) {
+            return replies.now(Messages.error(CfgResponses.VOTE_RECORDED, CorosyncStatus.ACCESS));
         }
         boolean yes = CfgRequests.isYes(request);
-        refused = !yes;
-        asked.complete(yes);
-        return replies.now(Messages.ok(CfgAnswers.ANSWERED));
+        vetoed = !yes;
+        requested.complete(yes);
+        return replies.now(Messages.ok(CfgResponses.VOTE_RECORDED));
     }
 
     /** Its own request ends with it. A no that it has said holds for that vote, as at a daemon. */
     @Override
     public void closed() {
-        CompletableFuture<Void> asked = shutdown;
-        if (asked != null) {
-            asked.cancel(false);
+        CompletableFuture<Void> requested = shutdown;
+        if (requested != null) {
+            requested.cancel(false);
         }
         CfgTrack tracked = track;
-        if (refused && tracked != null) {
+        if (vetoed && tracked != null) {
             track = null;
             tracked.leave();
         } else {

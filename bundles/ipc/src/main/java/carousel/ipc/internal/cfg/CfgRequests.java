@@ -29,16 +29,16 @@ final class CfgRequests {
     static final int REENABLE = 1;
     static final int KILL_NODE = 2;
     static final int SHUT_DOWN = 3;
-    static final int ANSWER = 4;
+    static final int SHUTDOWN_REPLY = 4;
     static final int ADDRESSES = 5;
     static final int LOCAL_NODE = 6;
     static final int RELOAD = 7;
     static final int REOPEN_LOGS = 8;
     static final int NODE_STATUS = 9;
     static final int TRACK = 10;
-    static final int TRACK_NO_MORE = 11;
+    static final int TRACK_STOP = 11;
 
-    private static final int[] SMALLEST = {16, 16, 288, 24, 24, 24, 16, 16, 16, 32, 24, 16};
+    private static final int[] MIN_BYTES = {16, 16, 288, 24, 24, 24, 16, 16, 16, 32, 24, 16};
     private static final int FIRST = 16;
     private static final int VERSION = 24;
     private static final int REASON_LENGTH = 24;
@@ -47,8 +47,8 @@ final class CfgRequests {
 
     private CfgRequests() {}
 
-    static int smallestBytes(int id) {
-        return id >= 0 && id < SMALLEST.length ? SMALLEST[id] : IpcService.UNKNOWN_REQUEST;
+    static int minBytes(int id) {
+        return id >= 0 && id < MIN_BYTES.length ? MIN_BYTES[id] : IpcService.UNKNOWN_REQUEST;
     }
 
     /** Returns the node id of a kill, addresses or node status request. */

@@ -31,7 +31,7 @@ public final class CmapIpcService implements IpcService {
 
     @Override
     public int smallestRequestBytes(int requestId) {
-        return CmapRequests.smallestBytes(requestId);
+        return CmapRequests.minBytes(requestId);
     }
 
     @Override

@@ -59,10 +59,10 @@ final class CmapIpcSession implements IpcSession {
             case CmapRequests.ADJUST -> adjust(request);
             case CmapRequests.ITERATE -> iterate(request);
             case CmapRequests.NEXT -> next(request);
-            case CmapRequests.ITERATED -> iterated(request);
+            case CmapRequests.ITERATION_END -> endIteration(request);
             case CmapRequests.TRACK -> track(request);
-            case CmapRequests.TRACK_NO_MORE -> trackNoMore(request);
-            default -> chooseMap(request);
+            case CmapRequests.TRACK_STOP -> trackStop(request);
+            default -> selectMap(request);
         };
     }
 
@@ -71,7 +71,7 @@ final class CmapIpcSession implements IpcSession {
     private Progress set(ByteBuffer request) {
         String key = CmapRequests.name(request);
         if (key == null) {
-            return replies.now(Messages.error(CmapAnswers.SET, CorosyncStatus.NAME_TOO_LONG));
+            return replies.now(Messages.error(CmapResponses.SET, CorosyncStatus.NAME_TOO_LONG));
         }
         byte[] bytes = CmapRequests.value(request);
         CmapValue value = bytes == null ? null : ValueBytes.read(CmapRequests.valueType(request), bytes);
@@ -79,53 +79,54 @@ final class CmapIpcSession implements IpcSession {
             value = ANY_VALUE;
         }
         if (value == null) {
-            return replies.now(Messages.error(CmapAnswers.SET, CorosyncStatus.INVALID_PARAM));
+            return replies.now(Messages.error(CmapResponses.SET, CorosyncStatus.INVALID_PARAM));
         }
-        return replies.status(CmapAnswers.SET, cmap.set(map, key, value));
+        return replies.status(CmapResponses.SET, cmap.set(map, key, value));
     }
 
     private Progress delete(ByteBuffer request) {
         String key = CmapRequests.name(request);
         return key == null
-                ? replies.now(Messages.error(CmapAnswers.DELETED, CorosyncStatus.NOT_EXIST))
-                : status(CmapAnswers.DELETED, cmap.delete(map, key));
+                ? replies.now(Messages.error(CmapResponses.DELETED, CorosyncStatus.NOT_EXIST))
+                : status(CmapResponses.DELETED, cmap.delete(map, key));
     }
 
     private Progress get(ByteBuffer request) {
         String key = CmapRequests.name(request);
         long wanted = CmapRequests.valueLength(request);
         if (key == null) {
-            return replies.now(CmapAnswers.notGot(CorosyncStatus.NOT_EXIST));
+            return replies.now(CmapResponses.getError(CorosyncStatus.NOT_EXIST));
         }
-        if (Long.compareUnsigned(wanted, client.maxMessageBytes() - CmapAnswers.GOT_BYTES) > 0) {
-            return replies.now(CmapAnswers.notGot(CorosyncStatus.INVALID_PARAM));
+        if (Long.compareUnsigned(wanted, client.maxMessageBytes() - CmapResponses.GET_BYTES) > 0) {
+            return replies.now(CmapResponses.getError(CorosyncStatus.INVALID_PARAM));
         }
-        int room = (int) wanted;
-        return replies.when(cmap.get(map, key), value -> CmapAnswers.got(value, room), CmapIpcSession::notGot);
+        int capacityBytes = (int) wanted;
+        return replies.when(
+                cmap.get(map, key), value -> CmapResponses.value(value, capacityBytes), CmapIpcSession::getError);
     }
 
-    private static ByteBuffer notGot(CorosyncStatus status) {
-        return CmapAnswers.notGot(ofPresent(status));
+    private static ByteBuffer getError(CorosyncStatus status) {
+        return CmapResponses.getError(forExistingKey(status));
     }
 
     /**
      * Reports an invalid key name as "does not exist", because no such key can exist. Only a request that creates a key
      * gets the naming error.
      */
-    private static CorosyncStatus ofPresent(CorosyncStatus status) {
+    private static CorosyncStatus forExistingKey(CorosyncStatus status) {
         return status == CorosyncStatus.NAME_TOO_LONG ? CorosyncStatus.NOT_EXIST : status;
     }
 
-    private Progress status(int answerId, CompletableFuture<Void> done) {
+    private Progress status(int responseId, CompletableFuture<Void> done) {
         return replies.when(
-                done, unused -> Messages.ok(answerId), status -> Messages.error(answerId, ofPresent(status)));
+                done, unused -> Messages.ok(responseId), status -> Messages.error(responseId, forExistingKey(status)));
     }
 
     private Progress adjust(ByteBuffer request) {
         String key = CmapRequests.name(request);
         return key == null
-                ? replies.now(Messages.error(CmapAnswers.ADJUSTED, CorosyncStatus.NOT_EXIST))
-                : status(CmapAnswers.ADJUSTED, cmap.adjust(map, key, CmapRequests.step(request)));
+                ? replies.now(Messages.error(CmapResponses.ADJUSTED, CorosyncStatus.NOT_EXIST))
+                : status(CmapResponses.ADJUSTED, cmap.adjust(map, key, CmapRequests.step(request)));
     }
 
     // ---- iteration
@@ -133,39 +134,39 @@ final class CmapIpcSession implements IpcSession {
     private Progress iterate(ByteBuffer request) {
         String prefix = CmapRequests.name(request);
         if (prefix == null) {
-            return replies.now(CmapAnswers.noHandle(CmapAnswers.ITERATION, CorosyncStatus.NAME_TOO_LONG));
+            return replies.now(CmapResponses.handleError(CmapResponses.ITERATION, CorosyncStatus.NAME_TOO_LONG));
         }
         return replies.when(
                 cmap.entries(map, prefix),
                 entries -> {
                     iterations.put(++lastHandle, entries.entrySet().iterator());
-                    return CmapAnswers.handle(CmapAnswers.ITERATION, lastHandle);
+                    return CmapResponses.handle(CmapResponses.ITERATION, lastHandle);
                 },
-                status -> CmapAnswers.noHandle(CmapAnswers.ITERATION, status));
+                status -> CmapResponses.handleError(CmapResponses.ITERATION, status));
     }
 
     private Progress next(ByteBuffer request) {
         Iterator<Map.Entry<String, CmapValue>> iteration = iterations.get(CmapRequests.handle(request));
         if (iteration == null) {
-            return replies.now(CmapAnswers.noNext(CorosyncStatus.BAD_HANDLE.number()));
+            return replies.now(CmapResponses.nextError(CorosyncStatus.BAD_HANDLE.number()));
         }
         if (!iteration.hasNext()) {
-            return replies.now(CmapAnswers.noNext(CmapAnswers.NO_SECTIONS));
+            return replies.now(CmapResponses.nextError(CmapResponses.NO_SECTIONS));
         }
         Map.Entry<String, CmapValue> entry = iteration.next();
         CmapValue value = entry.getValue();
         boolean counterText = map == CmapMap.STATS && value.type() == CmapType.STRING;
-        return replies.now(CmapAnswers.next(
+        return replies.now(CmapResponses.next(
                 entry.getKey(),
                 counterText ? 0 : ValueBytes.of(value).length,
                 value.type().code()));
     }
 
-    private Progress iterated(ByteBuffer request) {
+    private Progress endIteration(ByteBuffer request) {
         return replies.now(
                 iterations.remove(CmapRequests.handle(request)) == null
-                        ? Messages.error(CmapAnswers.ITERATED, CorosyncStatus.BAD_HANDLE)
-                        : Messages.ok(CmapAnswers.ITERATED));
+                        ? Messages.error(CmapResponses.ITERATION_END, CorosyncStatus.BAD_HANDLE)
+                        : Messages.ok(CmapResponses.ITERATION_END));
     }
 
     // ---- tracks
@@ -173,26 +174,26 @@ final class CmapIpcSession implements IpcSession {
     private Progress track(ByteBuffer request) {
         String key = CmapRequests.name(request);
         if (key == null) {
-            return replies.now(CmapAnswers.noHandle(CmapAnswers.TRACK, CorosyncStatus.NAME_TOO_LONG));
+            return replies.now(CmapResponses.handleError(CmapResponses.TRACK, CorosyncStatus.NAME_TOO_LONG));
         }
         int type = CmapRequests.trackType(request);
         Set<CmapEvent.Kind> kinds = kinds(map == CmapMap.STATS ? type & CmapRequests.TRACK_BITS : type);
         if (kinds == null) {
-            return replies.now(CmapAnswers.noHandle(CmapAnswers.TRACK, CorosyncStatus.INVALID_PARAM));
+            return replies.now(CmapResponses.handleError(CmapResponses.TRACK, CorosyncStatus.INVALID_PARAM));
         }
         long clientHandle = CmapRequests.trackHandle(request);
         CmapListener listener = event -> client.loop().execute(() -> {
             if (client.isOpen()) {
-                client.send(CmapAnswers.changed(clientHandle, event));
+                client.send(CmapResponses.changed(clientHandle, event));
             }
         });
         try {
             boolean prefix = (type & CmapRequests.PREFIX) != 0 || key.isEmpty();
             CmapTrack track = prefix ? cmap.trackAll(map, key, kinds, listener) : cmap.track(map, key, kinds, listener);
             tracks.put(++lastHandle, new Track(track, clientHandle));
-            return replies.now(CmapAnswers.handle(CmapAnswers.TRACK, lastHandle));
+            return replies.now(CmapResponses.handle(CmapResponses.TRACK, lastHandle));
         } catch (CorosyncException e) {
-            return replies.now(CmapAnswers.noHandle(CmapAnswers.TRACK, e.status()));
+            return replies.now(CmapResponses.handleError(CmapResponses.TRACK, e.status()));
         }
     }
 
@@ -209,16 +210,16 @@ final class CmapIpcSession implements IpcSession {
         return left == 0 ? kinds : null;
     }
 
-    private Progress trackNoMore(ByteBuffer request) {
+    private Progress trackStop(ByteBuffer request) {
         Track track = tracks.remove(CmapRequests.handle(request));
         if (track == null) {
-            return replies.now(CmapAnswers.noHandle(CmapAnswers.TRACK_NO_MORE, CorosyncStatus.BAD_HANDLE));
+            return replies.now(CmapResponses.handleError(CmapResponses.TRACK_STOP, CorosyncStatus.BAD_HANDLE));
         }
         close(track);
-        return replies.now(CmapAnswers.handle(CmapAnswers.TRACK_NO_MORE, track.clientHandle()));
+        return replies.now(CmapResponses.handle(CmapResponses.TRACK_STOP, track.clientHandle()));
     }
 
-    private Progress chooseMap(ByteBuffer request) {
+    private Progress selectMap(ByteBuffer request) {
         int number = CmapRequests.map(request);
         CmapMap chosen = null;
         for (CmapMap one : CmapMap.values()) {
@@ -227,13 +228,13 @@ final class CmapIpcSession implements IpcSession {
             }
         }
         if (chosen == null) {
-            return replies.now(Messages.error(CmapAnswers.MAP_CHOSEN, CorosyncStatus.NOT_EXIST));
+            return replies.now(Messages.error(CmapResponses.MAP_SELECTED, CorosyncStatus.NOT_EXIST));
         }
         if (!iterations.isEmpty() || !tracks.isEmpty()) {
-            return replies.now(Messages.error(CmapAnswers.MAP_CHOSEN, CorosyncStatus.BUSY));
+            return replies.now(Messages.error(CmapResponses.MAP_SELECTED, CorosyncStatus.BUSY));
         }
         map = chosen;
-        return replies.now(Messages.ok(CmapAnswers.MAP_CHOSEN));
+        return replies.now(Messages.ok(CmapResponses.MAP_SELECTED));
     }
 
     @Override

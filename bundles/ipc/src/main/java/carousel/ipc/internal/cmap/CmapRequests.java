@@ -31,10 +31,10 @@ final class CmapRequests {
     static final int ADJUST = 3;
     static final int ITERATE = 4;
     static final int NEXT = 5;
-    static final int ITERATED = 6;
+    static final int ITERATION_END = 6;
     static final int TRACK = 7;
-    static final int TRACK_NO_MORE = 8;
-    static final int CHOOSE_MAP = 9;
+    static final int TRACK_STOP = 8;
+    static final int SELECT_MAP = 9;
 
     /** Track type bit: track all keys that start with the name. */
     static final int PREFIX = 8;
@@ -45,7 +45,7 @@ final class CmapRequests {
     /** Offset of the value in a set request. */
     static final int SET_BYTES = 296;
 
-    private static final int[] SMALLEST = {SET_BYTES, 280, 288, 288, 280, 24, 24, 296, 24, 24};
+    private static final int[] MIN_BYTES = {SET_BYTES, 280, 288, 288, 280, 24, 24, 296, 24, 24};
     private static final int NAME = 16;
     private static final int NAME_BYTES = 24;
     private static final int VALUE_LENGTH = 280;
@@ -58,8 +58,8 @@ final class CmapRequests {
 
     private CmapRequests() {}
 
-    static int smallestBytes(int id) {
-        return id >= 0 && id < SMALLEST.length ? SMALLEST[id] : IpcService.UNKNOWN_REQUEST;
+    static int minBytes(int id) {
+        return id >= 0 && id < MIN_BYTES.length ? MIN_BYTES[id] : IpcService.UNKNOWN_REQUEST;
     }
 
     /** Returns the key or prefix, or null if it exceeds the maximum key length. */

@@ -23,7 +23,7 @@ public final class CpgIpcService implements IpcService {
     private final Cpg cpg;
     private final SharedMemory memory;
     private final CompletableFuture<Integer> nodeId;
-    private final MappingAllowance buffers = MappingAllowance.ofSystem();
+    private final MappingQuota buffers = MappingQuota.ofSystem();
     private final LongMessageBudget longMessages =
             new LongMessageBudget(Runtime.getRuntime().maxMemory());
 
@@ -47,7 +47,7 @@ public final class CpgIpcService implements IpcService {
 
     @Override
     public int smallestRequestBytes(int requestId) {
-        return CpgRequests.smallestBytes(requestId);
+        return CpgRequests.minBytes(requestId);
     }
 
     @Override

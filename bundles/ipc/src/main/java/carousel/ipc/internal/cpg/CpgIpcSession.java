@@ -45,7 +45,7 @@ final class CpgIpcSession implements IpcSession {
     private final IpcClient client;
     private final Replies replies;
     private final Map<Long, Iteration> iterations = new HashMap<>();
-    private final AutoCloseable ringFollower;
+    private final AutoCloseable ringSubscription;
     private final ZeroCopyBuffers zeroCopy;
     private final LongMessageBudget longMessages;
     private long lastHandle;
@@ -69,9 +69,9 @@ final class CpgIpcSession implements IpcSession {
         this.client = client;
         replies = new Replies(client);
         client.setFlowGroup(new Object());
-        ringFollower = cpg.follow(client.loop(), (ring, members) -> {
+        ringSubscription = cpg.trackRing(client.loop(), (ring, members) -> {
             if (membership == null) { // a member is told by its group
-                client.send(CpgAnswers.ring(ring, members));
+                client.send(CpgResponses.ring(ring, members));
             }
         });
     }
@@ -84,30 +84,30 @@ final class CpgIpcSession implements IpcSession {
             case CpgRequests.JOIN -> join(request);
             case CpgRequests.LEAVE -> leave();
             case CpgRequests.MEMBERSHIP -> membership(request);
-            case CpgRequests.LOCAL_NODE -> later(CpgAnswers.LOCAL_NODE, nodeId, CpgAnswers::localNode);
+            case CpgRequests.LOCAL_NODE -> respondWhenDone(CpgResponses.LOCAL_NODE, nodeId, CpgResponses::localNode);
             case CpgRequests.ITERATE -> iterate(request);
             case CpgRequests.NEXT -> next(request);
-            case CpgRequests.ITERATED -> iterated(request);
+            case CpgRequests.ITERATION_END -> endIteration(request);
             case CpgRequests.FINALIZE -> {
                 abandon();
-                yield answer(CpgAnswers.ok(CpgAnswers.FINALIZED));
+                yield respond(CpgResponses.ok(CpgResponses.FINALIZED));
             }
             case CpgRequests.ZERO_COPY_ALLOCATE -> allocate(request);
             case CpgRequests.ZERO_COPY_FREE ->
-                answer(
+                respond(
                         zeroCopy.free(CpgRequests.zeroCopyAddress(request))
-                                ? CpgAnswers.ok(CpgAnswers.ZERO_COPY)
-                                : CpgAnswers.error(CpgAnswers.ZERO_COPY, CorosyncStatus.INVALID_PARAM));
+                                ? CpgResponses.ok(CpgResponses.ZERO_COPY)
+                                : CpgResponses.error(CpgResponses.ZERO_COPY, CorosyncStatus.INVALID_PARAM));
             default -> execute(request);
         };
     }
 
-    private Progress answer(ByteBuffer answer) {
+    private Progress respond(ByteBuffer answer) {
         return replies.now(answer);
     }
 
-    private <T> Progress later(int answerId, CompletableFuture<T> result, Function<T, ByteBuffer> answer) {
-        return replies.when(result, answer, status -> CpgAnswers.error(answerId, status));
+    private <T> Progress respondWhenDone(int responseId, CompletableFuture<T> result, Function<T, ByteBuffer> answer) {
+        return replies.when(result, answer, status -> CpgResponses.error(responseId, status));
     }
 
     // ---- groups
@@ -116,40 +116,40 @@ final class CpgIpcSession implements IpcSession {
         GroupName group = CpgRequests.group(request);
         int processId = CpgRequests.processId(request);
         if (group == null) {
-            return answer(CpgAnswers.error(CpgAnswers.JOIN, CorosyncStatus.NAME_TOO_LONG));
+            return respond(CpgResponses.error(CpgResponses.JOIN, CorosyncStatus.NAME_TOO_LONG));
         }
         if (processId == 0) {
-            return answer(CpgAnswers.error(CpgAnswers.JOIN, CorosyncStatus.INVALID_PARAM));
+            return respond(CpgResponses.error(CpgResponses.JOIN, CorosyncStatus.INVALID_PARAM));
         }
         if (state != State.UNJOINED) {
-            return answer(CpgAnswers.error(
-                    CpgAnswers.JOIN, state == State.LEAVE_STARTED ? CorosyncStatus.BUSY : CorosyncStatus.EXIST));
+            return respond(CpgResponses.error(
+                    CpgResponses.JOIN, state == State.LEAVE_STARTED ? CorosyncStatus.BUSY : CorosyncStatus.EXIST));
         }
         JoinRequest join = JoinRequest.of(group).withProcessId(processId).onLoop(client.loop());
         if ((CpgRequests.flags(request) & CpgRequests.CURRENT_RING) != 0) {
             join = join.withCurrentRing();
         }
-        Membership made = new Membership(group, processId);
+        Membership created = new Membership(group, processId);
         try {
-            made.session = cpg.join(join, made);
+            created.session = cpg.join(join, created);
         } catch (CorosyncException e) {
-            return answer(CpgAnswers.error(CpgAnswers.JOIN, e.status()));
+            return respond(CpgResponses.error(CpgResponses.JOIN, e.status()));
         }
-        membership = made;
+        membership = created;
         client.setFlowGroup(group);
         state = State.JOIN_STARTED;
-        return answer(CpgAnswers.ok(CpgAnswers.JOIN));
+        return respond(CpgResponses.ok(CpgResponses.JOIN));
     }
 
     private Progress leave() {
         Membership joined = membership;
         if (joined == null || state != State.JOINED) {
-            return answer(CpgAnswers.error(
-                    CpgAnswers.LEAVE, state == State.JOIN_STARTED ? CorosyncStatus.BUSY : CorosyncStatus.NOT_EXIST));
+            return respond(CpgResponses.error(
+                    CpgResponses.LEAVE, state == State.JOIN_STARTED ? CorosyncStatus.BUSY : CorosyncStatus.NOT_EXIST));
         }
         state = State.LEAVE_STARTED;
         joined.session().close();
-        return answer(CpgAnswers.ok(CpgAnswers.LEAVE));
+        return respond(CpgResponses.ok(CpgResponses.LEAVE));
     }
 
     private Progress multicast(ByteBuffer request) {
@@ -164,7 +164,7 @@ final class CpgIpcSession implements IpcSession {
             return Progress.DONE;
         }
         try {
-            return !client.isCongested() && joined.session().offer(message) ? Progress.DONE : Progress.NO_ROOM;
+            return !client.isCongested() && joined.session().offer(message) ? Progress.DONE : Progress.NO_CAPACITY;
         } catch (CorosyncException e) {
             LOG.warn("A message of process {} cannot be sent: {}", client.processId(), e.getMessage());
             return Progress.DONE;
@@ -174,10 +174,10 @@ final class CpgIpcSession implements IpcSession {
     private Progress allocate(ByteBuffer request) {
         try {
             zeroCopy.allocate(CpgRequests.zeroCopyPath(request), CpgRequests.zeroCopyBytes(request));
-            return answer(CpgAnswers.ok(CpgAnswers.ZERO_COPY));
+            return respond(CpgResponses.ok(CpgResponses.ZERO_COPY));
         } catch (CorosyncException e) {
             LOG.debug("{}", e.getMessage());
-            return answer(CpgAnswers.error(CpgAnswers.ZERO_COPY, e.status()));
+            return respond(CpgResponses.error(CpgResponses.ZERO_COPY, e.status()));
         }
     }
 
@@ -185,64 +185,64 @@ final class CpgIpcSession implements IpcSession {
     private Progress execute(ByteBuffer request) {
         ByteBuffer shared = zeroCopy.request(CpgRequests.zeroCopyAddress(request));
         if (shared == null) {
-            return answer(CpgAnswers.error(CpgAnswers.MULTICAST, CorosyncStatus.INVALID_PARAM));
+            return respond(CpgResponses.error(CpgResponses.MULTICAST, CorosyncStatus.INVALID_PARAM));
         }
-        return multicast(shared) == Progress.NO_ROOM
-                ? answer(CpgAnswers.error(CpgAnswers.MULTICAST, CorosyncStatus.TRY_AGAIN))
-                : answer(CpgAnswers.ok(CpgAnswers.MULTICAST));
+        return multicast(shared) == Progress.NO_CAPACITY
+                ? respond(CpgResponses.error(CpgResponses.MULTICAST, CorosyncStatus.TRY_AGAIN))
+                : respond(CpgResponses.ok(CpgResponses.MULTICAST));
     }
 
     /** A part of a long message. The ring gets it when it is whole; the last part's answer says what became of it. */
     private Progress part(ByteBuffer request) {
         Membership joined = membership;
         if (joined == null || state != State.JOINED) {
-            return answer(CpgAnswers.error(
-                    CpgAnswers.PART, state == State.JOIN_STARTED ? CorosyncStatus.BUSY : CorosyncStatus.NOT_EXIST));
+            return respond(CpgResponses.error(
+                    CpgResponses.PART, state == State.JOIN_STARTED ? CorosyncStatus.BUSY : CorosyncStatus.NOT_EXIST));
         }
         int type = CpgRequests.partType(request);
         if (type == CpgRequests.FIRST && client.isCongested()) {
             // Not "no room": the program waits for the answer, and may be the one whose events are not read. Nor later:
             // libcpg
             // would begin the message anew.
-            return answer(CpgAnswers.error(CpgAnswers.PART, CorosyncStatus.TRY_AGAIN));
+            return respond(CpgResponses.error(CpgResponses.PART, CorosyncStatus.TRY_AGAIN));
         }
         ByteBuffer bytes = CpgRequests.part(request);
-        int wholeLength = CpgRequests.wholeLength(request);
+        int totalLength = CpgRequests.totalLength(request);
         if (type == CpgRequests.FIRST) {
             dropLongMessage();
             longMessageInterrupted = false;
-            if (wholeLength < 0 || wholeLength > longMessages.maxMessageBytes()) {
+            if (totalLength < 0 || totalLength > longMessages.maxMessageBytes()) {
                 return endLongMessage(CorosyncStatus.TOO_BIG);
             }
             LongMessageBudget.Reservation reservation =
-                    longMessages.reserve(wholeLength, client.loop().nanoTime(), this::longMessageRevoked);
+                    longMessages.reserve(totalLength, client.loop().nanoTime(), this::longMessageRevoked);
             if (reservation == null) {
                 return endLongMessage(CorosyncStatus.TRY_AGAIN);
             }
-            longMessage = new LongMessage(wholeLength, reservation);
+            longMessage = new LongMessage(totalLength, reservation);
         }
-        LongMessage coming = longMessage;
+        LongMessage incomplete = longMessage;
         if (longMessageInterrupted) {
             return endLongMessage(CorosyncStatus.INTERRUPT);
         }
-        if (coming == null || bytes == null || !coming.add(bytes)) {
+        if (incomplete == null || bytes == null || !incomplete.add(bytes)) {
             return endLongMessage(CorosyncStatus.INVALID_PARAM);
         }
-        LongMessageBudget.Reservation reservation = coming.reservation();
+        LongMessageBudget.Reservation reservation = incomplete.reservation();
         reservation.fragmentReceived(client.loop().nanoTime(), type == CpgRequests.LAST);
         if (type != CpgRequests.LAST) {
-            return answer(CpgAnswers.ok(CpgAnswers.PART));
+            return respond(CpgResponses.ok(CpgResponses.PART));
         }
-        ByteBuffer whole = coming.whole();
+        ByteBuffer whole = incomplete.reassemble();
         if (whole == null) {
             return endLongMessage(CorosyncStatus.INVALID_PARAM);
         }
         CompletableFuture<Void> sent = joined.session().multicast(whole);
         longMessage = null;
-        return later(
-                CpgAnswers.PART,
+        return respondWhenDone(
+                CpgResponses.PART,
                 sent.whenComplete((nothing, failure) -> reservation.release()),
-                unused -> CpgAnswers.ok(CpgAnswers.PART));
+                unused -> CpgResponses.ok(CpgResponses.PART));
     }
 
     private void longMessageRevoked() {
@@ -264,14 +264,14 @@ final class CpgIpcSession implements IpcSession {
     private Progress endLongMessage(CorosyncStatus status) {
         dropLongMessage();
         longMessageInterrupted = false;
-        return answer(CpgAnswers.error(CpgAnswers.PART, status));
+        return respond(CpgResponses.error(CpgResponses.PART, status));
     }
 
     private Progress membership(ByteBuffer request) {
         GroupName group = CpgRequests.group(request);
         return group == null
-                ? answer(CpgAnswers.error(CpgAnswers.MEMBERSHIP, CorosyncStatus.NAME_TOO_LONG))
-                : later(CpgAnswers.MEMBERSHIP, cpg.members(group), CpgAnswers::membership);
+                ? respond(CpgResponses.error(CpgResponses.MEMBERSHIP, CorosyncStatus.NAME_TOO_LONG))
+                : respondWhenDone(CpgResponses.MEMBERSHIP, cpg.members(group), CpgResponses::membership);
     }
 
     // ---- iteration
@@ -280,28 +280,28 @@ final class CpgIpcSession implements IpcSession {
         int type = CpgRequests.iterationType(request);
         GroupName group = type == CpgRequests.ONE_GROUP ? CpgRequests.group(request) : GroupName.of(new byte[0]);
         if (group == null || type < CpgRequests.NAMES || type > CpgRequests.ALL) {
-            return answer(CpgAnswers.error(CpgAnswers.ITERATE, CorosyncStatus.INVALID_PARAM));
+            return respond(CpgResponses.error(CpgResponses.ITERATE, CorosyncStatus.INVALID_PARAM));
         }
-        return later(CpgAnswers.ITERATE, cpg.groups(), groups -> {
+        return respondWhenDone(CpgResponses.ITERATE, cpg.groups(), groups -> {
             iterations.put(++lastHandle, new Iteration(type, group, groups));
-            return CpgAnswers.iteration(lastHandle);
+            return CpgResponses.iteration(lastHandle);
         });
     }
 
     private Progress next(ByteBuffer request) {
         Iteration iteration = iterations.get(CpgRequests.handle(request));
         if (iteration == null) {
-            return answer(CpgAnswers.error(CpgAnswers.NEXT, CorosyncStatus.LIBRARY));
+            return respond(CpgResponses.error(CpgResponses.NEXT, CorosyncStatus.LIBRARY));
         }
         ByteBuffer next = iteration.next();
-        return answer(next == null ? CpgAnswers.error(CpgAnswers.NEXT, NO_SECTIONS) : next);
+        return respond(next == null ? CpgResponses.error(CpgResponses.NEXT, NO_SECTIONS) : next);
     }
 
-    private Progress iterated(ByteBuffer request) {
-        return answer(
+    private Progress endIteration(ByteBuffer request) {
+        return respond(
                 iterations.remove(CpgRequests.handle(request)) == null
-                        ? CpgAnswers.error(CpgAnswers.ITERATED, CorosyncStatus.LIBRARY)
-                        : CpgAnswers.ok(CpgAnswers.ITERATED));
+                        ? CpgResponses.error(CpgResponses.ITERATION_END, CorosyncStatus.LIBRARY)
+                        : CpgResponses.ok(CpgResponses.ITERATION_END));
     }
 
     // ---- end
@@ -312,7 +312,7 @@ final class CpgIpcSession implements IpcSession {
         iterations.clear();
         zeroCopy.close();
         try {
-            ringFollower.close();
+            ringSubscription.close();
         } catch (Exception e) {
             LOG.debug("The ring is followed on", e);
         }
@@ -345,7 +345,7 @@ final class CpgIpcSession implements IpcSession {
         Membership(GroupName group, int processId) {
             this.group = group;
             this.processId = processId;
-            messageHead = CpgAnswers.newMessage(group);
+            messageHead = CpgResponses.newMessage(group);
         }
 
         CpgSession session() {
@@ -356,7 +356,7 @@ final class CpgIpcSession implements IpcSession {
             return joined;
         }
 
-        private boolean isMe(GroupMember member) {
+        private boolean isSelf(GroupMember member) {
             return member.processId() == processId
                     && member.nodeId() == session().self().nodeId();
         }
@@ -364,24 +364,24 @@ final class CpgIpcSession implements IpcSession {
         @Override
         public void delivered(GroupMember sender, ByteBuffer message) {
             int length = message.remaining();
-            if (length <= CpgAnswers.maxPartBytes()) {
-                CpgAnswers.putMessage(messageHead, sender, length);
+            if (length <= CpgResponses.maxPartBytes()) {
+                CpgResponses.putMessage(messageHead, sender, length);
                 client.send(messageHead, message);
                 return;
             }
             ByteBuffer head = partHead;
             if (head == null) {
-                head = CpgAnswers.newPartMessage(group);
+                head = CpgResponses.newPartMessage(group);
                 partHead = head;
             }
             for (int sent = 0; sent < length; ) {
-                int piece = Math.min(length - sent, CpgAnswers.maxPartBytes());
+                int fragmentBytes = Math.min(length - sent, CpgResponses.maxPartBytes());
                 int type = sent == 0
                         ? CpgRequests.FIRST
-                        : sent + piece == length ? CpgRequests.LAST : CpgRequests.CONTINUED;
-                CpgAnswers.putPartMessage(head, sender, length, piece, type);
-                client.send(head, message.slice(message.position() + sent, piece));
-                sent += piece;
+                        : sent + fragmentBytes == length ? CpgRequests.LAST : CpgRequests.CONTINUED;
+                CpgResponses.putPartMessage(head, sender, length, fragmentBytes, type);
+                client.send(head, message.slice(message.position() + sent, fragmentBytes));
+                sent += fragmentBytes;
             }
         }
 
@@ -390,18 +390,18 @@ final class CpgIpcSession implements IpcSession {
             if (longMessage != null) {
                 longMessageInterrupted = true;
             }
-            if (state == State.JOIN_STARTED && change.joined().stream().anyMatch(joined -> isMe(joined.member()))) {
+            if (state == State.JOIN_STARTED && change.joined().stream().anyMatch(joined -> isSelf(joined.member()))) {
                 state = State.JOINED;
             }
-            client.send(CpgAnswers.change(group, change));
-            if (state == State.LEAVE_STARTED && change.left().stream().anyMatch(left -> isMe(left.member()))) {
+            client.send(CpgResponses.change(group, change));
+            if (state == State.LEAVE_STARTED && change.left().stream().anyMatch(left -> isSelf(left.member()))) {
                 leftGroup();
             }
         }
 
         @Override
         public void ringChanged(RingId ring, List<Integer> members) {
-            client.send(CpgAnswers.ring(ring, members));
+            client.send(CpgResponses.ring(ring, members));
         }
 
         @Override
@@ -410,7 +410,7 @@ final class CpgIpcSession implements IpcSession {
         }
 
         @Override
-        public void ended(String reason) {
+        public void sessionEnded(String reason) {
             LOG.debug("Process {} loses its connection: {}", client.processId(), reason);
             client.close();
         }

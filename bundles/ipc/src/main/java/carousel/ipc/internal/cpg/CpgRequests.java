@@ -37,7 +37,7 @@ final class CpgRequests {
     static final int LOCAL_NODE = 4;
     static final int ITERATE = 5;
     static final int NEXT = 6;
-    static final int ITERATED = 7;
+    static final int ITERATION_END = 7;
     static final int FINALIZE = 8;
     static final int ZERO_COPY_ALLOCATE = 9;
     static final int ZERO_COPY_FREE = 10;
@@ -65,7 +65,7 @@ final class CpgRequests {
     static final int CONTINUED = 2;
     static final int LAST = 3;
 
-    private static final int[] SMALLEST = {168, 160, MULTICAST_BYTES, 152, 16, 160, 24, 24, 16, 152, 32, 24, PART_BYTES
+    private static final int[] MIN_BYTES = {168, 160, MULTICAST_BYTES, 152, 16, 160, 24, 24, 16, 152, 32, 24, PART_BYTES
     };
 
     private static final int GROUP = 16;
@@ -75,7 +75,7 @@ final class CpgRequests {
     private static final int TYPE = 152;
     private static final int HANDLE = 16;
     private static final int MULTICAST_LENGTH = 32;
-    private static final int WHOLE_LENGTH = 32;
+    private static final int TOTAL_LENGTH = 32;
     private static final int PART_LENGTH = 40;
     private static final int PART_TYPE = 48;
 
@@ -86,8 +86,8 @@ final class CpgRequests {
 
     private CpgRequests() {}
 
-    static int smallestBytes(int id) {
-        return id >= 0 && id < SMALLEST.length ? SMALLEST[id] : IpcService.UNKNOWN_REQUEST;
+    static int minBytes(int id) {
+        return id >= 0 && id < MIN_BYTES.length ? MIN_BYTES[id] : IpcService.UNKNOWN_REQUEST;
     }
 
     /** Returns the size of the buffer in a {@link #ZERO_COPY_ALLOCATE} request. Unsigned. */
@@ -138,8 +138,8 @@ final class CpgRequests {
     }
 
     /** Returns the total length of the message that this part belongs to. */
-    static int wholeLength(ByteBuffer request) {
-        return request.getInt(WHOLE_LENGTH);
+    static int totalLength(ByteBuffer request) {
+        return request.getInt(TOTAL_LENGTH);
     }
 
     static int partType(ByteBuffer request) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Iterates over a snapshot of the groups, taken when the iteration starts. */
 final class Iteration {
-    private final Queue<ByteBuffer> answers = new ArrayDeque<>();
+    private final Queue<ByteBuffer> responses = new ArrayDeque<>();
 
     /**
      * Creates an iteration.
@@ -22,9 +22,9 @@ final class Iteration {
     Iteration(int type, GroupName only, SortedMap<GroupName, List<GroupMember>> groups) {
         groups.forEach((name, members) -> {
             if (type == CpgRequests.NAMES) {
-                answers.add(CpgAnswers.next(name, 0, 0));
+                responses.add(CpgResponses.next(name, 0, 0));
             } else if (type == CpgRequests.ALL || name.equals(only)) {
-                members.forEach(member -> answers.add(CpgAnswers.next(name, member.nodeId(), member.processId())));
+                members.forEach(member -> responses.add(CpgResponses.next(name, member.nodeId(), member.processId())));
             }
         });
     }
@@ -32,6 +32,6 @@ final class Iteration {
     /** Returns the next response, or null at the end. */
     @Nullable
     ByteBuffer next() {
-        return answers.poll();
+        return responses.poll();
     }
 }

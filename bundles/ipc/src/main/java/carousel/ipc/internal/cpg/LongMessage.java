@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /** A long message that a client sends in parts. Takes as much memory as has come, not as is announced. */
 final class LongMessage {
-    private final int wholeLength;
+    private final int totalLength;
     private final List<byte[]> parts = new ArrayList<>();
     private final LongMessageBudget.Reservation reservation;
     private int length;
 
-    LongMessage(int wholeLength, LongMessageBudget.Reservation reservation) {
-        this.wholeLength = wholeLength;
+    LongMessage(int totalLength, LongMessageBudget.Reservation reservation) {
+        this.totalLength = totalLength;
         this.reservation = reservation;
     }
 
@@ -23,7 +23,7 @@ final class LongMessage {
 
     /** Adds a part; false when that is more than was announced. */
     boolean add(ByteBuffer part) {
-        if (part.remaining() > wholeLength - length) {
+        if (part.remaining() > totalLength - length) {
             return false;
         }
         byte[] bytes = new byte[part.remaining()];
@@ -35,8 +35,8 @@ final class LongMessage {
 
     /** The whole message, or null when something is missing. */
     @Nullable
-    ByteBuffer whole() {
-        if (length != wholeLength) {
+    ByteBuffer reassemble() {
+        if (length != totalLength) {
             return null;
         }
         ByteBuffer whole = ByteBuffer.allocate(length);

@@ -33,30 +33,30 @@ final class ZeroCopyBuffers {
     private static final int ADDRESS = 8;
     private static final int REQUEST = 16;
     private static final int REQUEST_SIZE = REQUEST + 8;
-    private static final int SMALLEST_BYTES = REQUEST + CpgRequests.MULTICAST_BYTES;
+    private static final int MIN_BYTES = REQUEST + CpgRequests.MULTICAST_BYTES;
 
     /** Bytes of a buffer that are read: libcpg sends no longer messages from it, however long it is. */
-    private static final int MOST_MAPPED_BYTES = SMALLEST_BYTES + (1 << 20);
+    private static final int MAX_MAPPED_BYTES = MIN_BYTES + (1 << 20);
 
     private final SharedMemory memory;
-    private final Path folder;
+    private final Path directory;
     private final int userId;
-    private final MappingAllowance allowance;
+    private final MappingQuota quota;
     private final Map<Long, Region> buffers = new HashMap<>();
     private long lastAddress;
 
     /**
      * Of one client.
      *
-     * @param folder {@code /dev/shm}
+     * @param directory {@code /dev/shm}
      * @param userId whose files it may share
-     * @param allowance how many buffers all clients may have
+     * @param quota how many buffers all clients may have
      */
-    ZeroCopyBuffers(SharedMemory memory, Path folder, int userId, MappingAllowance allowance) {
+    ZeroCopyBuffers(SharedMemory memory, Path directory, int userId, MappingQuota quota) {
         this.memory = memory;
-        this.folder = folder;
+        this.directory = directory;
         this.userId = userId;
-        this.allowance = allowance;
+        this.quota = quota;
     }
 
     /**
@@ -68,10 +68,10 @@ final class ZeroCopyBuffers {
         // libcpg uses ASCII names. Path.of throws for other characters when the node has no UTF-8 locale.
         Path file = Path.of(StandardCharsets.US_ASCII.newEncoder().canEncode(path) ? path : "")
                 .normalize();
-        if (!isOfClient(file)) {
+        if (!belongsToClient(file)) {
             throw new CorosyncException(
                     CorosyncStatus.INVALID_PARAM,
-                    "A program shares " + path + ", expected a file " + folder.resolve(NAME + "XXXXXX")
+                    "A program shares " + path + ", expected a file " + directory.resolve(NAME + "XXXXXX")
                             + " of its user.");
         }
         try {
@@ -81,8 +81,8 @@ final class ZeroCopyBuffers {
         }
     }
 
-    private boolean isOfClient(Path file) {
-        if (!folder.equals(file.getParent())
+    private boolean belongsToClient(Path file) {
+        if (!directory.equals(file.getParent())
                 || !String.valueOf(file.getFileName()).startsWith(NAME)) {
             return false;
         }
@@ -98,21 +98,21 @@ final class ZeroCopyBuffers {
     }
 
     private void map(Path file, long sizeBytes) {
-        if (sizeBytes < SMALLEST_BYTES) {
+        if (sizeBytes < MIN_BYTES) {
             throw new CorosyncException(
                     CorosyncStatus.INVALID_PARAM,
-                    "A program shares " + sizeBytes + " bytes, expected at least " + SMALLEST_BYTES + ".");
+                    "A program shares " + sizeBytes + " bytes, expected at least " + MIN_BYTES + ".");
         }
-        if (!allowance.take()) {
+        if (!quota.tryAcquire()) {
             throw new CorosyncException(
-                    CorosyncStatus.TRY_AGAIN, "Programs share more than " + allowance.most() + " buffers.");
+                    CorosyncStatus.TRY_AGAIN, "Programs share more than " + quota.maxMappings() + " buffers.");
         }
         try {
-            Region region = memory.open(file, (int) Math.min(sizeBytes, MOST_MAPPED_BYTES));
+            Region region = memory.open(file, (int) Math.min(sizeBytes, MAX_MAPPED_BYTES));
             buffers.put(++lastAddress, region);
             region.bytes().putLong(ADDRESS, lastAddress);
         } catch (IOException e) {
-            allowance.giveBack(1);
+            quota.release(1);
             LOG.warn("The memory that a program shares in {} cannot be used: {}", file, e.getMessage());
             throw new CorosyncException(CorosyncStatus.LIBRARY, "The file " + file + " cannot be used.");
         }
@@ -145,14 +145,14 @@ final class ZeroCopyBuffers {
         Region region = buffers.remove(address);
         if (region != null) {
             region.close();
-            allowance.giveBack(1);
+            quota.release(1);
         }
         return region != null;
     }
 
     void close() {
         buffers.values().forEach(Region::close);
-        allowance.giveBack(buffers.size());
+        quota.release(buffers.size());
         buffers.clear();
     }
 }

@@ -65,17 +65,17 @@ public final class Messages {
     }
 
     /** Writes a string, truncated if necessary to leave space for the terminating NUL. */
-    public static void putText(ByteBuffer message, int at, int roomBytes, String text) {
+    public static void putText(ByteBuffer message, int at, int fieldBytes, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        message.put(at, bytes, 0, Math.min(bytes.length, roomBytes - 1));
+        message.put(at, bytes, 0, Math.min(bytes.length, fieldBytes - 1));
     }
 
     /** Reads a string that ends at a NUL or at the end of its field. */
-    public static String text(ByteBuffer request, int at, int roomBytes) {
-        byte[] bytes = new byte[roomBytes];
+    public static String text(ByteBuffer request, int at, int fieldBytes) {
+        byte[] bytes = new byte[fieldBytes];
         request.get(at, bytes);
         int length = 0;
-        while (length < roomBytes && bytes[length] != 0) {
+        while (length < fieldBytes && bytes[length] != 0) {
             length++;
         }
         return new String(bytes, 0, length, StandardCharsets.UTF_8);
@@ -85,6 +85,6 @@ public final class Messages {
     public static CorosyncStatus status(Throwable problem) {
         Throwable cause =
                 problem instanceof CompletionException && problem.getCause() != null ? problem.getCause() : problem;
-        return cause instanceof CorosyncException refusal ? refusal.status() : CorosyncStatus.LIBRARY;
+        return cause instanceof CorosyncException error ? error.status() : CorosyncStatus.LIBRARY;
     }
 }

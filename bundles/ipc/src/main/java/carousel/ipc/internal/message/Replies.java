@@ -21,50 +21,50 @@ public final class Replies {
     }
 
     /** Responds immediately. */
-    public Progress now(ByteBuffer answer) {
-        client.respond(answer);
+    public Progress now(ByteBuffer toResponse) {
+        client.respond(toResponse);
         return Progress.DONE;
     }
 
     /**
      * Responds when the result is available, which may be immediately.
      *
-     * @param answer builds the response for a result; called on the event loop
-     * @param refusal builds the response for a failure; called on the event loop
+     * @param toResponse builds the response for a result; called on the event loop
+     * @param toError builds the response for a failure; called on the event loop
      */
     public <T> Progress when(
             CompletableFuture<T> result,
-            Function<? super T, ByteBuffer> answer,
-            Function<CorosyncStatus, ByteBuffer> refusal) {
+            Function<? super T, ByteBuffer> toResponse,
+            Function<CorosyncStatus, ByteBuffer> toError) {
         if (result.isDone()) {
-            return now(result.handle((value, problem) -> answer(value, problem, answer, refusal))
+            return now(result.handle((value, problem) -> toResponse(value, problem, toResponse, toError))
                     .join());
         }
-        CompletableFuture<Void> answered = result.handleAsync(
+        CompletableFuture<Void> responded = result.handleAsync(
                 (value, problem) -> {
                     if (client.isOpen()) {
-                        client.respond(answer(value, problem, answer, refusal));
+                        client.respond(toResponse(value, problem, toResponse, toError));
                     }
                     return null;
                 },
                 client.loop());
-        answered.exceptionally(e -> {
+        responded.exceptionally(e -> {
             LOG.warn("A client is not answered", e);
             return null;
         });
-        return Progress.ANSWER_FOLLOWS;
+        return Progress.RESPONSE_PENDING;
     }
 
-    private static <T> ByteBuffer answer(
+    private static <T> ByteBuffer toResponse(
             T value,
             Throwable problem,
-            Function<? super T, ByteBuffer> answer,
-            Function<CorosyncStatus, ByteBuffer> refusal) {
-        return problem == null ? answer.apply(value) : refusal.apply(Messages.status(problem));
+            Function<? super T, ByteBuffer> toResponse,
+            Function<CorosyncStatus, ByteBuffer> toError) {
+        return problem == null ? toResponse.apply(value) : toError.apply(Messages.status(problem));
     }
 
     /** Responds with only a status when a call without a result completes. */
-    public Progress status(int answerId, CompletableFuture<Void> done) {
-        return when(done, unused -> Messages.ok(answerId), status -> Messages.error(answerId, status));
+    public Progress status(int responseId, CompletableFuture<Void> done) {
+        return when(done, unused -> Messages.ok(responseId), status -> Messages.error(responseId, status));
     }
 }

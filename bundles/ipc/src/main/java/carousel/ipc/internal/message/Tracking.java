@@ -23,91 +23,91 @@ public final class Tracking {
     public static final int CHANGES_ONLY = 4;
 
     private final IpcClient client;
-    private final int answerId;
+    private final int responseId;
 
     /** The active subscription, or null. */
-    private @Nullable Follower following;
+    private @Nullable Subscriber subscription;
 
     /**
      * Creates the state for a client that is not tracking yet.
      *
-     * @param answerId the message id of the response to a track request
+     * @param responseId the message id of the response to a track request
      */
-    public Tracking(IpcClient client, int answerId) {
+    public Tracking(IpcClient client, int responseId) {
         this.client = client;
-        this.answerId = answerId;
+        this.responseId = responseId;
     }
 
     /**
      * Handles a track request.
      *
-     * @param follow subscribes the follower; events must reach it in later event loop iterations, not during the call
+     * @param subscribe subscribes the follower; events must reach it in later event loop iterations, not during the call
      */
-    public Progress begin(int flags, Function<Follower, QuorumTrack> follow) {
+    public Progress begin(int flags, Function<Subscriber, QuorumTrack> subscribe) {
         boolean current = (flags & (CURRENT | CHANGES)) != 0;
         boolean changes = (flags & (CHANGES | CHANGES_ONLY)) != 0;
-        boolean second = changes && following != null;
-        ByteBuffer answer = second ? Messages.error(answerId, CorosyncStatus.EXIST) : Messages.ok(answerId);
-        if (!current && (second || !changes)) {
-            client.respond(answer);
+        boolean isDuplicate = changes && subscription != null;
+        ByteBuffer response = isDuplicate ? Messages.error(responseId, CorosyncStatus.EXIST) : Messages.ok(responseId);
+        if (!current && (isDuplicate || !changes)) {
+            client.respond(response);
             return Progress.DONE;
         }
-        Follower follower = new Follower(current, changes && !second, answer);
-        if (changes && !second) {
-            following = follower;
+        Subscriber subscriber = new Subscriber(current, changes && !isDuplicate, response);
+        if (changes && !isDuplicate) {
+            subscription = subscriber;
         }
-        follower.track = follow.apply(follower);
-        return Progress.ANSWER_FOLLOWS;
+        subscriber.track = subscribe.apply(subscriber);
+        return Progress.RESPONSE_PENDING;
     }
 
     /** Ends the subscription. Returns false if there was none. */
     public boolean end() {
-        Follower follower = following;
-        following = null;
-        if (follower != null) {
-            follower.close();
+        Subscriber subscriber = subscription;
+        subscription = null;
+        if (subscriber != null) {
+            subscriber.close();
         }
-        return follower != null;
+        return subscriber != null;
     }
 
     /** Forwards the events of one track request to the client. */
-    public final class Follower {
+    public final class Subscriber {
         private final boolean current;
-        private final boolean goesOn;
-        private final ByteBuffer answer;
+        private final boolean tracksChanges;
+        private final ByteBuffer response;
         private @Nullable QuorumTrack track;
-        private boolean begun;
-        private boolean over;
+        private boolean hasResponded;
+        private boolean closed;
 
-        private Follower(boolean current, boolean goesOn, ByteBuffer answer) {
+        private Subscriber(boolean current, boolean tracksChanges, ByteBuffer response) {
             this.current = current;
-            this.goesOn = goesOn;
-            this.answer = answer;
+            this.tracksChanges = tracksChanges;
+            this.response = response;
         }
 
         /** Sends an event to the client. Skips the initial state unless the client requested it. */
-        public void tell(ByteBuffer event) {
-            if (!over && client.isOpen() && (begun || current)) {
+        public void send(ByteBuffer event) {
+            if (!closed && client.isOpen() && (hasResponded || current)) {
                 client.send(event);
             }
         }
 
         /** Marks the initial state as reported and sends the response to the track request. */
-        public void begin() {
-            if (!begun) {
-                begun = true;
-                if (!goesOn || !client.isOpen()) {
+        public void initialStateSent() {
+            if (!hasResponded) {
+                hasResponded = true;
+                if (!tracksChanges || !client.isOpen()) {
                     close();
                 }
-                client.respond(answer);
+                client.respond(response);
             }
         }
 
         private void close() {
-            over = true;
-            QuorumTrack followed = track;
-            if (followed != null) {
-                followed.close();
+            closed = true;
+            QuorumTrack activeTrack = track;
+            if (activeTrack != null) {
+                activeTrack.close();
             }
         }
     }

@@ -33,7 +33,7 @@ public final class QuorumIpcService implements IpcService {
 
     @Override
     public int smallestRequestBytes(int requestId) {
-        return QuorumMessages.smallestBytes(requestId);
+        return QuorumMessages.minBytes(requestId);
     }
 
     @Override

@@ -27,26 +27,26 @@ final class QuorumIpcSession implements IpcSession {
         this.quorum = quorum;
         this.client = client;
         replies = new Replies(client);
-        tracking = new Tracking(client, QuorumMessages.TRACKS);
+        tracking = new Tracking(client, QuorumMessages.TRACK_RESPONSE);
     }
 
     @Override
     public Progress request(int requestId, ByteBuffer request) {
         return switch (requestId) {
             case QuorumMessages.QUORATE ->
-                replies.now(QuorumMessages.answer(
-                        QuorumMessages.QUORATE_ANSWER,
+                replies.now(QuorumMessages.response(
+                        QuorumMessages.QUORATE_RESPONSE,
                         Messages.OK,
                         quorum.state().quorate() ? 1 : 0));
             case QuorumMessages.TRACK ->
-                tracking.begin(QuorumMessages.number(request), follower -> quorum.track(listener(follower)));
-            case QuorumMessages.TRACK_NO_MORE -> {
+                tracking.begin(QuorumMessages.number(request), subscriber -> quorum.track(listener(subscriber)));
+            case QuorumMessages.TRACK_STOP -> {
                 tracking.end();
-                yield replies.now(Messages.ok(QuorumMessages.TRACKS_NO_MORE));
+                yield replies.now(Messages.ok(QuorumMessages.TRACK_STOP_RESPONSE));
             }
             case QuorumMessages.TYPE ->
-                replies.now(QuorumMessages.answer(QuorumMessages.TYPE_ANSWER, Messages.OK, type()));
-            default -> chooseModel(QuorumMessages.number(request));
+                replies.now(QuorumMessages.response(QuorumMessages.TYPE_RESPONSE, Messages.OK, type()));
+            default -> selectModel(QuorumMessages.number(request));
         };
     }
 
@@ -54,13 +54,13 @@ final class QuorumIpcSession implements IpcSession {
         return quorum.state().provided() ? 1 : 0;
     }
 
-    private Progress chooseModel(int chosen) {
+    private Progress selectModel(int chosen) {
         boolean known = chosen == MODEL_0 || chosen == MODEL_1;
         if (known) {
             model = chosen;
         }
         int status = known ? Messages.OK : CorosyncStatus.INVALID_PARAM.number();
-        return replies.now(QuorumMessages.answer(QuorumMessages.MODEL_CHOSEN, status, type()));
+        return replies.now(QuorumMessages.response(QuorumMessages.MODEL_RESPONSE, status, type()));
     }
 
     @Override
@@ -69,13 +69,13 @@ final class QuorumIpcSession implements IpcSession {
     }
 
     /** Creates a listener that may be called on any thread and does its work on the event loop. */
-    private QuorumListener listener(Tracking.Follower follower) {
+    private QuorumListener listener(Tracking.Subscriber subscriber) {
         return new QuorumListener() {
             @Override
             public void membershipChanged(MembershipChange change) {
                 client.loop().execute(() -> {
                     if (model == MODEL_1) {
-                        follower.tell(QuorumMessages.nodes(change));
+                        subscriber.send(QuorumMessages.nodes(change));
                     }
                 });
             }
@@ -83,8 +83,8 @@ final class QuorumIpcSession implements IpcSession {
             @Override
             public void quorumChanged(QuorumState state) {
                 client.loop().execute(() -> {
-                    follower.tell(model == MODEL_1 ? QuorumMessages.quorum(state) : QuorumMessages.state(state));
-                    follower.begin();
+                    subscriber.send(model == MODEL_1 ? QuorumMessages.quorum(state) : QuorumMessages.state(state));
+                    subscriber.initialStateSent();
                 });
             }
         };

@@ -28,27 +28,27 @@ import java.util.List;
 final class QuorumMessages {
     static final int QUORATE = 0;
     static final int TRACK = 1;
-    static final int TRACK_NO_MORE = 2;
+    static final int TRACK_STOP = 2;
     static final int TYPE = 3;
-    static final int CHOOSE_MODEL = 4;
+    static final int SELECT_MODEL = 4;
 
-    static final int QUORATE_ANSWER = 0;
-    static final int TRACKS = 1;
-    static final int TRACKS_NO_MORE = 2;
+    static final int QUORATE_RESPONSE = 0;
+    static final int TRACK_RESPONSE = 1;
+    static final int TRACK_STOP_RESPONSE = 2;
     static final int STATE = 3;
-    static final int TYPE_ANSWER = 4;
-    static final int MODEL_CHOSEN = 5;
+    static final int TYPE_RESPONSE = 4;
+    static final int MODEL_RESPONSE = 5;
     static final int QUORUM = 6;
     static final int NODES = 7;
 
-    private static final int[] SMALLEST = {16, 24, 16, 16, 24};
+    private static final int[] MIN_BYTES = {16, 24, 16, 16, 24};
     private static final int NUMBER = 16;
     private static final int SHORT_BYTES = 32;
 
     private QuorumMessages() {}
 
-    static int smallestBytes(int id) {
-        return id >= 0 && id < SMALLEST.length ? SMALLEST[id] : IpcService.UNKNOWN_REQUEST;
+    static int minBytes(int id) {
+        return id >= 0 && id < MIN_BYTES.length ? MIN_BYTES[id] : IpcService.UNKNOWN_REQUEST;
     }
 
     /** Returns the flags of a track request, or the model of a model request. */
@@ -57,7 +57,7 @@ final class QuorumMessages {
     }
 
     /** Builds a response that carries one number. */
-    static ByteBuffer answer(int id, int error, int number) {
+    static ByteBuffer response(int id, int error, int number) {
         return Messages.message(id, SHORT_BYTES, error).putInt(24, number);
     }
 

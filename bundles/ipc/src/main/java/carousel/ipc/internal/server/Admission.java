@@ -29,7 +29,7 @@ final class Admission {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger("QB");
-    private static final CmapValue YES = CmapValue.unsigned8(1);
+    private static final CmapValue ALLOWED = CmapValue.unsigned8(1);
 
     private final Supplier<CompletableFuture<Boolean>> synchronised;
     private final Supplier<CompletableFuture<AccessRules>> rules;
@@ -66,9 +66,9 @@ final class Admission {
     }
 
     /** Decides whether a client may connect. The callback runs on the event loop, possibly during this call. */
-    void decide(int userId, int groupId, Consumer<Decision> answer) {
+    void decide(int userId, int groupId, Consumer<Decision> callback) {
         if (ready && (userId == 0 || groupId == 0)) {
-            answer.accept(Decision.WELCOME);
+            callback.accept(Decision.WELCOME);
             return;
         }
         var unused = synchronisedOnce()
@@ -82,7 +82,7 @@ final class Admission {
                 .thenAcceptAsync(
                         decision -> {
                             ready |= decision != Decision.NOT_READY;
-                            answer.accept(decision);
+                            callback.accept(decision);
                         },
                         loop)
                 .exceptionally(e -> {
@@ -108,6 +108,6 @@ final class Admission {
         }
         return present.entries(CmapMap.ICMAP, "uidgid.")
                 .thenApply(keys -> Stream.of("uidgid.uid." + user, "uidgid.gid." + group)
-                        .anyMatch(key -> YES.equals(keys.get(key))));
+                        .anyMatch(key -> ALLOWED.equals(keys.get(key))));
     }
 }

@@ -10,57 +10,57 @@ import java.util.concurrent.TimeUnit;
  */
 final class BusyClientPolling {
     /** A client is polled if its request follows the previous response within this time, including the wake-ups. */
-    private static final long BRISK_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+    private static final long BUSY_THRESHOLD_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
     /** How long polling continues after a response. */
-    private static final long WATCH_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
+    private static final long POLL_DURATION_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
     private final EventLoop loop;
-    private final Runnable look;
+    private final Runnable serve;
     private final boolean clientCanRun;
     private final Runnable step = this::step;
-    private long answeredNanos = Long.MIN_VALUE / 2;
-    private boolean brisk;
-    private boolean watching;
+    private long respondedNanos = Long.MIN_VALUE / 2;
+    private boolean isBusy;
+    private boolean isPolling;
 
     /**
      * Creates an instance that is not polling yet.
      *
-     * @param look serves the pending requests
+     * @param serve serves the pending requests
      * @param processors the number of CPUs; with only one, polling is disabled because it would keep the client from
      *     running
      */
-    BusyClientPolling(EventLoop loop, Runnable look, int processors) {
+    BusyClientPolling(EventLoop loop, Runnable serve, int processors) {
         this.loop = loop;
-        this.look = look;
+        this.serve = serve;
         clientCanRun = processors > 1;
     }
 
     /** Records that a request has arrived. */
-    void asked() {
-        brisk = loop.nanoTime() - answeredNanos < BRISK_NANOS;
+    void requestReceived() {
+        isBusy = loop.nanoTime() - respondedNanos < BUSY_THRESHOLD_NANOS;
     }
 
     /** Records that the response has been written, and starts polling if the client is fast enough. */
-    void answered() {
-        answeredNanos = loop.nanoTime();
-        if (brisk && !watching && clientCanRun) {
-            watching = true;
+    void responseSent() {
+        respondedNanos = loop.nanoTime();
+        if (isBusy && !isPolling && clientCanRun) {
+            isPolling = true;
             loop.execute(step);
         }
     }
 
     private void step() {
-        if (watching) {
-            look.run();
-            watching = watching && loop.nanoTime() - answeredNanos < WATCH_NANOS;
+        if (isPolling) {
+            serve.run();
+            isPolling = isPolling && loop.nanoTime() - respondedNanos < POLL_DURATION_NANOS;
         }
-        if (watching) {
+        if (isPolling) {
             loop.execute(step);
         }
     }
 
-    void end() {
-        watching = false;
+    void stop() {
+        isPolling = false;
     }
 }

@@ -25,7 +25,7 @@ interface Channels {
     /** Receives notifications about the client. */
     interface Listener {
         /** Signals that requests may be pending. */
-        void requestsWait();
+        void requestsAvailable();
 
         /** Signals that the connection has broken. */
         void broken(String reason);
@@ -51,7 +51,7 @@ interface Channels {
      *
      * @throws IOException if it cannot be sent; a correct client waits for each response, so the channel is never full
      */
-    void respond(ByteBuffer answer) throws IOException;
+    void respond(ByteBuffer response) throws IOException;
 
     /**
      * Sends an event that consists of two buffers.
@@ -64,13 +64,13 @@ interface Channels {
     boolean areEventsRead();
 
     /** Returns whether polling {@link #nextRequest} finds a request sooner than the listener is notified of it. */
-    boolean canBeWatched();
+    boolean supportsPolling();
 
     /** Returns whether each event must be announced by a byte on the setup socket. */
     boolean announcesEvents();
 
     /** Sets the flow control value that tells the client what it may send. */
-    void flowControl(int word);
+    void flowControl(int value);
 
     /** Releases all resources and removes all files. */
     void close();

@@ -26,7 +26,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     }
 
     /** The client, from its first request to its end. */
-    private enum Life {
+    private enum Lifecycle {
         OPEN,
         /** The client is gone; what it sent before is still served. */
         HUNG_UP,
@@ -34,7 +34,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     }
 
     /** The present request. */
-    private enum Request {
+    private enum RequestState {
         /** There is none, or it has its answer. */
         ANSWERED,
         /** The session's answer is still to come. */
@@ -49,10 +49,10 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     private static final int REQUESTS_PER_TURN = 64;
 
     /** More than fit into the memory that a client shares: what it sent last is served in one turn. */
-    private static final int MOST_LAST_REQUESTS = 1 << 16;
+    private static final int MAX_FINAL_REQUESTS = 1 << 16;
 
     /** A client that has more than this to read, and reads, sends nothing meanwhile: it would only fill the queue that it is emptying. */
-    private static final int MOST_QUEUED_OF_A_SENDER_BYTES = 256 << 10;
+    private static final int MAX_SENDER_BACKLOG_BYTES = 256 << 10;
 
     private static final int ID = 0;
     private static final int SIZE = 8;
@@ -65,7 +65,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     private final Channels channels;
     private final Setup setup;
     private final EventBacklog backlog;
-    private final Consumer<ClientConnection> gone;
+    private final Consumer<ClientConnection> onClosed;
     private final ConnectionStatistics statistics;
 
     private final EventQueue queued;
@@ -73,8 +73,8 @@ final class ClientConnection implements IpcClient, Channels.Listener {
 
     private @Nullable IpcSession session;
     private Object flowGroup;
-    private Life life = Life.OPEN;
-    private Request present = Request.ANSWERED;
+    private Lifecycle lifecycle = Lifecycle.OPEN;
+    private RequestState requestState = RequestState.ANSWERED;
     /** True when the client had read all before it was last given more: it is not slow. */
     private boolean caughtUp;
     /** True when its last request was refused for now, as a part of a long message is. */
@@ -100,7 +100,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
             Setup setup,
             EventBacklog backlog,
             ConnectionStatistics statistics,
-            Consumer<ClientConnection> gone) {
+            Consumer<ClientConnection> onClosed) {
         this.service = service;
         flowGroup = service;
         this.identity = identity;
@@ -111,7 +111,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
         queued = new EventQueue(backlog.memory());
         polling = new BusyClientPolling(loop, this::serve, Runtime.getRuntime().availableProcessors());
         this.statistics = statistics;
-        this.gone = gone;
+        this.onClosed = onClosed;
     }
 
     /** The client knows its channels: from now on it may ask. */
@@ -173,18 +173,18 @@ final class ClientConnection implements IpcClient, Channels.Listener {
 
     @Override
     public boolean isOpen() {
-        return life != Life.CLOSED;
+        return lifecycle != Lifecycle.CLOSED;
     }
 
     @Override
     public boolean isCongested() {
         sends = true;
-        return life != Life.HUNG_UP && !letThrough && (isBehind() || backlog.delays(this));
+        return lifecycle != Lifecycle.HUNG_UP && !letThrough && (isBehind() || backlog.delays(this));
     }
 
     /** Whether the client has much to read, and will read it if it has to wait. One that reads only after its next message is not waited for. */
     private boolean isBehind() {
-        return queued.bytes() > MOST_QUEUED_OF_A_SENDER_BYTES && !caughtUp && backlog.isReading(this);
+        return queued.bytes() > MAX_SENDER_BACKLOG_BYTES && !caughtUp && backlog.isReading(this);
     }
 
     /** Whether the client waits until it may send, or was told to try again. */
@@ -194,11 +194,11 @@ final class ClientConnection implements IpcClient, Channels.Listener {
 
     /** Whether the client waits until it may send, and can be expected to read then: it did so after its last message. */
     boolean wouldSendAndRead() {
-        return readSinceSent && sends && (present != Request.ANSWERED || toldToTryAgain);
+        return readSinceSent && sends && (requestState != RequestState.ANSWERED || toldToTryAgain);
     }
 
     private boolean isHeld() {
-        return present == Request.HELD;
+        return requestState == RequestState.HELD;
     }
 
     /** Takes the client's next request whatever waits. */
@@ -217,7 +217,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     // ---- requests
 
     @Override
-    public void requestsWait() {
+    public void requestsAvailable() {
         if (!queued.isEmpty()) { // a client that asks is awake, and may have read
             sendQueued();
         }
@@ -242,8 +242,8 @@ final class ClientConnection implements IpcClient, Channels.Listener {
 
     /** Lets a held request be read again. */
     private void release() {
-        if (present == Request.HELD) {
-            present = Request.ANSWERED;
+        if (requestState == RequestState.HELD) {
+            requestState = RequestState.ANSWERED;
         }
     }
 
@@ -257,9 +257,9 @@ final class ClientConnection implements IpcClient, Channels.Listener {
         }
         serving = true;
         try {
-            int most = life == Life.HUNG_UP ? MOST_LAST_REQUESTS : REQUESTS_PER_TURN;
-            for (int served = 0; isOpen() && present == Request.ANSWERED; served++) {
-                if (served == most) {
+            int maxRequests = lifecycle == Lifecycle.HUNG_UP ? MAX_FINAL_REQUESTS : REQUESTS_PER_TURN;
+            for (int served = 0; isOpen() && requestState == RequestState.ANSWERED; served++) {
+                if (served == maxRequests) {
                     if (!serveScheduled) {
                         serveLater();
                     }
@@ -269,7 +269,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
                 if (request == null) {
                     break;
                 }
-                polling.asked();
+                polling.requestReceived();
                 serve(request);
             }
         } catch (IOException e) {
@@ -285,29 +285,29 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     }
 
     private void serve(ByteBuffer request) {
-        IpcSession asked = session;
-        if (asked == null) {
+        IpcSession current = session;
+        if (current == null) {
             return;
         }
         int length = request.limit();
         int id = length < REQUEST_HEADER_BYTES ? IpcService.UNKNOWN_REQUEST : request.getInt(ID);
-        int smallest = length < REQUEST_HEADER_BYTES ? IpcService.UNKNOWN_REQUEST : service.smallestRequestBytes(id);
-        if (smallest == IpcService.UNKNOWN_REQUEST || length < smallest || request.getInt(SIZE) != length) {
+        int minBytes = length < REQUEST_HEADER_BYTES ? IpcService.UNKNOWN_REQUEST : service.smallestRequestBytes(id);
+        if (minBytes == IpcService.UNKNOWN_REQUEST || length < minBytes || request.getInt(SIZE) != length) {
             statistics.requests++;
             statistics.invalidRequests++;
-            refuse();
+            rejectRequest();
             done();
             return;
         }
-        present = Request.ASKED;
+        requestState = RequestState.ASKED;
         toldToTryAgain = false;
         sends = false;
         statistics.requests++;
-        Progress progress = asked.request(id, request);
+        Progress progress = current.request(id, request);
         if (!isOpen()) {
             return;
         }
-        if (progress == Progress.NO_ROOM) {
+        if (progress == Progress.NO_CAPACITY) {
             statistics.requests--; // it comes again
             hold();
             return;
@@ -317,13 +317,13 @@ final class ClientConnection implements IpcClient, Channels.Listener {
             readSinceSent = queued.isEmpty();
         }
         if (progress == Progress.DONE) {
-            present = Request.ANSWERED;
+            requestState = RequestState.ANSWERED;
         }
         done();
     }
 
     private void hold() {
-        present = Request.HELD;
+        requestState = RequestState.HELD;
         if (!stopped) {
             stopped = true;
             statistics.flowControlled++;
@@ -342,7 +342,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     }
 
     /** The answer to what is no request of the service (ipc-wire 6). */
-    private void refuse() {
+    private void rejectRequest() {
         respond(ByteBuffer.allocate(HEADER_BYTES)
                 .order(ByteOrder.nativeOrder())
                 .putInt(SIZE, HEADER_BYTES)
@@ -350,20 +350,20 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     }
 
     @Override
-    public void respond(ByteBuffer answer) {
+    public void respond(ByteBuffer response) {
         if (!isOpen()) {
             return;
         }
-        int error = answer.getInt(answer.position() + ERROR);
+        int error = response.getInt(response.position() + ERROR);
         toldToTryAgain = error == CorosyncStatus.TRY_AGAIN.number();
         if (error == CorosyncStatus.INTERRUPT.number()) {
             readSinceSent = true; // its long message did not get through after all, and it reads behind the next one
         }
         try {
-            channels.respond(answer);
+            channels.respond(response);
             statistics.responses++;
-            if (channels.canBeWatched()) {
-                polling.answered();
+            if (channels.supportsPolling()) {
+                polling.responseSent();
             }
         } catch (IOException e) {
             broken(String.valueOf(e.getMessage()));
@@ -372,8 +372,8 @@ final class ClientConnection implements IpcClient, Channels.Listener {
             fail(e);
             return;
         }
-        if (present == Request.ASKED) {
-            present = Request.ANSWERED;
+        if (requestState == RequestState.ASKED) {
+            requestState = RequestState.ANSWERED;
         }
         if (!serving) {
             serve();
@@ -418,7 +418,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
         try {
             queued.add(head, tail);
         } catch (IOException e) {
-            expel("the node cannot allocate memory for its unread events: " + e.getMessage());
+            disconnect("the node cannot allocate memory for its unread events: " + e.getMessage());
             return;
         }
         statistics.queued++;
@@ -469,7 +469,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
      */
     void hungUp() {
         if (isOpen()) {
-            life = Life.HUNG_UP;
+            lifecycle = Lifecycle.HUNG_UP;
         }
         release();
         serve();
@@ -487,7 +487,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     /** Something is wrong with the session, or with the client's files. */
     private void fail(Throwable cause) {
         if (cause instanceof InternalError) {
-            expel("it made a file shorter that is in use.");
+            disconnect("it made a file shorter that is in use.");
         } else if (isOpen()) {
             LOG.warn("The connection of process {} to {} failed and is closed.", processId(), service.name(), cause);
             close();
@@ -495,7 +495,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     }
 
     /** The client does what it must not. */
-    void expel(String reason) {
+    void disconnect(String reason) {
         if (isOpen()) {
             LOG.warn("The connection of process {} to {} is closed: {}", processId(), service.name(), reason);
             close();
@@ -508,7 +508,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
         if (!isOpen()) {
             return;
         }
-        life = Life.CLOSED;
+        lifecycle = Lifecycle.CLOSED;
         IpcSession ended = session;
         session = null;
         try {
@@ -520,11 +520,11 @@ final class ClientConnection implements IpcClient, Channels.Listener {
         }
         queued.clear();
         backlog.left(this);
-        polling.end();
+        polling.stop();
         setup.close();
         if (!serving) { // else the session may still read a request in memory that would be gone
             channels.close();
         }
-        gone.accept(this);
+        onClosed.accept(this);
     }
 }

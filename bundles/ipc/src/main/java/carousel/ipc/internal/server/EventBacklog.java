@@ -172,7 +172,7 @@ final class EventBacklog {
             startTimer();
         }
         if (client.queuedPayloadBytes() > limits.clientBytes()) {
-            client.expel("its unread events exceed " + (limits.clientBytes() >> 20)
+            client.disconnect("its unread events exceed " + (limits.clientBytes() >> 20)
                     + " MiB. Make the client read its events, or raise " + BacklogLimits.CLIENT_PROPERTY + ".");
         }
         // Disconnecting one client frees nothing while others share its events.
@@ -184,7 +184,7 @@ final class EventBacklog {
             if (largest == null) {
                 return;
             }
-            largest.expel("the unread events of all clients exceed " + (limits.totalBytes() >> 20)
+            largest.disconnect("the unread events of all clients exceed " + (limits.totalBytes() >> 20)
                     + " MiB, and this client has the largest backlog. Make the client read its events, or raise "
                     + BacklogLimits.TOTAL_PROPERTY + ".");
         }

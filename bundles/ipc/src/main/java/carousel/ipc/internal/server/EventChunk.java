@@ -37,7 +37,7 @@ final class EventChunk {
         return writer;
     }
 
-    boolean hasRoom(int eventBytes) {
+    boolean hasCapacity(int eventBytes) {
         return memory.remaining() >= neededBytes(eventBytes);
     }
 

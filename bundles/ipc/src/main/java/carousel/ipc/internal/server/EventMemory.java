@@ -10,26 +10,26 @@ import org.jspecify.annotations.Nullable;
  * shared by the others, so that a node with many slow programs needs no more memory than with one. On the loop only.
  */
 final class EventMemory {
-    private static final int PLACE_BITS = 8;
+    private static final int INDEX_BITS = 8;
     /** Spreads similar keys over all places: 2^32 divided by the golden ratio. */
     private static final int SPREAD = 0x9E3779B9;
 
     /** Where a copy was made lately, by a key of its content. */
-    private static final class Place {
+    private static final class RecentCopy {
         private EventChunk chunk = EventChunk.NONE;
         private int at;
         private long copyNumber;
     }
 
     private final ChunkPool pool;
-    private final Place[] places = new Place[1 << PLACE_BITS];
+    private final RecentCopy[] recentCopies = new RecentCopy[1 << INDEX_BITS];
     private long bytes;
     private long copies;
 
     EventMemory(ChunkPool pool) {
         this.pool = pool;
-        for (int i = 0; i < places.length; i++) {
-            places[i] = new Place();
+        for (int i = 0; i < recentCopies.length; i++) {
+            recentCopies[i] = new RecentCopy();
         }
     }
 
@@ -46,13 +46,13 @@ final class EventMemory {
      * @throws IOException when the operating system has no memory
      */
     void add(EventQueue queue, ByteBuffer head, ByteBuffer tail) throws IOException {
-        Place place = places[key(head, tail)];
-        if (place.copyNumber <= queue.lastCopyNumber() || !place.chunk.holds(place.at, head, tail)) {
-            place.chunk = queue.chunkFor(head.remaining() + tail.remaining());
-            place.at = place.chunk.write(head, tail);
-            place.copyNumber = ++copies;
+        RecentCopy recent = recentCopies[key(head, tail)];
+        if (recent.copyNumber <= queue.lastCopyNumber() || !recent.chunk.holds(recent.at, head, tail)) {
+            recent.chunk = queue.chunkFor(head.remaining() + tail.remaining());
+            recent.at = recent.chunk.write(head, tail);
+            recent.copyNumber = ++copies;
         }
-        queue.append(place.chunk, place.at, place.copyNumber);
+        queue.append(recent.chunk, recent.at, recent.copyNumber);
     }
 
     /** All of the head, which says whose message it is and which part of it, and the ends of the tail. */
@@ -66,7 +66,7 @@ final class EventMemory {
             key = 31 * key + tail.getInt(tail.position());
             key = 31 * key + tail.getInt(tail.limit() - Integer.BYTES);
         }
-        return (key * SPREAD) >>> (Integer.SIZE - PLACE_BITS);
+        return (key * SPREAD) >>> (Integer.SIZE - INDEX_BITS);
     }
 
     EventChunk take(EventQueue writer, int minBytes) throws IOException {

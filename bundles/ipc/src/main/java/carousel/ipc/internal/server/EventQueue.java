@@ -74,7 +74,7 @@ final class EventQueue {
      * one event behind use little memory, and a large backlog uses few of the mappings that the kernel allows.
      */
     EventChunk chunkFor(int eventBytes) throws IOException {
-        if (!written.hasRoom(eventBytes)) {
+        if (!written.hasCapacity(eventBytes)) {
             int usualBytes = (int) Math.min(MAX_CHUNK_BYTES, Math.max(MIN_CHUNK_BYTES, chunkBytes / 8));
             written = memory.take(this, Math.max(usualBytes, EventChunk.neededBytes(eventBytes)));
         }

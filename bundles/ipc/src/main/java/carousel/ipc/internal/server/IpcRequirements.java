@@ -49,7 +49,7 @@ public final class IpcRequirements {
             return;
         }
         if (isNativeBundleAboutToStart(bundle)) {
-            node.startsWith(awaitNativeServices(bundle));
+            node.delayStartUntil(awaitNativeServices(bundle));
         } else {
             failStart(node, NO_NATIVE_SERVICES);
         }
@@ -116,7 +116,7 @@ public final class IpcRequirements {
     /** Fails the start. The log line is needed when this bundle starts in a ready node, which ignores the failure. */
     static void failStart(Node node, String reason) {
         LOG.error("C clients cannot connect: {}", reason);
-        node.startsWith(CompletableFuture.failedFuture(failure(reason)));
+        node.delayStartUntil(CompletableFuture.failedFuture(failure(reason)));
     }
 
     static CorosyncException failure(String reason) {

@@ -78,7 +78,7 @@ public final class IpcServer implements StatisticsSource {
     private final BundleContext bundle;
     private final ChunkPool chunks;
     private final Admission admission;
-    private final LeftBuffers leftBuffers;
+    private final OrphanedBuffers orphanedBuffers;
     /** Changed by any thread. */
     private final List<CmapListener> keyListeners = new CopyOnWriteArrayList<>();
 
@@ -120,7 +120,7 @@ public final class IpcServer implements StatisticsSource {
                 loop);
         this.bundle = bundle;
         chunks = new ChunkPool(memory::allocate, EventQueue.MAX_CHUNK_BYTES);
-        leftBuffers = new LeftBuffers(SHARED_MEMORY, loop, Clock.systemUTC());
+        orphanedBuffers = new OrphanedBuffers(SHARED_MEMORY, loop, Clock.systemUTC());
         instance = bundle.getProperty("carousel.state");
     }
 
@@ -150,7 +150,7 @@ public final class IpcServer implements StatisticsSource {
             return;
         }
         // a program that asks before the ring is there shall find a socket, and be told to try again
-        node.startsWith(node.configuration().thenAcceptAsync(configuration -> start(configuration, limits), loop));
+        node.delayStartUntil(node.configuration().thenAcceptAsync(configuration -> start(configuration, limits), loop));
     }
 
     /** Called by DS: every client loses its connection. */
@@ -160,7 +160,7 @@ public final class IpcServer implements StatisticsSource {
             stopped = true;
             services.values().forEach(ServiceSocket::close);
             services.clear();
-            leftBuffers.close();
+            orphanedBuffers.close();
             chunks.close();
         });
     }
@@ -224,7 +224,7 @@ public final class IpcServer implements StatisticsSource {
      * of the node.
      */
     private void open(Collection<ServiceSocket> sockets) {
-        Map<String, List<String>> refusals = new LinkedHashMap<>();
+        Map<String, List<String>> failures = new LinkedHashMap<>();
         boolean taken = false;
         String fatal = null;
         for (ServiceSocket socket : sockets) {
@@ -240,20 +240,20 @@ public final class IpcServer implements StatisticsSource {
                 LOG.debug("The socket {} does not open", socket.name(), e);
                 reason = e.toString();
             }
-            refusals.computeIfAbsent(reason, any -> new ArrayList<>()).add(socket.name());
+            failures.computeIfAbsent(reason, any -> new ArrayList<>()).add(socket.name());
             taken |= isTaken;
             if (fatal == null && isRequired(socket) && !(isTaken && mayShareHost)) {
                 fatal = "the socket " + socket.name() + " cannot be opened: " + reason + (isTaken ? "" : ".");
             }
         }
-        refusals.forEach(
+        failures.forEach(
                 (reason, names) -> LOG.error("Programs cannot connect to {}: {}", String.join(", ", names), reason));
         if (taken) { // reported first: the engine has its own exit status when a link address is taken, too
-            node.startsWith(CompletableFuture.failedFuture(
+            node.delayStartUntil(CompletableFuture.failedFuture(
                     new CorosyncException(CorosyncStatus.EXIST, "Another cluster engine has the sockets.")));
         }
         if (fatal != null) {
-            node.startsWith(CompletableFuture.failedFuture(IpcRequirements.failure(fatal)));
+            node.delayStartUntil(CompletableFuture.failedFuture(IpcRequirements.failure(fatal)));
         }
     }
 
@@ -300,7 +300,7 @@ public final class IpcServer implements StatisticsSource {
         return admission;
     }
 
-    void tellDenied(int userId, int groupId) {
+    void logDenied(int userId, int groupId) {
         MAIN_LOG.error(
                 "Denied connection attempt from {}:{}",
                 Integer.toUnsignedString(userId),
@@ -345,21 +345,23 @@ public final class IpcServer implements StatisticsSource {
     }
 
     /** The errno of a refusal by the system, which may have got more words. */
-    static int errno(IOException refusal, int otherwise) {
-        Throwable cause = refusal.getCause() == null ? refusal : refusal.getCause();
-        return cause instanceof SystemCallException call ? call.errno() : otherwise;
+    static int errno(IOException failure, int defaultErrno) {
+        Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+        return cause instanceof SystemCallException call ? call.errno() : defaultErrno;
     }
 
-    void arrived(ClientConnection connection) {
+    void connected(ClientConnection connection) {
         LOG.debug("Process {} is connected", connection.processId());
-        keys(connection).forEach((key, value) -> tell(new CmapEvent(CmapEvent.Kind.ADD, key, value, null)));
+        keys(connection)
+                .forEach((key, value) -> notifyKeyListeners(new CmapEvent(CmapEvent.Kind.ADD, key, value, null)));
     }
 
-    void gone(ClientConnection connection) {
+    void disconnected(ClientConnection connection) {
         closedConnections++;
-        leftBuffers.lookLater();
+        orphanedBuffers.scheduleCleanup();
         LOG.debug("Process {} is gone", connection.processId());
-        keys(connection).forEach((key, value) -> tell(new CmapEvent(CmapEvent.Kind.DELETE, key, null, value)));
+        keys(connection)
+                .forEach((key, value) -> notifyKeyListeners(new CmapEvent(CmapEvent.Kind.DELETE, key, null, value)));
     }
 
     private static SortedMap<String, CmapValue> keys(ClientConnection connection) {
@@ -368,7 +370,7 @@ public final class IpcServer implements StatisticsSource {
         return keys;
     }
 
-    private void tell(CmapEvent event) {
+    private void notifyKeyListeners(CmapEvent event) {
         keyListeners.forEach(listener -> listener.changed(event));
     }
 
@@ -380,7 +382,7 @@ public final class IpcServer implements StatisticsSource {
     }
 
     @Override
-    public String clearWord() {
+    public String clearName() {
         return "ipc";
     }
 
@@ -404,7 +406,7 @@ public final class IpcServer implements StatisticsSource {
     }
 
     @Override
-    public CmapTrack follow(CmapListener listener) {
+    public CmapTrack trackKeys(CmapListener listener) {
         keyListeners.add(listener);
         return () -> keyListeners.remove(listener);
     }

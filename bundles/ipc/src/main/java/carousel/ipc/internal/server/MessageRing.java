@@ -115,7 +115,7 @@ final class MessageRing implements AutoCloseable {
     boolean write(ByteBuffer head, ByteBuffer tail) throws ProtocolException {
         int length = head.remaining() + tail.remaining();
         int read = (int) INTS.getAcquire(header, READ_POINT);
-        tellOfFaults();
+        surfaceFaults();
         if (read < 0 || read >= words) {
             throw new ProtocolException("its read index is " + read + ", expected 0 to " + (words - 1));
         }
@@ -167,7 +167,7 @@ final class MessageRing implements AutoCloseable {
         int magic = (int) INTS.getAcquire(data, magicAt(index));
         int at = index * Integer.BYTES;
         int length = data.getInt(at);
-        tellOfFaults();
+        surfaceFaults();
         if (magic != COMPLETE) {
             throw new ProtocolException("a message has the magic number 0x" + Integer.toHexString(magic)
                     + ", expected 0x" + Integer.toHexString(COMPLETE));
@@ -189,7 +189,7 @@ final class MessageRing implements AutoCloseable {
         INTS.setRelease(data, magicAt(index), CONSUMED);
         index = next(index, length);
         INTS.setRelease(header, READ_POINT, index);
-        tellOfFaults();
+        surfaceFaults();
     }
 
     private int next(int chunk, int length) {
@@ -207,14 +207,14 @@ final class MessageRing implements AutoCloseable {
     /** Sets the flow control word, which the client checks before it writes. */
     void flowControl(int word) {
         INTS.setVolatile(header, FLOW_CONTROL, word);
-        tellOfFaults();
+        surfaceFaults();
     }
 
     /**
      * Forces a pending memory fault to surface. If the client has truncated the files, the InternalError is thrown here
      * instead of at some later, unexpected point.
      */
-    private void tellOfFaults() {
+    private void surfaceFaults() {
         int unused = headerRegion.value(SEMAPHORE);
     }
 
@@ -225,7 +225,7 @@ final class MessageRing implements AutoCloseable {
     private void leave() {
         try {
             int unused = (int) INTS.getAndAdd(header, REF_COUNT, -1);
-            tellOfFaults();
+            surfaceFaults();
         } catch (InternalError e) {
             LOG.debug("The files of a client are shorter than they were: {}", e.toString());
         }

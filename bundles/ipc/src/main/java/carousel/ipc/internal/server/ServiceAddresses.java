@@ -18,7 +18,7 @@ final class ServiceAddresses {
     private static final Logger LOG = LoggerFactory.getLogger("QB");
     private static final Path SWITCH = Path.of("/etc/libqb/force-filesystem-sockets");
     /** Debian's, and libqb's own. */
-    private static final List<Path> FOLDERS = List.of(Path.of("/tmp"), Path.of("/var/run"));
+    private static final List<Path> DIRECTORIES = List.of(Path.of("/tmp"), Path.of("/var/run"));
 
     /** A socket that listens, and its file if it has one. */
     record Listening(int descriptor, @Nullable Path file) {
@@ -32,16 +32,16 @@ final class ServiceAddresses {
 
     private final LocalSockets sockets;
     private final boolean usesFiles;
-    private final List<Path> folders;
+    private final List<Path> directories;
 
     ServiceAddresses(LocalSockets sockets) {
-        this(sockets, SWITCH, FOLDERS);
+        this(sockets, SWITCH, DIRECTORIES);
     }
 
-    ServiceAddresses(LocalSockets sockets, Path fileSwitch, List<Path> folders) {
+    ServiceAddresses(LocalSockets sockets, Path fileSwitch, List<Path> directories) {
         this.sockets = sockets;
         usesFiles = Files.exists(fileSwitch); // checked here, because sockets are opened on the event loop
-        this.folders = folders;
+        this.directories = directories;
     }
 
     /**
@@ -54,28 +54,28 @@ final class ServiceAddresses {
             return List.of(new Listening(sockets.listen(name, backlog), null));
         }
         List<Listening> listening = new ArrayList<>();
-        IOException refusal = new IOException("none of the folders " + folders + " is there");
+        IOException failure = new IOException("none of the folders " + directories + " is there");
         boolean taken = false;
-        for (int i = 0; i < folders.size() && !taken; i++) {
-            Path file = folders.get(i).resolve(name);
+        for (int i = 0; i < directories.size() && !taken; i++) {
+            Path file = directories.get(i).resolve(name);
             try {
                 listening.add(new Listening(sockets.listen(file, backlog), file));
             } catch (IOException e) {
                 LOG.debug("Programs find no {}: {}", file, e.toString());
-                refusal = new IOException(file + ": " + e.getMessage(), e);
+                failure = new IOException(file + ": " + e.getMessage(), e);
                 taken = IpcServer.errno(e, 0) == IpcServer.EADDRINUSE;
             }
         }
         if (taken || listening.isEmpty()) {
             listening.forEach(this::close);
-            throw refusal;
+            throw failure;
         }
         return listening;
     }
 
     /** Closes a socket that nobody has taken over. */
-    void close(Listening place) {
-        sockets.close(place.descriptor());
-        place.withdraw();
+    void close(Listening socket) {
+        sockets.close(socket.descriptor());
+        socket.withdraw();
     }
 }

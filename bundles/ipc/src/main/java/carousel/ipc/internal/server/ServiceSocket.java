@@ -44,7 +44,7 @@ final class ServiceSocket {
     private static final int EACCES = 13;
 
     /** Programs ask for 1 MiB. */
-    private static final int MOST_MESSAGE_BYTES = 64 << 20;
+    private static final int MAX_MESSAGE_BYTES = 64 << 20;
 
     private final IpcService service;
     private final IpcServer server;
@@ -64,26 +64,26 @@ final class ServiceSocket {
      * @throws IOException when another program has the name, or the loop does not take the socket; nothing stays open
      */
     void open() throws IOException {
-        Deque<Listening> places = new ArrayDeque<>(server.addresses().listen(service.name(), BACKLOG));
+        Deque<Listening> endpoints = new ArrayDeque<>(server.addresses().listen(service.name(), BACKLOG));
         try {
-            while (!places.isEmpty()) {
-                Listening place = places.remove();
-                listeners.put(listen(place), place);
+            while (!endpoints.isEmpty()) {
+                Listening endpoint = endpoints.remove();
+                listeners.put(listen(endpoint), endpoint);
             }
         } catch (IOException | RuntimeException e) {
-            places.forEach(server.addresses()::close);
+            endpoints.forEach(server.addresses()::close);
             withdraw();
             throw e;
         }
         LOG.info("server name: {}", service.name());
     }
 
-    private Channel listen(Listening place) throws IOException {
+    private Channel listen(Listening endpoint) throws IOException {
         EpollServerDomainSocketChannel channel;
         try {
-            channel = new EpollServerDomainSocketChannel(place.descriptor(), true);
+            channel = new EpollServerDomainSocketChannel(endpoint.descriptor(), true);
         } catch (RuntimeException e) {
-            server.addresses().close(place);
+            server.addresses().close(endpoint);
             throw e;
         }
         ChannelFuture registered = new ServerBootstrap()
@@ -100,16 +100,16 @@ final class ServiceSocket {
         Throwable problem = registered.cause();
         if (problem != null) {
             channel.unsafe().closeForcibly();
-            place.withdraw();
+            endpoint.withdraw();
             throw new IOException("the event loop does not take its socket: " + problem.getMessage(), problem);
         }
         return channel;
     }
 
     private void withdraw() {
-        listeners.forEach((channel, place) -> {
+        listeners.forEach((channel, endpoint) -> {
             var unused = channel.close();
-            place.withdraw();
+            endpoint.withdraw();
         });
         listeners.clear();
     }
@@ -143,9 +143,9 @@ final class ServiceSocket {
         }
     }
 
-    private void gone(ClientConnection connection) {
+    private void connectionClosed(ClientConnection connection) {
         if (connections.remove(connection)) {
-            server.gone(connection);
+            server.disconnected(connection);
         }
     }
 
@@ -178,7 +178,7 @@ final class ServiceSocket {
                     bytes.readBytes(request);
                     request.limit(request.capacity());
                     if (!request.hasRemaining()) {
-                        asked();
+                        setupRequestReceived();
                     }
                 }
             } finally {
@@ -191,7 +191,7 @@ final class ServiceSocket {
         public void channelReadComplete(ChannelHandlerContext context) {
             ClientConnection served = connection;
             if (served != null) {
-                served.requestsWait();
+                served.requestsAvailable();
             }
         }
 
@@ -212,7 +212,7 @@ final class ServiceSocket {
             var unused = channel.close();
         }
 
-        private void asked() {
+        private void setupRequestReceived() {
             String error = SetupMessages.validate(request);
             if (error != null) {
                 LOG.debug("A client of {} is not let in: {}", service.name(), error);
@@ -237,44 +237,44 @@ final class ServiceSocket {
                 return;
             }
             switch (decision) {
-                case NOT_READY -> refuse(EAGAIN);
+                case NOT_READY -> reject(EAGAIN);
                 case DENIED -> {
-                    server.tellDenied(userId, groupId);
-                    refuse(EACCES);
+                    server.logDenied(userId, groupId);
+                    reject(EACCES);
                 }
                 case WELCOME -> {
-                    int wish = SetupMessages.maxMessageBytes(request);
-                    if (wish > MOST_MESSAGE_BYTES || wish < 0) {
+                    int requestedBytes = SetupMessages.maxMessageBytes(request);
+                    if (requestedBytes > MAX_MESSAGE_BYTES || requestedBytes < 0) {
                         LOG.warn(
                                 "Process {} would exchange messages of {} bytes with {}, at most {} are allowed.",
                                 processId,
-                                Integer.toUnsignedString(wish),
+                                Integer.toUnsignedString(requestedBytes),
                                 service.name(),
-                                MOST_MESSAGE_BYTES);
-                        refuse(ENOMEM);
+                                MAX_MESSAGE_BYTES);
+                        reject(ENOMEM);
                     } else {
-                        welcome(new ClientIdentity(
-                                processId, userId, groupId, Math.max(wish, SetupMessages.RESPONSE_BYTES)));
+                        accept(new ClientIdentity(
+                                processId, userId, groupId, Math.max(requestedBytes, SetupMessages.RESPONSE_BYTES)));
                     }
                 }
             }
         }
 
-        private void refuse(int errno) {
+        private void reject(int errno) {
             var unused = channel.writeAndFlush(Unpooled.wrappedBuffer(SetupMessages.refusal(errno)))
                     .addListener(ChannelFutureListener.CLOSE);
         }
 
-        private void welcome(ClientIdentity identity) {
+        private void accept(ClientIdentity identity) {
             Channels channels;
             try {
                 channels = server.openChannels(
                         service.name(), identity, channel.fd().intValue(), new Channels.Listener() {
                             @Override
-                            public void requestsWait() {
+                            public void requestsAvailable() {
                                 ClientConnection served = connection;
                                 if (served != null) {
-                                    served.requestsWait();
+                                    served.requestsAvailable();
                                 }
                             }
 
@@ -292,16 +292,17 @@ final class ServiceSocket {
                         identity.processId(),
                         service.name(),
                         e.getMessage());
-                refuse(IpcServer.errno(e, ENOENT));
+                reject(IpcServer.errno(e, ENOENT));
                 return;
             }
-            ClientConnection made = server.connection(service, identity, channels, channel, ServiceSocket.this::gone);
-            connection = made;
-            connections.add(made);
+            ClientConnection created =
+                    server.connection(service, identity, channels, channel, ServiceSocket.this::connectionClosed);
+            connection = created;
+            connections.add(created);
             var unused = channel.writeAndFlush(
                     Unpooled.wrappedBuffer(SetupMessages.welcome(channels.names(), identity.maxMessageBytes())));
-            made.begin();
-            server.arrived(made);
+            created.begin();
+            server.connected(created);
         }
     }
 }

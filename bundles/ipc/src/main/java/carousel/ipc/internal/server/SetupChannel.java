@@ -16,25 +16,25 @@ import org.slf4j.LoggerFactory;
  */
 final class SetupChannel implements ClientConnection.Setup {
     private static final Logger LOG = LoggerFactory.getLogger("QB");
-    private static final long FULL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final ByteBuffer BYTES = ByteBuffer.allocateDirect(1024);
 
     private final EpollDomainSocketChannel channel;
     private final EventLoop loop;
-    private final LoopTimer again;
+    private final LoopTimer retryTimer;
     private final Runnable announce = this::announce;
-    private long owedBytes;
+    private long pendingBytes;
     private boolean announcing;
 
     SetupChannel(EpollDomainSocketChannel channel, EventLoop loop) {
         this.channel = channel;
         this.loop = loop;
-        again = loop.newTimer(announce);
+        retryTimer = loop.newTimer(announce);
     }
 
     @Override
     public void announceEvent() {
-        owedBytes++;
+        pendingBytes++;
         if (!announcing) {
             announcing = true;
             loop.execute(announce);
@@ -46,13 +46,13 @@ final class SetupChannel implements ClientConnection.Setup {
             return;
         }
         try {
-            while (owedBytes > 0) {
-                int written = channel.fd().write(BYTES, 0, (int) Math.min(owedBytes, BYTES.capacity()));
+            while (pendingBytes > 0) {
+                int written = channel.fd().write(BYTES, 0, (int) Math.min(pendingBytes, BYTES.capacity()));
                 if (written <= 0) { // the socket is full; retry the remaining bytes later
-                    again.start(FULL_PAUSE_NANOS);
+                    retryTimer.start(RETRY_DELAY_NANOS);
                     return;
                 }
-                owedBytes -= written;
+                pendingBytes -= written;
             }
             announcing = false;
         } catch (IOException e) {
@@ -63,7 +63,7 @@ final class SetupChannel implements ClientConnection.Setup {
 
     @Override
     public void close() {
-        again.cancel();
+        retryTimer.cancel();
         var unused = channel.close();
     }
 }

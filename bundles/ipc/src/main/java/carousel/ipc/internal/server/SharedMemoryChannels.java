@@ -71,8 +71,8 @@ final class SharedMemoryChannels implements Channels {
     }
 
     @Override
-    public void respond(ByteBuffer answer) throws ProtocolException {
-        if (!responses.write(answer, NOTHING)) {
+    public void respond(ByteBuffer response) throws ProtocolException {
+        if (!responses.write(response, NOTHING)) {
             throw new ProtocolException("it does not read its answers");
         }
     }
@@ -88,7 +88,7 @@ final class SharedMemoryChannels implements Channels {
     }
 
     @Override
-    public boolean canBeWatched() {
+    public boolean supportsPolling() {
         return true;
     }
 

@@ -79,17 +79,17 @@ final class SocketChannels implements Channels {
         controlFile = directory.file("qb-control-" + service);
         base = directory.file("qb-" + service).toString();
         outgoing = ByteBuffer.allocateDirect(client.maxMessageBytes()).order(ByteOrder.nativeOrder());
-        Region made = null;
+        Region created = null;
         int requestDescriptor = -1;
         int eventDescriptor = -1;
         try {
-            made = memory.create(controlFile, CONTROL_BYTES, client.userId(), client.groupId(), false);
+            created = memory.create(controlFile, CONTROL_BYTES, client.userId(), client.groupId(), false);
             requestDescriptor = sockets.openDatagrams(base + "-request", client.maxMessageBytes());
             eventDescriptor = sockets.openDatagrams(base + "-event-tx", client.maxMessageBytes());
             directory.handOver(client.userId(), client.groupId());
         } catch (IOException e) {
-            if (made != null) {
-                made.close();
+            if (created != null) {
+                created.close();
                 ConnectionDirectory.delete(controlFile);
             }
             for (int descriptor : new int[] {requestDescriptor, eventDescriptor}) {
@@ -100,7 +100,7 @@ final class SocketChannels implements Channels {
             directory.close();
             throw e;
         }
-        control = made;
+        control = created;
         events = new FileDescriptor(eventDescriptor);
         requests = new EpollDomainDatagramChannel(requestDescriptor);
         requests.config().setRecvByteBufAllocator(new FixedRecvByteBufAllocator(client.maxMessageBytes()));
@@ -141,12 +141,12 @@ final class SocketChannels implements Channels {
     }
 
     @Override
-    public void respond(ByteBuffer answer) throws IOException {
+    public void respond(ByteBuffer response) throws IOException {
         if (!requestsConnected) {
             sockets.connect(requests.fd().intValue(), base + "-response");
             requestsConnected = true;
         }
-        if (!write(requests.fd(), answer)) {
+        if (!write(requests.fd(), response)) {
             throw new ProtocolException("it does not read its answers");
         }
         count(RESPONSE, 1);
@@ -183,7 +183,7 @@ final class SocketChannels implements Channels {
     }
 
     @Override
-    public boolean canBeWatched() {
+    public boolean supportsPolling() {
         return false;
     }
 
@@ -230,7 +230,7 @@ final class SocketChannels implements Channels {
         public void channelReadComplete(ChannelHandlerContext context) {
             if (!received.isEmpty()) {
                 requests.config().setAutoRead(false);
-                listener.requestsWait();
+                listener.requestsAvailable();
             }
         }
 

@@ -49,7 +49,7 @@ final class StaleConnectionFiles {
             }
             if (!before.isEmpty() && before.get(0).matches("[0-9]{1,10}") && !isAlive(before)) {
                 remove("qb-" + before.get(0) + "-");
-                LeftBuffers.remove(
+                OrphanedBuffers.remove(
                         sharedMemory,
                         ProcessHandle.current().info().startInstant().orElse(Instant.EPOCH));
             }
@@ -72,12 +72,12 @@ final class StaleConnectionFiles {
     private void remove(String prefix) throws IOException {
         int removed = 0;
         try (DirectoryStream<Path> all = Files.newDirectoryStream(sharedMemory)) {
-            if (!(all instanceof SecureDirectoryStream<Path> folders)) {
+            if (!(all instanceof SecureDirectoryStream<Path> directories)) {
                 throw new IOException("folders cannot be held open while they are emptied");
             }
-            for (Path folder : folders) {
-                Path name = folder.getFileName();
-                removed += name.toString().startsWith(prefix) && remove(folders, name) ? 1 : 0;
+            for (Path directory : directories) {
+                Path name = directory.getFileName();
+                removed += name.toString().startsWith(prefix) && remove(directories, name) ? 1 : 0;
             }
         }
         if (removed > 0) {
@@ -85,14 +85,14 @@ final class StaleConnectionFiles {
         }
     }
 
-    private static boolean remove(SecureDirectoryStream<Path> folders, Path name) {
+    private static boolean remove(SecureDirectoryStream<Path> directories, Path name) {
         try {
-            try (SecureDirectoryStream<Path> files = folders.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS)) {
+            try (SecureDirectoryStream<Path> files = directories.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS)) {
                 for (Path left : files) {
                     files.deleteFile(left.getFileName());
                 }
             }
-            folders.deleteDirectory(name);
+            directories.deleteDirectory(name);
             return true;
         } catch (IOException | DirectoryIteratorException e) {
             LOG.debug("{} stays: {}", name, e.toString()); // not a directory, or the client removed it

@@ -38,7 +38,7 @@ public final class VotequorumIpcService implements IpcService {
     private @Nullable ServiceRegistration<IpcService> registration;
 
     /** Guarded by this. */
-    private boolean over;
+    private boolean deactivated;
 
     /** Called by DS. */
     @Activate
@@ -49,7 +49,7 @@ public final class VotequorumIpcService implements IpcService {
                 register(bundle);
             }
         });
-        node.startsWith(decided);
+        node.delayStartUntil(decided);
         decided.exceptionally(e -> {
             LOG.debug("The node is gone", e);
             return null;
@@ -62,14 +62,14 @@ public final class VotequorumIpcService implements IpcService {
     }
 
     private void register(BundleContext bundle) {
-        ServiceRegistration<IpcService> made = bundle.registerService(IpcService.class, this, null);
+        ServiceRegistration<IpcService> created = bundle.registerService(IpcService.class, this, null);
         synchronized (this) {
-            if (!over) {
-                registration = made;
+            if (!deactivated) {
+                registration = created;
                 return;
             }
         }
-        made.unregister(); // the component went in the meantime
+        created.unregister(); // the component went in the meantime
     }
 
     /** Called by DS. */
@@ -77,7 +77,7 @@ public final class VotequorumIpcService implements IpcService {
     void deactivate() {
         ServiceRegistration<IpcService> registered;
         synchronized (this) {
-            over = true;
+            deactivated = true;
             registered = registration;
             registration = null;
         }
@@ -98,7 +98,7 @@ public final class VotequorumIpcService implements IpcService {
 
     @Override
     public int smallestRequestBytes(int requestId) {
-        return VotequorumRequests.smallestBytes(requestId);
+        return VotequorumRequests.minBytes(requestId);
     }
 
     @Override

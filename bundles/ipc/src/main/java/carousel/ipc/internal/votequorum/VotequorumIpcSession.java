@@ -40,7 +40,7 @@ final class VotequorumIpcSession implements IpcSession {
         this.votequorum = votequorum;
         this.client = client;
         replies = new Replies(client);
-        tracking = new Tracking(client, VotequorumAnswers.STATUS);
+        tracking = new Tracking(client, VotequorumResponses.STATUS);
     }
 
     @Override
@@ -54,14 +54,14 @@ final class VotequorumIpcSession implements IpcSession {
                 replies.when(
                         information(VotequorumRequests.nodeId(request)),
                         Function.identity(),
-                        VotequorumAnswers::noInformation);
+                        VotequorumResponses::informationError);
             case VotequorumRequests.SET_EXPECTED ->
                 status(votequorum.setExpectedVotes(VotequorumRequests.votes(request)));
             case VotequorumRequests.SET_VOTES ->
                 status(votequorum.setVotes(VotequorumRequests.votesNodeId(request), VotequorumRequests.votes(request)));
             case VotequorumRequests.TRACK ->
                 track(VotequorumRequests.flags(request), VotequorumRequests.context(request));
-            case VotequorumRequests.TRACK_NO_MORE -> trackNoMore();
+            case VotequorumRequests.TRACK_STOP -> trackStop();
             case VotequorumRequests.REGISTER -> status(device.register(VotequorumRequests.name(request)));
             case VotequorumRequests.UNREGISTER -> status(device.unregister(VotequorumRequests.name(request)));
             case VotequorumRequests.RENAME ->
@@ -77,9 +77,9 @@ final class VotequorumIpcSession implements IpcSession {
             case VotequorumRequests.GET_EXTRA ->
                 replies.when(
                         votequorum.extraInformation(VotequorumRequests.nodeId(request)),
-                        VotequorumAnswers::extra,
-                        VotequorumAnswers::noExtra);
-            default -> replies.now(Messages.error(VotequorumAnswers.STATUS, CorosyncStatus.NOT_SUPPORTED));
+                        VotequorumResponses::extra,
+                        VotequorumResponses::extraError);
+            default -> replies.now(Messages.error(VotequorumResponses.STATUS, CorosyncStatus.NOT_SUPPORTED));
         };
     }
 
@@ -87,28 +87,28 @@ final class VotequorumIpcSession implements IpcSession {
         CompletableFuture<Boolean> hasExtra = votequorum
                 .extraInformation(nodeId)
                 .handle((information, failure) -> failure == null && information.length > 0);
-        return votequorum.info(nodeId).thenCombine(hasExtra, VotequorumAnswers::information);
+        return votequorum.info(nodeId).thenCombine(hasExtra, VotequorumResponses::information);
     }
 
     private Progress setExtra(byte @Nullable [] information) {
         return information == null
-                ? replies.now(Messages.error(VotequorumAnswers.STATUS, CorosyncStatus.INVALID_PARAM))
+                ? replies.now(Messages.error(VotequorumResponses.STATUS, CorosyncStatus.INVALID_PARAM))
                 : status(votequorum.setDeviceExtraInformation(information));
     }
 
     private Progress status(CompletableFuture<Void> done) {
-        return replies.status(VotequorumAnswers.STATUS, done);
+        return replies.status(VotequorumResponses.STATUS, done);
     }
 
     private Progress track(int flags, long context) {
-        return tracking.begin(flags, follower -> votequorum.track(listener(context, follower)));
+        return tracking.begin(flags, subscriber -> votequorum.track(listener(context, subscriber)));
     }
 
-    private Progress trackNoMore() {
+    private Progress trackStop() {
         return replies.now(
                 tracking.end()
-                        ? Messages.ok(VotequorumAnswers.STATUS)
-                        : Messages.error(VotequorumAnswers.STATUS, CorosyncStatus.NOT_EXIST));
+                        ? Messages.ok(VotequorumResponses.STATUS)
+                        : Messages.error(VotequorumResponses.STATUS, CorosyncStatus.NOT_EXIST));
     }
 
     @Override
@@ -117,14 +117,14 @@ final class VotequorumIpcSession implements IpcSession {
     }
 
     /** Told by another thread, does all on the loop. */
-    private VotequorumListener listener(long context, Tracking.Follower follower) {
+    private VotequorumListener listener(long context, Tracking.Subscriber subscriber) {
         int processId = client.processId();
         return new VotequorumListener() {
             /** The initial extra information, which a daemon sends after the first quorum event. On the loop only. */
             private final List<ByteBuffer> initialExtras = new ArrayList<>();
 
             /** On the loop only. */
-            private boolean begun;
+            private boolean initialStateSent;
 
             /** Null until the first extra information arrives. Used by the listener's calls only. */
             private @Nullable Boolean newLibrary;
@@ -134,10 +134,10 @@ final class VotequorumIpcSession implements IpcSession {
                 if (!usesExtraInformation && !isNewLibrary()) {
                     return;
                 }
-                ByteBuffer event = VotequorumAnswers.extraChanged(context, nodeId, information);
+                ByteBuffer event = VotequorumResponses.extraChanged(context, nodeId, information);
                 client.loop().execute(() -> {
-                    if (begun) {
-                        follower.tell(event);
+                    if (initialStateSent) {
+                        subscriber.send(event);
                     } else {
                         initialExtras.add(event);
                     }
@@ -153,23 +153,23 @@ final class VotequorumIpcSession implements IpcSession {
 
             @Override
             public void nodesChanged(RingId ring, List<Integer> members) {
-                client.loop().execute(() -> follower.tell(VotequorumAnswers.nodes(context, ring, members)));
+                client.loop().execute(() -> subscriber.send(VotequorumResponses.nodes(context, ring, members)));
             }
 
             @Override
             public void quorumChanged(boolean quorate, List<NodeVotes> nodes) {
                 client.loop().execute(() -> {
-                    follower.tell(VotequorumAnswers.quorum(context, quorate, nodes));
-                    initialExtras.forEach(follower::tell);
+                    subscriber.send(VotequorumResponses.quorum(context, quorate, nodes));
+                    initialExtras.forEach(subscriber::send);
                     initialExtras.clear();
-                    begun = true;
-                    follower.begin();
+                    initialStateSent = true;
+                    subscriber.initialStateSent();
                 });
             }
 
             @Override
             public void expectedVotesChanged(long expectedVotes) {
-                client.loop().execute(() -> follower.tell(VotequorumAnswers.expectedVotes(context, expectedVotes)));
+                client.loop().execute(() -> subscriber.send(VotequorumResponses.expectedVotes(context, expectedVotes)));
             }
         };
     }

@@ -31,7 +31,7 @@ final class VotequorumRequests {
     static final int SET_EXPECTED = 1;
     static final int SET_VOTES = 2;
     static final int TRACK = 3;
-    static final int TRACK_NO_MORE = 4;
+    static final int TRACK_STOP = 4;
     static final int REGISTER = 5;
     static final int UNREGISTER = 6;
     static final int RENAME = 7;
@@ -43,19 +43,19 @@ final class VotequorumRequests {
     /** Maximum size of the extra information. */
     private static final int MAX_EXTRA_BYTES = 4096;
 
-    private static final int[] SMALLEST = {24, 24, 24, 32, 16, 272, 272, 528, 296, 280, 24, 24};
+    private static final int[] MIN_BYTES = {24, 24, 24, 32, 16, 272, 272, 528, 296, 280, 24, 24};
     private static final int FIRST = 16;
     private static final int SECOND = 20;
     private static final int FLAGS = 24;
     private static final int NEW_NAME = 271;
     private static final int NAME_BYTES = 255;
-    private static final int BEHIND_NAME = 272;
+    private static final int AFTER_NAME = 272;
     private static final int RING = 280;
 
     private VotequorumRequests() {}
 
-    static int smallestBytes(int id) {
-        return id >= 0 && id < SMALLEST.length ? SMALLEST[id] : IpcService.UNKNOWN_REQUEST;
+    static int minBytes(int id) {
+        return id >= 0 && id < MIN_BYTES.length ? MIN_BYTES[id] : IpcService.UNKNOWN_REQUEST;
     }
 
     /** Returns the node that the request queries. */
@@ -101,7 +101,7 @@ final class VotequorumRequests {
 
     /** Returns the flag of a poll request (cast vote) or of a master wins request (allow). */
     static boolean isSet(ByteBuffer request) {
-        return request.getInt(BEHIND_NAME) != 0;
+        return request.getInt(AFTER_NAME) != 0;
     }
 
     static RingId ring(ByteBuffer request) {

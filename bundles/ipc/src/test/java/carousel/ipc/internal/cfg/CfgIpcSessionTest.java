@@ -52,29 +52,29 @@ class CfgIpcSessionTest {
             return new NodeState(nodeId, nodeId == 1, true, 0, List.of(link));
         }
 
-        private CompletableFuture<Void> ask(String what) {
+        private CompletableFuture<Void> sendRequest(String what) {
             asked.add(what);
             return result;
         }
 
         @Override
         public CompletableFuture<ReloadResult> reload() {
-            return ask("reload").thenApply(unused -> new ReloadResult(List.of(), List.of(), List.of()));
+            return sendRequest("reload").thenApply(unused -> new ReloadResult(List.of(), List.of(), List.of()));
         }
 
         @Override
         public CompletableFuture<List<NodeState>> nodes() {
-            return ask("nodes").thenApply(unused -> List.of(state(1), state(2)));
+            return sendRequest("nodes").thenApply(unused -> List.of(state(1), state(2)));
         }
 
         @Override
         public CompletableFuture<NodeState> node(int nodeId) {
-            return ask("node " + nodeId).thenApply(unused -> state(nodeId));
+            return sendRequest("node " + nodeId).thenApply(unused -> state(nodeId));
         }
 
         @Override
         public CompletableFuture<List<InetAddress>> addresses(int nodeId) {
-            return ask("addresses " + nodeId).thenApply(unused -> {
+            return sendRequest("addresses " + nodeId).thenApply(unused -> {
                 try {
                     return List.of(InetAddress.getByAddress(new byte[] {10, 77, 0, 1}));
                 } catch (UnknownHostException e) {
@@ -85,17 +85,17 @@ class CfgIpcSessionTest {
 
         @Override
         public CompletableFuture<Void> reopenLogFiles() {
-            return ask("reopen");
+            return sendRequest("reopen");
         }
 
         @Override
         public CompletableFuture<Void> killNode(int nodeId, String reason) {
-            return ask("kill " + nodeId + " " + reason);
+            return sendRequest("kill " + nodeId + " " + reason);
         }
 
         @Override
         public CompletableFuture<Void> tryShutdown(ShutdownMode mode) {
-            return ask("shutdown " + mode);
+            return sendRequest("shutdown " + mode);
         }
 
         @Override
@@ -120,28 +120,28 @@ class CfgIpcSessionTest {
         }
     }
 
-    private Progress ask(ByteBuffer request) {
+    private Progress sendRequest(ByteBuffer request) {
         return session.request(request.getInt(0), request);
     }
 
-    private Progress askRecorded(String kind) throws Exception {
-        return ask(Recording.messages(RECORDING, kind).get(0));
+    private Progress sendRecordedRequest(String kind) throws Exception {
+        return sendRequest(Recording.messages(RECORDING, kind).get(0));
     }
 
     private CompletableFuture<Boolean> question() {
-        CompletableFuture<Boolean> answer =
+        CompletableFuture<Boolean> response =
                 cfg.tracker().shutdownRequested(ShutdownMode.REQUEST).toCompletableFuture();
         client.runLoop();
-        return answer;
+        return response;
     }
 
     private void track() {
-        ask(FakeClient.request(CfgRequests.TRACK, 24));
+        sendRequest(FakeClient.request(CfgRequests.TRACK, 24));
         client.taken();
     }
 
     @Test
-    void recordedRequestsAreUnderstood() throws Exception {
+    void parsesRecordedRequests() throws Exception {
         for (String kind : List.of(
                 "REQ_LOCAL_GET",
                 "REQ_RINGSTATUSGET",
@@ -151,7 +151,7 @@ class CfgIpcSessionTest {
                 "REQ_REOPEN_LOG_FILES",
                 "REQ_KILLNODE",
                 "REQ_TRYSHUTDOWN")) {
-            assertEquals(Progress.DONE, askRecorded(kind), kind);
+            assertEquals(Progress.DONE, sendRecordedRequest(kind), kind);
         }
         assertEquals(
                 List.of(
@@ -167,23 +167,24 @@ class CfgIpcSessionTest {
     }
 
     @Test
-    void nodeZeroIsThisOne() {
-        ask(FakeClient.request(CfgRequests.ADDRESSES, 24));
+    void treatsNodeZeroAsLocalNode() {
+        sendRequest(FakeClient.request(CfgRequests.ADDRESSES, 24));
         assertEquals(List.of("addresses 1"), cfg.asked);
         assertEquals(10, client.last().get(32));
     }
 
     @Test
-    void refusalsHaveTheSizeThatTheLibraryReads() {
+    void errorsHaveSizeThatLibraryReads() {
         cfg.result = CompletableFuture.failedFuture(
                 new CorosyncException(CorosyncStatus.NOT_EXIST, "There is no such node."));
-        ask(FakeClient.request(CfgRequests.ADDRESSES, 24).putInt(16, 9));
+        sendRequest(FakeClient.request(CfgRequests.ADDRESSES, 24).putInt(16, 9));
         assertEquals(32, client.last().limit());
-        ask(FakeClient.request(CfgRequests.NODE_STATUS, 32).putInt(16, 9).putInt(24, 1));
+        sendRequest(
+                FakeClient.request(CfgRequests.NODE_STATUS, 32).putInt(16, 9).putInt(24, 1));
         assertEquals(32, client.last().limit());
-        ask(FakeClient.request(CfgRequests.RING_STATUS, 16));
+        sendRequest(FakeClient.request(CfgRequests.RING_STATUS, 16));
         assertEquals(10_272, client.last().limit());
-        ask(FakeClient.request(CfgRequests.KILL_NODE, 288));
+        sendRequest(FakeClient.request(CfgRequests.KILL_NODE, 288));
         assertEquals(List.of("11 12", "16 12", "0 12", "8 12"), client.taken());
     }
 
@@ -192,14 +193,15 @@ class CfgIpcSessionTest {
         assertEquals(0, CfgIpcService.wireVersion(Map.of()));
         assertEquals(0, CfgIpcService.wireVersion(Map.of("totem.corosync_release", "3.1.10")));
         wireVersion.complete(CfgIpcService.wireVersion(Map.of("totem.corosync_release", "3.2")));
-        ask(FakeClient.request(CfgRequests.NODE_STATUS, 32).putInt(16, 2).putInt(24, 1));
+        sendRequest(
+                FakeClient.request(CfgRequests.NODE_STATUS, 32).putInt(16, 2).putInt(24, 1));
         assertEquals(ByteBuffer.wrap(new byte[] {0, 1, 1}), client.last().slice(35, 3));
     }
 
     @Test
     void reportsOnlyTheRemoteAddressWithoutKnet() {
         NodeState node = new NodeState(2, false, true, 0, FakeCfg.state(2).links(), "udpu");
-        ByteBuffer status = CfgAnswers.nodeStatus(node, (byte) 1);
+        ByteBuffer status = CfgResponses.nodeStatus(node, (byte) 1);
         assertEquals("10.77.0.2", Messages.text(status, 48, 256));
         assertEquals("", Messages.text(status, 304, 256));
         assertEquals(ByteBuffer.allocate(3), status.slice(35, 3));
@@ -207,54 +209,55 @@ class CfgIpcSessionTest {
 
     @Test
     void otherVersionsOfTheStatusAreNotSupported() {
-        ask(FakeClient.request(CfgRequests.NODE_STATUS, 32).putInt(16, 1).putInt(24, 2));
-        ask(FakeClient.request(CfgRequests.REENABLE, 16));
+        sendRequest(
+                FakeClient.request(CfgRequests.NODE_STATUS, 32).putInt(16, 1).putInt(24, 2));
+        sendRequest(FakeClient.request(CfgRequests.REENABLE, 16));
         assertEquals(List.of("16 19", "1 19"), client.taken());
         assertEquals(List.of(), cfg.asked);
     }
 
     @Test
-    void aReasonLongerThanItsRoomAndAnUnknownWayToShutDownAreRefused() {
-        ask(FakeClient.request(CfgRequests.KILL_NODE, 288).putShort(24, (short) 257));
-        ask(FakeClient.request(CfgRequests.SHUT_DOWN, 24).putInt(16, 3));
+    void rejectsOversizedReasonAndUnknownShutdownMode() {
+        sendRequest(FakeClient.request(CfgRequests.KILL_NODE, 288).putShort(24, (short) 257));
+        sendRequest(FakeClient.request(CfgRequests.SHUT_DOWN, 24).putInt(16, 3));
         assertEquals(List.of("8 13", "9 7"), client.taken());
         assertEquals(List.of(), cfg.asked);
     }
 
     @Test
-    void whoTracksIsAskedAndItsRecordedAnswersCount() throws Exception {
+    void trackingClientVotesOnShutdown() throws Exception {
         track();
         CompletableFuture<Boolean> first = question();
         assertEquals(List.of("10 1"), client.taken());
-        ask(Recording.messages(RECORDING, "REQ_REPLYTOSHUTDOWN").get(0));
+        sendRequest(Recording.messages(RECORDING, "REQ_REPLYTOSHUTDOWN").get(0));
         assertTrue(first.join());
         CompletableFuture<Boolean> second = question();
-        ask(Recording.messages(RECORDING, "REQ_REPLYTOSHUTDOWN").get(1));
+        sendRequest(Recording.messages(RECORDING, "REQ_REPLYTOSHUTDOWN").get(1));
         assertFalse(second.join());
         assertEquals(List.of("13 1", "10 1", "13 1"), client.taken());
     }
 
     @Test
-    void anAnswerToNoQuestionIsRefused() {
-        ask(FakeClient.request(CfgRequests.ANSWER, 24).putInt(16, 1));
+    void rejectsUnrequestedVote() {
+        sendRequest(FakeClient.request(CfgRequests.SHUTDOWN_REPLY, 24).putInt(16, 1));
         assertEquals(List.of("13 11"), client.taken());
     }
 
     @Test
-    void whoseTimeIsOverIsToldNothingAndAnswersInVain() {
+    void rejectsVoteAfterTimeout() {
         track();
         question().cancel(false);
         client.runLoop();
         assertEquals(List.of("10 1"), client.taken());
-        ask(FakeClient.request(CfgRequests.ANSWER, 24));
+        sendRequest(FakeClient.request(CfgRequests.SHUTDOWN_REPLY, 24));
         assertEquals(List.of("13 11"), client.taken());
     }
 
     @Test
-    void whoLeavesOrTracksNoMoreHasNothingAgainstIt() {
+    void disconnectOrTrackStopCountsAsConsent() {
         track();
         CompletableFuture<Boolean> first = question();
-        ask(FakeClient.request(CfgRequests.TRACK_NO_MORE, 16));
+        sendRequest(FakeClient.request(CfgRequests.TRACK_STOP, 16));
         assertTrue(first.join());
         assertNull(cfg.tracker);
         track();
@@ -265,10 +268,10 @@ class CfgIpcSessionTest {
     }
 
     @Test
-    void whoAsksForTheShutdownIsNotAskedItself() {
+    void requesterDoesNotVote() {
         track();
         cfg.result = new CompletableFuture<>();
-        assertEquals(Progress.ANSWER_FOLLOWS, ask(FakeClient.request(CfgRequests.SHUT_DOWN, 24)));
+        assertEquals(Progress.RESPONSE_PENDING, sendRequest(FakeClient.request(CfgRequests.SHUT_DOWN, 24)));
         assertTrue(question().join());
         cfg.result.completeExceptionally(new CorosyncException(CorosyncStatus.BUSY, "Somebody said no."));
         client.runLoop();
@@ -276,10 +279,10 @@ class CfgIpcSessionTest {
     }
 
     @Test
-    void whoAsksAndTracksIsToldThatSomebodyDidNotAnswerInTime() {
+    void notifiesTrackingRequesterOfTimeout() {
         track();
         cfg.result = new CompletableFuture<>();
-        ask(FakeClient.request(CfgRequests.SHUT_DOWN, 24));
+        sendRequest(FakeClient.request(CfgRequests.SHUT_DOWN, 24));
         CorosyncException late = new CorosyncException(CorosyncStatus.BUSY, "A listener did not answer.");
         late.initCause(new TimeoutException());
         cfg.result.completeExceptionally(late);
@@ -288,18 +291,18 @@ class CfgIpcSessionTest {
     }
 
     @Test
-    void requestOfOneThatIsGoneIsWithdrawn() {
+    void cancelsRequestOfDisconnectedClient() {
         cfg.result = new CompletableFuture<>();
-        ask(FakeClient.request(CfgRequests.SHUT_DOWN, 24));
+        sendRequest(FakeClient.request(CfgRequests.SHUT_DOWN, 24));
         session.closed();
         assertTrue(cfg.result.isCancelled());
     }
 
     @Test
-    void noOfOneThatIsGoneStaysAndItIsAskedNoMore() {
+    void keepsVetoOfDisconnectedClient() {
         track();
         CompletableFuture<Boolean> first = question();
-        ask(FakeClient.request(CfgRequests.ANSWER, 24));
+        sendRequest(FakeClient.request(CfgRequests.SHUTDOWN_REPLY, 24));
         client.close();
         session.closed();
         assertFalse(first.join());
@@ -308,7 +311,7 @@ class CfgIpcSessionTest {
     }
 
     @Test
-    void whoseEndCrossesTheQuestionIsNotWaitedFor() {
+    void doesNotWaitForClientThatDisconnectsDuringVote() {
         track();
         ShutdownListener tracker = cfg.tracker();
         client.close();

@@ -25,10 +25,10 @@ class CmapMessagesTest {
     private static final String FILE = "api-cmap";
 
     @Test
-    void recordedRequestsAreUnderstood() throws Exception {
+    void parsesRecordedRequests() throws Exception {
         for (String kind : new String[] {"REQ_GET", "REQ_SET", "REQ_DELETE", "REQ_ADJUST_INT", "REQ_TRACK_ADD"}) {
             for (ByteBuffer request : Recording.messages(FILE, kind)) {
-                assertTrue(request.capacity() >= CmapRequests.smallestBytes(request.getInt(0)), kind);
+                assertTrue(request.capacity() >= CmapRequests.minBytes(request.getInt(0)), kind);
                 String name = CmapRequests.name(request);
                 assertTrue(name == null || name.chars().allMatch(c -> c >= ' ' && c < 127), kind + " " + name);
             }
@@ -36,19 +36,21 @@ class CmapMessagesTest {
     }
 
     @Test
-    void recordedValuesAreReadAndWrittenAlike() throws Exception {
+    void roundTripsRecordedValues() throws Exception {
         int values = 0;
-        for (ByteBuffer answer : Recording.messages(FILE, "RES_GET")) {
-            int length = (int) answer.getLong(24);
-            if (answer.getInt(16) == 1 && answer.capacity() >= CmapAnswers.GOT_BYTES + length && length > 0) {
+        for (ByteBuffer response : Recording.messages(FILE, "RES_GET")) {
+            int length = (int) response.getLong(24);
+            if (response.getInt(16) == 1 && response.capacity() >= CmapResponses.GET_BYTES + length && length > 0) {
                 byte[] bytes = new byte[length];
-                answer.get(CmapAnswers.GOT_BYTES, bytes);
-                CmapValue value = Objects.requireNonNull(ValueBytes.read(answer.get(32), bytes));
-                ByteBuffer written = CmapAnswers.got(value, answer.capacity() - CmapAnswers.GOT_BYTES);
-                assertEquals(answer.capacity(), written.capacity());
-                assertEquals(answer.getLong(24), written.getLong(24));
-                assertEquals(answer.get(32), written.get(32));
-                assertEquals(answer.slice(CmapAnswers.GOT_BYTES, length), written.slice(CmapAnswers.GOT_BYTES, length));
+                response.get(CmapResponses.GET_BYTES, bytes);
+                CmapValue value = Objects.requireNonNull(ValueBytes.read(response.get(32), bytes));
+                ByteBuffer written = CmapResponses.value(value, response.capacity() - CmapResponses.GET_BYTES);
+                assertEquals(response.capacity(), written.capacity());
+                assertEquals(response.getLong(24), written.getLong(24));
+                assertEquals(response.get(32), written.get(32));
+                assertEquals(
+                        response.slice(CmapResponses.GET_BYTES, length),
+                        written.slice(CmapResponses.GET_BYTES, length));
                 values++;
             }
         }
@@ -56,15 +58,15 @@ class CmapMessagesTest {
     }
 
     @Test
-    void valueThatIsLongerThanTheRoomIsRefusedWithoutIt() {
-        ByteBuffer answer = CmapAnswers.got(CmapValue.of("text"), 3);
-        assertEquals(CmapAnswers.GOT_BYTES, answer.capacity());
-        assertEquals(CorosyncStatus.INVALID_PARAM.number(), answer.getInt(16));
-        assertEquals(5, CmapAnswers.got(CmapValue.of("text"), 0).getLong(24));
+    void rejectsValueLargerThanClientBuffer() {
+        ByteBuffer response = CmapResponses.value(CmapValue.of("text"), 3);
+        assertEquals(CmapResponses.GET_BYTES, response.capacity());
+        assertEquals(CorosyncStatus.INVALID_PARAM.number(), response.getInt(16));
+        assertEquals(5, CmapResponses.value(CmapValue.of("text"), 0).getLong(24));
     }
 
     @Test
-    void valuesOfTheWrongLengthOrTypeAreNone() {
+    void rejectsValuesOfWrongLengthOrType() {
         assertNull(ValueBytes.read(6, new byte[3]));
         assertNull(ValueBytes.read(0, new byte[1]));
         assertNull(ValueBytes.read(13, new byte[1]));
@@ -72,7 +74,7 @@ class CmapMessagesTest {
 
     /** As {@code borderpeer} sees it at a daemon. */
     @Test
-    void nothingFollowsTheZeroOfAText() {
+    void rejectsBytesAfterStringTerminator() {
         int text = CmapType.STRING.code();
         assertNull(ValueBytes.read(text, new byte[] {'a', 0, 'b'}));
         assertNull(ValueBytes.read(text, new byte[] {'a', 0, 0}));
@@ -84,11 +86,11 @@ class CmapMessagesTest {
 
     /** Whatever a program writes, nothing is read beyond the request, and nothing thrown. */
     @Test
-    void noiseIsReadWithinItsBounds() {
+    void readsRandomBytesWithinBounds() {
         Random random = new Random(11);
         for (int i = 0; i < 50_000; i++) {
             int id = random.nextInt(-2, 12);
-            int smallest = CmapRequests.smallestBytes(id);
+            int smallest = CmapRequests.minBytes(id);
             if (smallest == IpcService.UNKNOWN_REQUEST) {
                 continue;
             }
@@ -111,7 +113,7 @@ class CmapMessagesTest {
 
     /** A length is unsigned: what is above the largest signed number is much too long, not nothing. */
     @Test
-    void lengthsAboveAnyRoomAreRefused() {
+    void rejectsOversizedLengths() {
         FakeClient client = new FakeClient();
         Cmap cmap = (Cmap) Proxy.newProxyInstance(
                 Cmap.class.getClassLoader(),
@@ -121,10 +123,10 @@ class CmapMessagesTest {
         for (long length : new long[] {Long.MIN_VALUE, -1, 1L << 32, client.maxMessageBytes()}) {
             ByteBuffer request = FakeClient.request(CmapRequests.GET, 288).putLong(280, length);
             session.request(CmapRequests.GET, request);
-            assertEquals(List.of(CmapAnswers.GOT + " 7"), client.taken(), Long.toUnsignedString(length));
+            assertEquals(List.of(CmapResponses.GET + " 7"), client.taken(), Long.toUnsignedString(length));
         }
         session.request(CmapRequests.GET, FakeClient.request(CmapRequests.GET, 288));
         assertEquals(5, client.last().getLong(24));
-        assertEquals(List.of(CmapAnswers.GOT + " 1"), client.taken());
+        assertEquals(List.of(CmapResponses.GET + " 1"), client.taken());
     }
 }

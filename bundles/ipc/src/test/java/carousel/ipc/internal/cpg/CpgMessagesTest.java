@@ -56,7 +56,7 @@ class CpgMessagesTest {
     }
 
     @Test
-    void recordedChangesAreWrittenAlike() throws Exception {
+    void encodesChangesAsRecorded() throws Exception {
         for (ByteBuffer event : Recording.messages("events-cpg-two-nodes", "RES_CONFCHG_CALLBACK")) {
             int members = event.getInt(160);
             int joined = event.getInt(168);
@@ -70,18 +70,18 @@ class CpgMessagesTest {
                     all,
                     changed(event, 184 + members * 24, left),
                     changed(event, 184 + (members + left) * 24, joined));
-            assertSameNumbers(event, CpgAnswers.change(group(event), change), 160);
+            assertSameNumbers(event, CpgResponses.change(group(event), change), 160);
         }
     }
 
     @Test
-    void recordedRingsAreWrittenAlike() throws Exception {
+    void encodesRingsAsRecorded() throws Exception {
         for (ByteBuffer event : Recording.messages("events-cpg-two-nodes", "RES_TOTEM_CONFCHG_CALLBACK")) {
             List<Integer> nodes = new ArrayList<>();
             for (int i = 0; i < event.getInt(40); i++) {
                 nodes.add(event.getInt(44 + i * 4));
             }
-            ByteBuffer written = CpgAnswers.ring(new RingId(event.getInt(24), event.getLong(32)), nodes);
+            ByteBuffer written = CpgResponses.ring(new RingId(event.getInt(24), event.getLong(32)), nodes);
             assertEquals(event.capacity(), written.capacity());
             for (int at : new int[] {0, 8, 16, 24, 32, 40, 44}) {
                 assertEquals(event.getInt(at), written.getInt(at), "at " + at);
@@ -90,10 +90,11 @@ class CpgMessagesTest {
     }
 
     @Test
-    void recordedMessagesAreWrittenAlike() throws Exception {
+    void encodesMessagesAsRecorded() throws Exception {
         for (ByteBuffer event : Recording.messages("api-cpg", "RES_DELIVER_CALLBACK")) {
-            ByteBuffer head = CpgAnswers.newMessage(group(event));
-            CpgAnswers.putMessage(head, new GroupMember(event.getInt(168), event.getInt(176)), event.capacity() - 184);
+            ByteBuffer head = CpgResponses.newMessage(group(event));
+            CpgResponses.putMessage(
+                    head, new GroupMember(event.getInt(168), event.getInt(176)), event.capacity() - 184);
             for (int at : new int[] {0, 8, 24, 160, 168, 176}) {
                 assertEquals(event.getInt(at), head.getInt(at), "at " + at);
             }
@@ -102,7 +103,7 @@ class CpgMessagesTest {
     }
 
     @Test
-    void recordedJoinsAndMulticastsAreUnderstood() throws Exception {
+    void parsesRecordedJoinsAndMulticasts() throws Exception {
         for (ByteBuffer request : Recording.messages("api-cpg", "REQ_JOIN")) {
             assertEquals(
                     "grp", Objects.requireNonNull(CpgRequests.group(request)).toString());
@@ -116,11 +117,11 @@ class CpgMessagesTest {
 
     /** Whatever a program writes, nothing is read beyond the request, and nothing thrown. */
     @Test
-    void noiseIsReadWithinItsBounds() {
+    void readsRandomBytesWithinBounds() {
         Random random = new Random(12);
         for (int i = 0; i < 50_000; i++) {
             int id = random.nextInt(-2, 15);
-            int smallest = CpgRequests.smallestBytes(id);
+            int smallest = CpgRequests.minBytes(id);
             if (smallest == IpcService.UNKNOWN_REQUEST) {
                 continue;
             }

@@ -27,18 +27,18 @@ import org.junit.jupiter.api.io.TempDir;
 /** Files that programs share to send from, and that none of them stays (ipc-wire 9). */
 @EnabledOnOs(OS.LINUX)
 class ZeroCopyBuffersTest {
-    private static final int MOST = 300;
+    private static final int MAX_BUFFERS = 300;
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    private final MappingAllowance allowance = new MappingAllowance(MOST);
+    private final MappingQuota allowance = new MappingQuota(MAX_BUFFERS);
     private int userId;
     private ZeroCopyBuffers buffers;
 
     @BeforeEach
     void make() throws IOException {
-        userId = (int) Files.getAttribute(folder, "unix:uid");
+        userId = (int) Files.getAttribute(directory, "unix:uid");
         buffers = of(userId);
     }
 
@@ -48,7 +48,7 @@ class ZeroCopyBuffersTest {
     }
 
     private ZeroCopyBuffers of(int user) {
-        return new ZeroCopyBuffers(new LibCSharedMemory(), folder, user, allowance);
+        return new ZeroCopyBuffers(new LibCSharedMemory(), directory, user, allowance);
     }
 
     /** As libcpg makes it: with a request for a message of some bytes. */
@@ -58,32 +58,32 @@ class ZeroCopyBuffersTest {
                 .putInt(16, CpgRequests.MULTICAST)
                 .putInt(24, CpgRequests.MULTICAST_BYTES + messageBytes)
                 .putInt(48, messageBytes);
-        return Files.write(folder.resolve(name), bytes.array());
+        return Files.write(directory.resolve(name), bytes.array());
     }
 
     private List<String> files() throws IOException {
-        try (Stream<Path> all = Files.list(folder)) {
+        try (Stream<Path> all = Files.list(directory)) {
             return all.map(path -> path.getFileName().toString()).sorted().toList();
         }
     }
 
-    private CorosyncStatus refusal(Path file, long sizeBytes) {
+    private CorosyncStatus failure(Path file, long sizeBytes) {
         return assertThrows(CorosyncException.class, () -> buffers.allocate(file.toString(), sizeBytes))
                 .status();
     }
 
     @Test
-    void hundredsOfBuffersWorkAndNoneIsSeenInTheFolder() throws IOException {
-        for (int i = 1; i <= MOST; i++) {
+    void mapsHundredsOfBuffersAndUnlinksTheirFiles() throws IOException {
+        for (int i = 1; i <= MAX_BUFFERS; i++) {
             buffers.allocate(file("corosync_zerocopy-" + i, i).toString(), 56 + i);
         }
         assertEquals(List.of(), files());
-        for (int i = 1; i <= MOST; i++) {
+        for (int i = 1; i <= MAX_BUFFERS; i++) {
             assertEquals(
                     CpgRequests.MULTICAST_BYTES + i,
                     Objects.requireNonNull(buffers.request(i)).capacity());
         }
-        assertEquals(CorosyncStatus.TRY_AGAIN, refusal(file("corosync_zerocopy-more", 1), 57));
+        assertEquals(CorosyncStatus.TRY_AGAIN, failure(file("corosync_zerocopy-more", 1), 57));
         assertEquals(List.of(), files(), "nor what is refused");
         assertTrue(buffers.free(7));
         assertFalse(buffers.free(7));
@@ -96,16 +96,16 @@ class ZeroCopyBuffersTest {
     }
 
     @Test
-    void systemAllowsThousands() {
-        assertTrue(MappingAllowance.ofSystem().most() >= 10_000);
+    void systemQuotaAllowsThousandsOfBuffers() {
+        assertTrue(MappingQuota.ofSystem().maxMappings() >= 10_000);
     }
 
     @Test
-    void whatTheNodeCannotUseGoesTooAndIsNotCounted() throws IOException {
-        for (int i = 0; i <= MOST; i++) {
-            assertEquals(CorosyncStatus.INVALID_PARAM, refusal(file("corosync_zerocopy-a", 0), 55));
-            assertEquals(CorosyncStatus.LIBRARY, refusal(file("corosync_zerocopy-b", 0), 57));
-            assertEquals(CorosyncStatus.LIBRARY, refusal(folder.resolve("corosync_zerocopy-none"), 57));
+    void removesUnusableFileAndReleasesQuota() throws IOException {
+        for (int i = 0; i <= MAX_BUFFERS; i++) {
+            assertEquals(CorosyncStatus.INVALID_PARAM, failure(file("corosync_zerocopy-a", 0), 55));
+            assertEquals(CorosyncStatus.LIBRARY, failure(file("corosync_zerocopy-b", 0), 57));
+            assertEquals(CorosyncStatus.LIBRARY, failure(directory.resolve("corosync_zerocopy-none"), 57));
         }
         assertEquals(List.of(), files());
         buffers.allocate(file("corosync_zerocopy-c", 0).toString(), 56);
@@ -113,14 +113,14 @@ class ZeroCopyBuffersTest {
 
     /** The node may be root, and the path is what the program says. */
     @Test
-    void otherFilesStayAndAreNotTouched() throws IOException {
+    void leavesOtherFilesUntouched() throws IOException {
         Path other = file("other", 1);
-        Path folderInside = Files.createDirectory(folder.resolve("corosync_zerocopy-folder"));
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal(other, 57));
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal(folder.resolve("corosync_zerocopy-x/../other"), 57));
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal(folderInside.resolve("corosync_zerocopy-y"), 57));
+        Path subdirectory = Files.createDirectory(directory.resolve("corosync_zerocopy-folder"));
+        assertEquals(CorosyncStatus.INVALID_PARAM, failure(other, 57));
+        assertEquals(CorosyncStatus.INVALID_PARAM, failure(directory.resolve("corosync_zerocopy-x/../other"), 57));
+        assertEquals(CorosyncStatus.INVALID_PARAM, failure(subdirectory.resolve("corosync_zerocopy-y"), 57));
         buffers = of(userId + 1);
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal(file("corosync_zerocopy-z", 1), 57));
+        assertEquals(CorosyncStatus.INVALID_PARAM, failure(file("corosync_zerocopy-z", 1), 57));
         assertEquals(List.of("corosync_zerocopy-folder", "corosync_zerocopy-z", "other"), files());
         assertEquals(0, ByteBuffer.wrap(Files.readAllBytes(other)).getLong(8));
     }
@@ -128,8 +128,8 @@ class ZeroCopyBuffersTest {
     @Test
     void linkIsNotFollowed() throws IOException {
         Path precious = file("precious", 1);
-        Path link = Files.createSymbolicLink(folder.resolve("corosync_zerocopy-link"), precious);
-        assertEquals(CorosyncStatus.LIBRARY, refusal(link, 57));
+        Path link = Files.createSymbolicLink(directory.resolve("corosync_zerocopy-link"), precious);
+        assertEquals(CorosyncStatus.LIBRARY, failure(link, 57));
         assertEquals(List.of("precious"), files());
         assertEquals(0, ByteBuffer.wrap(Files.readAllBytes(precious)).getLong(8));
     }

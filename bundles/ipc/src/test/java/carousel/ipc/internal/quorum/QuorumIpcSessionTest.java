@@ -42,7 +42,7 @@ class QuorumIpcSessionTest {
             return () -> listeners.remove(listener);
         }
 
-        void tell() {
+        void notifyListeners() {
             for (QuorumListener listener : List.copyOf(listeners)) {
                 listener.membershipChanged(MEMBERS);
                 listener.quorumChanged(QUORATE);
@@ -50,66 +50,66 @@ class QuorumIpcSessionTest {
         }
     }
 
-    private Progress ask(ByteBuffer request) {
+    private Progress sendRequest(ByteBuffer request) {
         return session.request(request.getInt(0), request);
     }
 
     private Progress track(int flags) {
-        return ask(FakeClient.request(QuorumMessages.TRACK, 24).putInt(16, flags));
+        return sendRequest(FakeClient.request(QuorumMessages.TRACK, 24).putInt(16, flags));
     }
 
     @Test
-    void recordedRequestsAreAnsweredAsTheDaemonDid() throws Exception {
+    void respondsLikeRecordedDaemon() throws Exception {
         for (ByteBuffer model : Recording.messages("api-quorum-v1", "REQ_MODEL_GETTYPE")) {
-            ask(model);
+            sendRequest(model);
         }
         assertEquals(1, client.last().getInt(24));
         for (ByteBuffer quorate : Recording.messages("api-quorum-v1", "REQ_GETQUORATE")) {
-            assertEquals(Progress.DONE, ask(quorate));
+            assertEquals(Progress.DONE, sendRequest(quorate));
         }
         assertEquals(1, client.last().getInt(24));
         assertEquals(List.of("5 1", "0 1"), client.taken());
-        ask(Recording.messages("api-quorum-v0", "REQ_GETTYPE").get(0));
+        sendRequest(Recording.messages("api-quorum-v0", "REQ_GETTYPE").get(0));
         assertEquals(List.of("4 1"), client.taken());
     }
 
     @Test
-    void whatIsNowIsToldBeforeTheAnswerAndOnlyOnce() {
-        assertEquals(Progress.ANSWER_FOLLOWS, track(Tracking.CURRENT));
-        quorum.tell();
+    void sendsCurrentStateOnceBeforeResponse() {
+        assertEquals(Progress.RESPONSE_PENDING, track(Tracking.CURRENT));
+        quorum.notifyListeners();
         client.runLoop();
         assertEquals(List.of("3 1", "1 1"), client.taken());
         assertEquals(List.of(), quorum.listeners, "nobody follows any more");
     }
 
     @Test
-    void modelOneIsToldOfNodesAndOfQuorum() {
-        ask(FakeClient.request(QuorumMessages.CHOOSE_MODEL, 24).putInt(16, 1));
+    void modelOneReceivesNodeAndQuorumEvents() {
+        sendRequest(FakeClient.request(QuorumMessages.SELECT_MODEL, 24).putInt(16, 1));
         client.taken();
         track(Tracking.CHANGES);
-        quorum.tell();
+        quorum.notifyListeners();
         client.runLoop();
         assertEquals(List.of("7 1", "6 1", "1 1"), client.taken());
-        quorum.tell();
+        quorum.notifyListeners();
         client.runLoop();
         assertEquals(List.of("7 1", "6 1"), client.taken());
     }
 
     @Test
-    void whoWantsChangesOnlyIsNotToldWhatIsNow() {
+    void changesOnlySkipsCurrentState() {
         track(Tracking.CHANGES_ONLY);
-        quorum.tell();
+        quorum.notifyListeners();
         client.runLoop();
         assertEquals(List.of("1 1"), client.taken());
-        quorum.tell();
+        quorum.notifyListeners();
         client.runLoop();
         assertEquals(List.of("3 1"), client.taken());
     }
 
     @Test
-    void aSecondTrackIsRefusedAndToldWhatIsNow() {
+    void rejectsSecondTrackButSendsCurrentState() {
         track(Tracking.CHANGES);
-        quorum.tell();
+        quorum.notifyListeners();
         client.runLoop();
         client.taken();
         assertEquals(Progress.DONE, track(Tracking.CHANGES_ONLY));
@@ -122,31 +122,31 @@ class QuorumIpcSessionTest {
     }
 
     @Test
-    void whoTracksNoMoreIsNotTold() {
+    void sendsNoEventsAfterTrackStop() {
         track(Tracking.CHANGES);
-        quorum.tell();
+        quorum.notifyListeners();
         client.runLoop();
         client.taken();
-        quorum.tell(); // on its way to the loop
-        assertEquals(Progress.DONE, ask(FakeClient.request(QuorumMessages.TRACK_NO_MORE, 16)));
+        quorum.notifyListeners(); // on its way to the loop
+        assertEquals(Progress.DONE, sendRequest(FakeClient.request(QuorumMessages.TRACK_STOP, 16)));
         client.runLoop();
         assertEquals(List.of("2 1"), client.taken());
-        ask(FakeClient.request(QuorumMessages.TRACK_NO_MORE, 16));
+        sendRequest(FakeClient.request(QuorumMessages.TRACK_STOP, 16));
         assertEquals(List.of("2 1"), client.taken(), "it is no error not to track");
     }
 
     @Test
-    void anUnknownModelIsRefusedAndTheOldOneStays() {
-        ask(FakeClient.request(QuorumMessages.CHOOSE_MODEL, 24).putInt(16, 2));
+    void rejectsUnknownModel() {
+        sendRequest(FakeClient.request(QuorumMessages.SELECT_MODEL, 24).putInt(16, 2));
         assertEquals(List.of("5 7"), client.taken());
         track(Tracking.CURRENT);
-        quorum.tell();
+        quorum.notifyListeners();
         client.runLoop();
         assertTrue(client.taken().contains("3 1"));
     }
 
     @Test
-    void aConnectionThatEndsIsNotTold() {
+    void sendsNoEventsAfterClose() {
         track(Tracking.CHANGES);
         session.closed();
         assertEquals(List.of(), quorum.listeners);

@@ -25,30 +25,31 @@ class AdmissionTest {
     private boolean synchronised = true;
     private boolean gone;
     private AccessRules rules = AccessRules.rootOnly();
-    private final Admission admission = new Admission(() -> answer(synchronised), () -> answer(rules), Runnable::run);
+    private final Admission admission =
+            new Admission(() -> decision(synchronised), () -> decision(rules), Runnable::run);
 
     AdmissionTest() {
         admission.setMap((Cmap) Proxy.newProxyInstance(
                 Cmap.class.getClassLoader(),
                 new Class<?>[] {Cmap.class},
-                (proxy, method, arguments) -> answer(new TreeMap<>(keys))));
+                (proxy, method, arguments) -> decision(new TreeMap<>(keys))));
     }
 
-    private <T> CompletableFuture<T> answer(T what) {
+    private <T> CompletableFuture<T> decision(T what) {
         return gone
                 ? CompletableFuture.failedFuture(new IllegalStateException("The node has stopped."))
                 : CompletableFuture.completedFuture(what);
     }
 
     private Decision decide(int userId, int groupId) {
-        List<Decision> answers = new ArrayList<>();
-        admission.decide(userId, groupId, answers::add);
-        assertEquals(1, answers.size());
-        return answers.get(0);
+        List<Decision> decisions = new ArrayList<>();
+        admission.decide(userId, groupId, decisions::add);
+        assertEquals(1, decisions.size());
+        return decisions.get(0);
     }
 
     @Test
-    void rootMayByUserOrGroupAndNobodyElse() {
+    void admitsOnlyRootByDefault() {
         assertEquals(Decision.WELCOME, decide(0, GROUP));
         assertEquals(Decision.WELCOME, decide(USER, 0));
         assertEquals(Decision.DENIED, decide(USER, GROUP));
@@ -56,7 +57,7 @@ class AdmissionTest {
     }
 
     @Test
-    void theConfigurationLetsUsersAndGroupsIn() {
+    void admitsConfiguredUsersAndGroups() {
         rules = new AccessRules(new TreeSet<>(List.of(4_294_967_295L)), new TreeSet<>(List.of(100L)));
         assertEquals(Decision.WELCOME, decide(-1, 1), "numbers are unsigned");
         assertEquals(Decision.WELCOME, decide(USER, GROUP));
@@ -64,7 +65,7 @@ class AdmissionTest {
     }
 
     @Test
-    void keysOfTheMapLetInWhileTheyAreOneOfEightBits() {
+    void admitsByCmapKeysWithUint8One() {
         for (String key : List.of("uidgid.uid.1000", "uidgid.gid.100")) {
             keys.put(key, CmapValue.unsigned8(1));
             assertEquals(Decision.WELCOME, decide(USER, GROUP), key);
@@ -78,7 +79,7 @@ class AdmissionTest {
     }
 
     @Test
-    void withoutAMapTheConfigurationDecides() {
+    void usesConfigurationWithoutCmap() {
         keys.put("uidgid.uid.1000", CmapValue.unsigned8(1));
         admission.setMap(null);
         assertEquals(Decision.DENIED, decide(USER, GROUP));
@@ -86,7 +87,7 @@ class AdmissionTest {
     }
 
     @Test
-    void everybodyTriesAgainBeforeTheFirstSynchronisation() {
+    void isNotReadyBeforeFirstSynchronisation() {
         synchronised = false;
         assertEquals(Decision.NOT_READY, decide(0, 0));
         assertEquals(Decision.NOT_READY, decide(USER, GROUP));
@@ -95,7 +96,7 @@ class AdmissionTest {
     }
 
     @Test
-    void aLaterSynchronisationChangesNothing() {
+    void admitsDuringLaterSynchronisation() {
         assertEquals(Decision.DENIED, decide(USER, GROUP));
         synchronised = false;
         assertEquals(Decision.WELCOME, decide(0, 0));
@@ -105,7 +106,7 @@ class AdmissionTest {
     }
 
     @Test
-    void aNodeThatGoesLetsNobodyInWhomItWouldHaveToAskAbout() {
+    void admitsOnlyRootWhileNodeStops() {
         assertEquals(Decision.DENIED, decide(USER, GROUP));
         gone = true;
         assertEquals(Decision.NOT_READY, decide(USER, GROUP));

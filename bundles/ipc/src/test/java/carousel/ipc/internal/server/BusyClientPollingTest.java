@@ -9,70 +9,70 @@ import org.junit.jupiter.api.Test;
 
 class BusyClientPollingTest {
     private final ManualLoop loop = new ManualLoop(100);
-    private int looks;
-    private Runnable look = () -> looks++;
-    private final BusyClientPolling polling = new BusyClientPolling(loop, () -> look.run(), 2);
+    private int polls;
+    private Runnable poll = () -> polls++;
+    private final BusyClientPolling polling = new BusyClientPolling(loop, () -> poll.run(), 2);
 
-    private void ask(BusyClientPolling watcher, long pauseMicros) {
+    private void sendRequest(BusyClientPolling watcher, long pauseMicros) {
         loop.advanceNanos(TimeUnit.MICROSECONDS.toNanos(pauseMicros));
-        watcher.asked();
-        watcher.answered();
+        watcher.requestReceived();
+        watcher.responseSent();
     }
 
     @Test
-    void clientThatAsksAtOnceIsWatchedForAMoment() {
-        ask(polling, 0);
+    void pollsBusyClientBriefly() {
+        sendRequest(polling, 0);
         loop.run();
-        assertEquals(0, looks, "the first request says nothing");
-        ask(polling, 90);
+        assertEquals(0, polls, "the first request says nothing");
+        sendRequest(polling, 90);
         long before = loop.nanoTime();
         loop.run();
-        assertTrue(looks > 100, looks + " looks");
+        assertTrue(polls > 100, polls + " looks");
         assertEquals(TimeUnit.MICROSECONDS.toNanos(50), loop.nanoTime() - before);
     }
 
     @Test
-    void requestThatIsSeenKeepsItWatched() {
-        ask(polling, 0);
-        ask(polling, 10);
+    void keepsPollingWhileRequestsArrive() {
+        sendRequest(polling, 0);
+        sendRequest(polling, 10);
         int[] requests = {10};
-        look = () -> {
-            looks++;
-            if (looks % 400 == 0 && requests[0]-- > 0) {
-                polling.asked();
-                polling.answered();
+        poll = () -> {
+            polls++;
+            if (polls % 400 == 0 && requests[0]-- > 0) {
+                polling.requestReceived();
+                polling.responseSent();
             }
         };
         loop.run();
-        assertTrue(looks >= 4000, looks + " looks");
-        assertTrue(looks < 4600, looks + " looks");
+        assertTrue(polls >= 4000, polls + " looks");
+        assertTrue(polls < 4600, polls + " looks");
     }
 
     @Test
-    void clientThatTakesItsTimeIsNotWatched() {
+    void doesNotPollSlowClient() {
         for (int i = 0; i < 10; i++) {
-            ask(polling, 150);
+            sendRequest(polling, 150);
             loop.run();
         }
-        assertEquals(0, looks);
+        assertEquals(0, polls);
     }
 
     @Test
-    void connectionThatEndsIsNotWatchedAnyMore() {
-        ask(polling, 0);
-        ask(polling, 10);
-        polling.end();
+    void stopsPollingOnClose() {
+        sendRequest(polling, 0);
+        sendRequest(polling, 10);
+        polling.stop();
         loop.run();
-        assertEquals(0, looks);
+        assertEquals(0, polls);
     }
 
     /** The client could not go on until the loop sleeps. */
     @Test
-    void nobodyIsWatchedWithASingleProcessor() {
-        BusyClientPolling alone = new BusyClientPolling(loop, () -> looks++, 1);
-        ask(alone, 0);
-        ask(alone, 10);
+    void doesNotPollWithOneCpu() {
+        BusyClientPolling alone = new BusyClientPolling(loop, () -> polls++, 1);
+        sendRequest(alone, 0);
+        sendRequest(alone, 10);
         loop.run();
-        assertEquals(0, looks);
+        assertEquals(0, polls);
     }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** What becomes of requests and events (ipc-wire 5.2, 6), with channels in memory and a loop that runs when told. */
 class ClientConnectionTest {
     private static final long CLIENT_LIMIT_BYTES = 64 << 10;
-    private static final int LONGEST = 1000;
+    private static final int MAX_BYTES = 1000;
 
     private final ManualLoop loop = new ManualLoop(100);
     private final FakeChannels channels = new FakeChannels();
@@ -43,7 +43,7 @@ class ClientConnectionTest {
     /** Connects a client that reads nothing. */
     private ClientConnection stoppedReader(EventBacklog backlog, String group) {
         FakeChannels own = new FakeChannels();
-        own.eventRoom = 0;
+        own.eventCapacity = 0;
         ClientConnection reader = connect(backlog, own);
         reader.setFlowGroup(group);
         return reader;
@@ -56,7 +56,7 @@ class ClientConnectionTest {
         sender.setFlowGroup(group);
         service.echoBytes = 1;
         own.requests.add(request(1, 16));
-        sender.requestsWait();
+        sender.requestsAvailable();
         loop.run();
         assertEquals(1, own.requests.size(), "the sender waits");
         return own;
@@ -69,7 +69,7 @@ class ClientConnectionTest {
     private ClientConnection connect(EventBacklog backlog, Channels channels) {
         ClientConnection made = new ClientConnection(
                 service,
-                new ClientIdentity(1, 0, 0, LONGEST),
+                new ClientIdentity(1, 0, 0, MAX_BYTES),
                 loop,
                 channels,
                 new ClientConnection.Setup() {
@@ -98,18 +98,18 @@ class ClientConnectionTest {
                 .putInt(8, length);
     }
 
-    private void ask(int... ids) {
+    private void sendRequest(int... ids) {
         for (int id : ids) {
             channels.requests.add(request(id, 16));
         }
-        connection.requestsWait();
+        connection.requestsAvailable();
     }
 
-    private static ByteBuffer answer(int id) {
-        return answer(id, 1);
+    private static ByteBuffer response(int id) {
+        return response(id, 1);
     }
 
-    private static ByteBuffer answer(int id, int error) {
+    private static ByteBuffer response(int id, int error) {
         return ByteBuffer.allocate(24)
                 .order(ByteOrder.nativeOrder())
                 .putInt(0, id)
@@ -122,47 +122,47 @@ class ClientConnectionTest {
     }
 
     @Test
-    void requestsAreServedInTheirOrder() {
-        ask(1, 2, 3);
+    void servesRequestsInOrder() {
+        sendRequest(1, 2, 3);
         assertEquals(List.of(1, 2, 3), service.served);
-        assertEquals(List.of("1:1", "2:1", "3:1"), channels.answers);
+        assertEquals(List.of("1:1", "2:1", "3:1"), channels.responses);
         assertEquals(3, statistics.requests);
         assertEquals(3, statistics.responses);
     }
 
     @Test
-    void nextRequestWaitsForTheAnswerOfTheOneBefore() {
-        service.progress = IpcSession.Progress.ANSWER_FOLLOWS;
-        ask(1, 2);
+    void waitsForResponseBeforeNextRequest() {
+        service.progress = IpcSession.Progress.RESPONSE_PENDING;
+        sendRequest(1, 2);
         assertEquals(List.of(1), service.served);
-        connection.requestsWait();
+        connection.requestsAvailable();
         assertEquals(List.of(1), service.served);
-        connection.respond(answer(1));
+        connection.respond(response(1));
         assertEquals(List.of(1, 2), service.served);
     }
 
     @Test
-    void answerWithinTheCallIsAnAnswerToo() {
-        service.progress = IpcSession.Progress.ANSWER_FOLLOWS;
-        service.answersAtOnce = true;
-        ask(1, 2);
+    void acceptsResponseDuringCall() {
+        service.progress = IpcSession.Progress.RESPONSE_PENDING;
+        service.respondsImmediately = true;
+        sendRequest(1, 2);
         assertEquals(List.of(1, 2), service.served);
     }
 
     @Test
-    void channelsOfAClientThatIsExpelledAndHangsUpThenAreClosedOnce() {
-        connection.expel("it reads nothing");
+    void closesChannelsOnceWhenDisconnectedClientHangsUp() {
+        connection.disconnect("it reads nothing");
         connection.hungUp();
-        connection.requestsWait();
+        connection.requestsAvailable();
         assertTrue(channels.closed);
         assertEquals(1, gone.size());
     }
 
     @Test
-    void requestWithoutRoomComesAgainAndTheClientIsToldToWait() {
-        service.progress = IpcSession.Progress.NO_ROOM;
-        ask(1, 2);
-        connection.requestsWait();
+    void retriesHeldRequestAndEnablesFlowControl() {
+        service.progress = IpcSession.Progress.NO_CAPACITY;
+        sendRequest(1, 2);
+        connection.requestsAvailable();
         assertEquals(List.of(1), service.served);
         assertEquals(List.of(Channels.NO_MULTICAST), channels.flow);
         service.progress = IpcSession.Progress.DONE;
@@ -175,34 +175,34 @@ class ClientConnectionTest {
     }
 
     @Test
-    void unknownAndShortRequestsAreRefusedWithoutTheSession() {
+    void rejectsUnknownAndShortRequests() {
         channels.requests.add(request(-1, 16));
         channels.requests.add(request(FakeService.LONG_REQUEST, 31));
         channels.requests.add(request(1, 12));
         channels.requests.add(request(1, 20).putInt(8, 16));
         channels.requests.add(ByteBuffer.allocate(0));
-        connection.requestsWait();
+        connection.requestsAvailable();
         assertEquals(List.of(), service.served);
-        assertEquals(List.of("0:7", "0:7", "0:7", "0:7", "0:7"), channels.answers);
+        assertEquals(List.of("0:7", "0:7", "0:7", "0:7", "0:7"), channels.responses);
         assertEquals(5, statistics.invalidRequests);
         assertTrue(connection.isOpen());
     }
 
     @Test
-    void othersHaveTheirTurnBetweenManyRequests() {
+    void yieldsLoopBetweenManyRequests() {
         for (int i = 0; i < 100; i++) {
             channels.requests.add(request(1, 16));
         }
-        connection.requestsWait();
+        connection.requestsAvailable();
         assertEquals(64, service.served.size());
         loop.run();
         assertEquals(100, service.served.size());
     }
 
     @Test
-    void sessionThatThrowsLosesItsClientOnly() {
+    void closesOnlyConnectionWhoseSessionThrows() {
         service.failing = true;
-        ask(1);
+        sendRequest(1);
         assertFalse(connection.isOpen());
         assertTrue(hungUp);
         assertTrue(channels.closed);
@@ -211,9 +211,9 @@ class ClientConnectionTest {
     }
 
     @Test
-    void memoryIsThereUntilTheSessionReturns() {
+    void keepsMemoryMappedUntilSessionReturns() {
         service.closing = true;
-        ask(1);
+        sendRequest(1);
         assertFalse(service.channelsWereClosed);
         assertTrue(channels.closed);
         assertEquals(1, service.closed);
@@ -222,26 +222,26 @@ class ClientConnectionTest {
     @Test
     void clientThatBreaksTheProtocolIsDropped() {
         channels.broken = true;
-        connection.requestsWait();
+        connection.requestsAvailable();
         assertFalse(connection.isOpen());
         connection.close();
         assertEquals(1, service.closed);
-        connection.respond(answer(1));
+        connection.respond(response(1));
         connection.send(event(24));
-        assertEquals(List.of(), channels.answers);
+        assertEquals(List.of(), channels.responses);
     }
 
     @Test
-    void eventsOvertakeNoneAndAreTriedAgain() {
-        channels.eventRoom = 1;
+    void retriesEventsInOrder() {
+        channels.eventCapacity = 1;
         connection.send(event(30));
         connection.send(event(31));
-        channels.eventRoom = 1;
+        channels.eventCapacity = 1;
         connection.send(event(32));
         assertEquals(List.of(30), channels.events);
         loop.advanceNanos(TimeUnit.MILLISECONDS.toNanos(1));
         assertEquals(List.of(30, 31), channels.events);
-        channels.eventRoom = 10;
+        channels.eventCapacity = 10;
         loop.advanceNanos(TimeUnit.SECONDS.toNanos(1));
         assertEquals(List.of(30, 31, 32), channels.events);
         assertEquals(3, announced);
@@ -251,8 +251,8 @@ class ClientConnectionTest {
 
     /** All were tried again as often as the one that reads most: a hundred that do not read kept the loop busy. */
     @Test
-    void clientThatDoesNotReadIsTriedLessAndLess() {
-        channels.eventRoom = 0;
+    void backsOffWhenClientDoesNotRead() {
+        channels.eventCapacity = 0;
         connection.send(event(30));
         loop.advanceNanos(TimeUnit.SECONDS.toNanos(1));
         int tries = channels.tries;
@@ -263,7 +263,7 @@ class ClientConnectionTest {
 
     @Test
     void disconnectsAClientWhosePayloadExceedsItsLimit() {
-        channels.eventRoom = 0;
+        channels.eventCapacity = 0;
         for (int i = 0; i < 1024; i++) {
             connection.send(event(184), event(64));
         }
@@ -290,7 +290,7 @@ class ClientConnectionTest {
 
     @Test
     void disconnectsAClientWhenTheSystemHasNoMemoryForItsEvents() {
-        channels.eventRoom = 0;
+        channels.eventCapacity = 0;
         allocator.exhausted = true;
         connection.send(event(30));
         assertEquals(List.of(connection), gone);
@@ -336,15 +336,15 @@ class ClientConnectionTest {
     }
 
     @Test
-    void sendersWaitWhileMuchWaitsForClients() {
-        channels.eventRoom = 0;
+    void delaysSendersWhileBacklogIsLarge() {
+        channels.eventCapacity = 0;
         connection.send(event(1000));
         assertFalse(connection.isCongested());
         connection.send(event(1000));
         connection.send(event(1000));
         assertTrue(connection.isCongested());
         FakeChannels sender = delayedSender(service);
-        channels.eventRoom = 10;
+        channels.eventCapacity = 10;
         loop.advanceNanos(TimeUnit.SECONDS.toNanos(1));
         assertFalse(connection.isCongested());
         assertEquals(0, sender.requests.size());
@@ -353,7 +353,7 @@ class ClientConnectionTest {
     /** A stopped program stopped all that send, for ever: nothing more came that would have cost it its connection. */
     @Test
     void sendersDoNotWaitForAClientThatReadsNothing() {
-        channels.eventRoom = 0;
+        channels.eventCapacity = 0;
         for (int i = 0; i < 3; i++) {
             connection.send(event(1000));
         }
@@ -362,7 +362,7 @@ class ClientConnectionTest {
         loop.advanceNanos(EventBacklog.MAX_TIMEOUT_NANOS / 5);
         assertFalse(connection.isCongested());
         assertEquals(0, sender.requests.size());
-        channels.eventRoom = 1;
+        channels.eventCapacity = 1;
         connection.sendQueued();
         connection.send(event(1000));
         assertTrue(connection.isCongested(), "it reads again");
@@ -375,20 +375,20 @@ class ClientConnectionTest {
     /** Its own queue would only grow by what it sends: others, whose events are read, go on. */
     @Test
     void senderThatReadsWaitsBeforeOthersDo() {
-        EventBacklog roomy = backlog(256 << 20, 512 << 20);
-        ClientConnection sender = connect(roomy);
-        ClientConnection other = connect(roomy);
-        channels.eventRoom = 0;
+        EventBacklog hasCapacity = backlog(256 << 20, 512 << 20);
+        ClientConnection sender = connect(hasCapacity);
+        ClientConnection other = connect(hasCapacity);
+        channels.eventCapacity = 0;
         sender.send(event(200 << 10));
         assertFalse(sender.isCongested());
         sender.send(event(100 << 10));
         assertTrue(sender.isCongested());
         assertFalse(other.isCongested());
-        service.progress = IpcSession.Progress.NO_ROOM;
+        service.progress = IpcSession.Progress.NO_CAPACITY;
         channels.requests.add(request(1, 16));
-        sender.requestsWait();
+        sender.requestsAvailable();
         service.progress = IpcSession.Progress.DONE;
-        channels.eventRoom = 10;
+        channels.eventCapacity = 10;
         loop.advanceNanos(TimeUnit.MILLISECONDS.toNanos(2));
         assertFalse(sender.isCongested());
         assertEquals(List.of(1, 1), service.served, "the request came again");
@@ -399,15 +399,15 @@ class ClientConnectionTest {
      * leaves unread. Who never reads loses its connection in the end.
      */
     @Test
-    void senderThatReadsNothingMeanwhileGetsThroughUntilMemoryEnds() {
+    void admitsNonReadingSenderUpToMemoryLimit() {
         ClientConnection sender = connect(backlog(64 << 20, 512 << 20));
         service.echoBytes = 1 << 20;
-        channels.eventRoom = 0;
+        channels.eventCapacity = 0;
         List<Long> millis = new ArrayList<>();
         while (sender.isOpen()) {
             assertTrue(millis.size() < 100, "memory has an end");
             channels.requests.add(request(1, 16));
-            sender.requestsWait();
+            sender.requestsAvailable();
             while (sender.isOpen() && !channels.requests.isEmpty()) {
                 loop.advanceNanos(TimeUnit.MILLISECONDS.toNanos(1));
             }
@@ -421,19 +421,19 @@ class ClientConnectionTest {
 
     /** Several programs that read a little behind each message waited seconds for each other as soon as much waited for them. */
     @Test
-    void senderThatReadsBehindEachMessageGetsThroughSoon() {
+    void quicklyAdmitsSenderThatReadsAfterEachMessage() {
         ClientConnection sender = connect(backlog(64 << 20, 512 << 20));
         service.echoBytes = 1 << 20;
-        channels.eventRoom = 0;
+        channels.eventCapacity = 0;
         for (int i = 0; i < 55; i++) {
             sender.send(event(1 << 20));
         }
         for (int i = 0; i < 10; i++) {
-            channels.eventRoom = 1;
+            channels.eventCapacity = 1;
             loop.advanceMillis(10);
-            assertEquals(0, channels.eventRoom, "it was given something to read");
+            assertEquals(0, channels.eventCapacity, "it was given something to read");
             channels.requests.add(request(1, 16));
-            sender.requestsWait();
+            sender.requestsAvailable();
             loop.advanceMillis(10);
             assertEquals(0, channels.requests.size(), "message " + i);
         }
@@ -441,16 +441,16 @@ class ClientConnectionTest {
 
     /** Members that leave interrupt long messages: two programs that then sent theirs again waited seconds for each other. */
     @Test
-    void senderWhoseMessageWasInterruptedGetsThroughSoon() {
+    void quicklyAdmitsSenderAfterInterruptedMessage() {
         ClientConnection sender = connect(backlog(64 << 20, 512 << 20));
         service.echoBytes = 1 << 20;
-        channels.eventRoom = 0;
+        channels.eventCapacity = 0;
         for (int i = 0; i < 55; i++) {
             sender.send(event(1 << 20));
         }
         for (int id : new int[] {1, FakeService.INTERRUPTED, 1}) {
             channels.requests.add(request(id, 16));
-            sender.requestsWait();
+            sender.requestsAvailable();
             loop.advanceMillis(10);
             assertEquals(0, channels.requests.size(), "request " + id);
         }
@@ -458,27 +458,27 @@ class ClientConnectionTest {
 
     /** What waits for one program must not hold up another. */
     @Test
-    void senderForWhichLessWaitsGetsThroughFirst() {
-        EventBacklog roomy = backlog(64 << 20, 512 << 20);
+    void admitsSenderWithSmallerBacklogFirst() {
+        EventBacklog hasCapacity = backlog(64 << 20, 512 << 20);
         List<FakeChannels> both = List.of(new FakeChannels(), new FakeChannels());
         List<ClientConnection> senders = new ArrayList<>();
         int[] waitingMegabytes = {57, 49};
         service.echoBytes = 1;
         for (int i = 0; i < 2; i++) {
-            ClientConnection sender = connect(roomy, both.get(i));
+            ClientConnection sender = connect(hasCapacity, both.get(i));
             senders.add(sender);
-            both.get(i).eventRoom = 0;
+            both.get(i).eventCapacity = 0;
             for (int megabyte = 0; megabyte < waitingMegabytes[i]; megabyte++) {
                 sender.send(event(1 << 20));
             }
             both.get(i).requests.add(request(1, 16));
-            sender.requestsWait();
+            sender.requestsAvailable();
             loop.advanceMillis(20);
             assertEquals(0, both.get(i).requests.size(), "its first message");
         }
         for (int i = 0; i < 2; i++) {
             both.get(i).requests.add(request(1, 16));
-            senders.get(i).requestsWait();
+            senders.get(i).requestsAvailable();
         }
         loop.advanceMillis(1500);
         assertEquals(0, both.get(1).requests.size());
@@ -489,25 +489,25 @@ class ClientConnectionTest {
 
     /** It reads all that it is given between two messages, so it is the node that is slow. */
     @Test
-    void senderThatHasReadAllGoesOnAtOnce() {
+    void resumesSenderThatHasCaughtUp() {
         ClientConnection sender = connect(backlog(64 << 20, 512 << 20));
         service.echoBytes = 1 << 20;
-        channels.eventRoom = 0;
+        channels.eventCapacity = 0;
         for (int i = 0; i < 3; i++) {
             channels.requests.add(request(1, 16));
         }
-        sender.requestsWait();
+        sender.requestsAvailable();
         assertEquals(2, channels.requests.size());
-        channels.eventRoom = 1;
+        channels.eventCapacity = 1;
         channels.eventsRead = true;
         loop.advanceNanos(TimeUnit.MILLISECONDS.toNanos(1));
         assertEquals(0, channels.requests.size());
     }
 
     @Test
-    void whatAClientSentBeforeItWentIsServed() {
-        service.progress = IpcSession.Progress.NO_ROOM;
-        ask(1);
+    void servesRequestsSentBeforeHangUp() {
+        service.progress = IpcSession.Progress.NO_CAPACITY;
+        sendRequest(1);
         service.progress = IpcSession.Progress.DONE;
         for (int i = 0; i < 200; i++) {
             channels.requests.add(request(2, 16));
@@ -519,9 +519,9 @@ class ClientConnectionTest {
     }
 
     @Test
-    void clientThatIsGoneIsNotWaitedFor() {
-        service.progress = IpcSession.Progress.NO_ROOM;
-        ask(1, 2);
+    void doesNotWaitForDisconnectedClient() {
+        service.progress = IpcSession.Progress.NO_CAPACITY;
+        sendRequest(1, 2);
         connection.hungUp();
         assertEquals(List.of(1, 1), service.served);
         assertFalse(connection.isOpen());
@@ -530,11 +530,11 @@ class ClientConnectionTest {
     }
 
     @Test
-    void whoAsksIsGivenWhatWaitedForIt() {
-        channels.eventRoom = 0;
+    void sendsQueuedEventsWhenRequestArrives() {
+        channels.eventCapacity = 0;
         connection.send(event(30));
-        channels.eventRoom = 10;
-        ask(1);
+        channels.eventCapacity = 10;
+        sendRequest(1);
         assertEquals(List.of(30), channels.events);
         assertEquals(List.of(1), service.served);
     }
@@ -546,7 +546,7 @@ class ClientConnectionTest {
 
         final List<Integer> served = new ArrayList<>();
         IpcSession.Progress progress = IpcSession.Progress.DONE;
-        boolean answersAtOnce;
+        boolean respondsImmediately;
         /** Each request is a message to its sender of so many bytes, unless that has to wait. */
         int echoBytes;
 
@@ -578,11 +578,11 @@ class ClientConnectionTest {
                     served.add(requestId);
                     if (echoBytes > 0) {
                         if (requestId == INTERRUPTED) {
-                            client.respond(answer(requestId, CorosyncStatus.INTERRUPT.number()));
+                            client.respond(response(requestId, CorosyncStatus.INTERRUPT.number()));
                             return Progress.DONE;
                         }
                         if (client.isCongested()) {
-                            return Progress.NO_ROOM;
+                            return Progress.NO_CAPACITY;
                         }
                         client.send(event(echoBytes), event(0));
                         return Progress.DONE;
@@ -594,8 +594,8 @@ class ClientConnectionTest {
                         client.close();
                         channelsWereClosed = channels.closed;
                     }
-                    if (progress == Progress.DONE || answersAtOnce) {
-                        client.respond(answer(requestId));
+                    if (progress == Progress.DONE || respondsImmediately) {
+                        client.respond(response(requestId));
                     }
                     return progress;
                 }
@@ -610,10 +610,10 @@ class ClientConnectionTest {
 
     private static final class FakeChannels implements Channels {
         final Queue<ByteBuffer> requests = new ArrayDeque<>();
-        final List<String> answers = new ArrayList<>();
+        final List<String> responses = new ArrayList<>();
         final List<Integer> events = new ArrayList<>();
         final List<Integer> flow = new ArrayList<>();
-        int eventRoom = 100;
+        int eventCapacity = 100;
         int tries;
         boolean eventsRead;
         boolean broken;
@@ -638,17 +638,17 @@ class ClientConnectionTest {
         }
 
         @Override
-        public void respond(ByteBuffer answer) {
-            answers.add(answer.getInt(0) + ":" + answer.getInt(16));
+        public void respond(ByteBuffer response) {
+            responses.add(response.getInt(0) + ":" + response.getInt(16));
         }
 
         @Override
         public boolean send(ByteBuffer head, ByteBuffer tail) {
             tries++;
-            if (eventRoom == 0) {
+            if (eventCapacity == 0) {
                 return false;
             }
-            eventRoom--;
+            eventCapacity--;
             events.add(head.remaining() + tail.remaining());
             return true;
         }
@@ -659,7 +659,7 @@ class ClientConnectionTest {
         }
 
         @Override
-        public boolean canBeWatched() {
+        public boolean supportsPolling() {
             return true;
         }
 

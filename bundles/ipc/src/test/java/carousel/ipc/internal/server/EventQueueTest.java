@@ -38,7 +38,7 @@ class EventQueueTest {
     }
 
     @Test
-    void eventsOfAnyLengthComeOutAsTheyWentIn() throws IOException {
+    void roundTripsEventsOfAnyLength() throws IOException {
         for (long seed = 1; seed <= 20; seed++) {
             Random random = new Random(seed);
             Queue<ByteBuffer> expected = new ArrayDeque<>();
@@ -67,7 +67,7 @@ class EventQueueTest {
     }
 
     @Test
-    void eventIsInTheMachinesOrder() throws IOException {
+    void returnsEventsInNativeByteOrder() throws IOException {
         queue.add(ByteBuffer.allocate(4).order(ByteOrder.nativeOrder()).putInt(0, 1234), ByteBuffer.allocate(0));
         assertEquals(1234, Objects.requireNonNull(queue.first()).getInt(0));
     }

@@ -47,7 +47,7 @@ class MessageRingTest {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private MessageRing ring;
     private MappedByteBuffer header;
@@ -63,16 +63,16 @@ class MessageRingTest {
     }
 
     private void open(int maxMessageBytes, SharedMemory memory) throws Exception {
-        int userId = (int) Files.getAttribute(folder, "unix:uid");
-        int groupId = (int) Files.getAttribute(folder, "unix:gid");
-        ring = new MessageRing(memory, folder.resolve("qb-request-cmap"), maxMessageBytes, userId, groupId);
+        int userId = (int) Files.getAttribute(directory, "unix:uid");
+        int groupId = (int) Files.getAttribute(directory, "unix:gid");
+        ring = new MessageRing(memory, directory.resolve("qb-request-cmap"), maxMessageBytes, userId, groupId);
         header = map("qb-request-cmap-header");
         data = map("qb-request-cmap-data");
     }
 
     private MappedByteBuffer map(String name) throws Exception {
         try (FileChannel channel =
-                FileChannel.open(folder.resolve(name), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+                FileChannel.open(directory.resolve(name), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             MappedByteBuffer mapped = channel.map(MapMode.READ_WRITE, 0, channel.size());
             mapped.order(ByteOrder.LITTLE_ENDIAN);
             return mapped;
@@ -167,9 +167,9 @@ class MessageRingTest {
         assertEquals(1_052_672, data.capacity());
         assertEquals(wanted.getInt(SEMAPHORE + 8), header.getInt(SEMAPHORE + 8), "shared by processes");
         assertEquals(1, header.getInt(8204), "users before the client");
-        assertEquals(folder.resolve("qb-request-cmap-header").toString(), text(header, 12));
-        assertEquals(folder.resolve("qb-request-cmap-data").toString(), text(header, 4108));
-        assertEquals(folder.resolve("qb-request-cmap").toString(), ring.name());
+        assertEquals(directory.resolve("qb-request-cmap-header").toString(), text(header, 12));
+        assertEquals(directory.resolve("qb-request-cmap-data").toString(), text(header, 4108));
+        assertEquals(directory.resolve("qb-request-cmap").toString(), ring.name());
     }
 
     /** Clients work the length out for themselves, with the pages of their machine. */
@@ -234,13 +234,13 @@ class MessageRingTest {
     }
 
     @Test
-    void recordedEventsAreWrittenAlike() throws Exception {
+    void writesEventsAsRecorded() throws Exception {
         JsonNode recorded = recording("ring-events-pending").get("rings").get(0);
         writeAsRecorded(recorded, 0);
     }
 
     @Test
-    void recordedEventsAreWrittenAlikeAcrossTheEnd() throws Exception {
+    void writesEventsAsRecordedAcrossWraparound() throws Exception {
         JsonNode recorded = recording("ring-events-wrapped").get("rings").get(0);
         for (int i = 0; i < 1929; i++) {
             assertTrue(ring.write(ByteBuffer.allocate(536), NOTHING));
@@ -273,34 +273,34 @@ class MessageRingTest {
     }
 
     @Test
-    void messagesOfAnySizeArriveInOrderAcrossTheEnd() throws Exception {
+    void deliversMessagesInOrderAcrossWraparound() throws Exception {
         ring.close();
         open(12_328);
         Random random = new Random(1);
-        Queue<byte[]> underWay = new ArrayDeque<>();
-        int refused = 0;
+        Queue<byte[]> inFlight = new ArrayDeque<>();
+        int rejected = 0;
         for (int i = 0; i < 20_000; i++) {
             byte[] message = new byte[random.nextInt(3000)];
             random.nextBytes(message);
             int cut = random.nextInt(message.length + 1);
             if (ring.write(ByteBuffer.wrap(message, 0, cut), ByteBuffer.wrap(message, cut, message.length - cut))) {
-                underWay.add(message);
+                inFlight.add(message);
             } else {
-                refused++;
+                rejected++;
             }
-            if (random.nextBoolean() && !underWay.isEmpty()) {
-                assertArrayEquals(underWay.poll(), read());
+            if (random.nextBoolean() && !inFlight.isEmpty()) {
+                assertArrayEquals(inFlight.poll(), read());
             }
         }
-        assertTrue(refused > 1000, "the ring was full " + refused + " times");
-        while (!underWay.isEmpty()) {
-            assertArrayEquals(underWay.poll(), read());
+        assertTrue(rejected > 1000, "the ring was full " + rejected + " times");
+        while (!inFlight.isEmpty()) {
+            assertArrayEquals(inFlight.poll(), read());
         }
         assertEquals(0, header.getInt(SEMAPHORE));
     }
 
     @Test
-    void requestsOfAnySizeAreReadAcrossTheEnd() throws Exception {
+    void readsRequestsAcrossWraparound() throws Exception {
         ring.close();
         open(12_328);
         Random random = new Random(2);
@@ -317,16 +317,16 @@ class MessageRingTest {
 
     @Test
     void fullRingIsNotEmpty() throws Exception {
-        ByteBuffer most = ByteBuffer.allocate(data.capacity() - 12);
+        ByteBuffer max = ByteBuffer.allocate(data.capacity() - 12);
         assertFalse(ring.write(ByteBuffer.allocate(data.capacity() - 11), NOTHING));
-        assertTrue(ring.write(most, NOTHING));
+        assertTrue(ring.write(max, NOTHING));
         assertFalse(ring.write(NOTHING, NOTHING));
-        assertEquals(most.capacity(), read().length);
-        assertTrue(ring.write(most, NOTHING));
+        assertEquals(max.capacity(), read().length);
+        assertTrue(ring.write(max, NOTHING));
     }
 
     @Test
-    void clientThatWritesNonsenseIsFoundOut() {
+    void detectsCorruptedRing() {
         write(new byte[20]);
         data.putInt(4, 42);
         assertThrows(ProtocolException.class, () -> ring.peek());
@@ -343,7 +343,7 @@ class MessageRingTest {
 
     /** A client may write anywhere in its memory at any time. */
     @Test
-    void whateverAClientWritesItIsFoundOutOrHarmless() throws Exception {
+    void randomCorruptionIsDetectedOrHarmless() throws Exception {
         Random random = new Random(5);
         int foundOut = 0;
         int read = 0;
@@ -390,7 +390,7 @@ class MessageRingTest {
     }
 
     @Test
-    void flowControlIsWhereTheClientLooks() {
+    void writesFlowControlAtExpectedOffset() {
         ring.flowControl(2);
         assertEquals(2, header.getInt(8240));
     }
@@ -398,7 +398,7 @@ class MessageRingTest {
     @Test
     void closedRingLeavesNoFiles() throws Exception {
         ring.close();
-        try (var files = Files.list(folder)) {
+        try (var files = Files.list(directory)) {
             assertEquals(0, files.count());
         }
     }

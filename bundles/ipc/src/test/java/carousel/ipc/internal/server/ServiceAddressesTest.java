@@ -25,7 +25,7 @@ class ServiceAddressesTest {
             "carousel-test-" + ProcessHandle.current().pid();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final LibCLocalSockets sockets = new LibCLocalSockets();
     private Path one;
@@ -34,13 +34,13 @@ class ServiceAddressesTest {
 
     @BeforeEach
     void make() throws IOException {
-        one = Files.createDirectory(folder.resolve("one"));
-        other = folder.resolve("other");
-        addresses = new ServiceAddresses(sockets, folder.resolve("switch"), List.of(one, other));
+        one = Files.createDirectory(directory.resolve("one"));
+        other = directory.resolve("other");
+        addresses = new ServiceAddresses(sockets, directory.resolve("switch"), List.of(one, other));
     }
 
     private void createSwitch() throws IOException {
-        addresses = new ServiceAddresses(sockets, Files.createFile(folder.resolve("switch")), List.of(one, other));
+        addresses = new ServiceAddresses(sockets, Files.createFile(directory.resolve("switch")), List.of(one, other));
     }
 
     private List<String> files() throws IOException {
@@ -50,7 +50,7 @@ class ServiceAddressesTest {
     }
 
     @Test
-    void withoutTheSwitchThereAreNoFiles() throws IOException {
+    void usesAbstractSocketsByDefault() throws IOException {
         List<Listening> places = addresses.listen(NAME, 1);
         assertEquals(1, places.size());
         assertNull(places.get(0).file());
@@ -59,7 +59,7 @@ class ServiceAddressesTest {
     }
 
     @Test
-    void withTheSwitchThereIsAFileInEachFolderThatIsThere() throws IOException {
+    void createsSocketFileInEachExistingDirectory() throws IOException {
         createSwitch();
         List<Listening> places = addresses.listen(NAME, 1);
         assertEquals(
@@ -75,22 +75,22 @@ class ServiceAddressesTest {
     }
 
     @Test
-    void anotherProgramKeepsItsPlace() throws IOException {
+    void doesNotReplaceSocketOfAnotherProcess() throws IOException {
         createSwitch();
         Files.createDirectory(other);
         int taken = sockets.listen(other.resolve(NAME), 1);
-        IOException refusal = assertThrows(IOException.class, () -> addresses.listen(NAME, 1));
-        assertEquals(other.resolve(NAME) + ": Address already in use (98)", refusal.getMessage());
+        IOException failure = assertThrows(IOException.class, () -> addresses.listen(NAME, 1));
+        assertEquals(other.resolve(NAME) + ": Address already in use (98)", failure.getMessage());
         assertEquals(List.of(), files());
         assertTrue(Files.exists(other.resolve(NAME)));
         sockets.close(taken);
     }
 
     @Test
-    void withoutAnyFolderProgramsCannotConnect() throws IOException {
+    void failsWhenNoDirectoryExists() throws IOException {
         createSwitch();
         Files.delete(one);
-        IOException refusal = assertThrows(IOException.class, () -> addresses.listen(NAME, 1));
-        assertEquals(other.resolve(NAME) + ": No such file or directory (2)", refusal.getMessage());
+        IOException failure = assertThrows(IOException.class, () -> addresses.listen(NAME, 1));
+        assertEquals(other.resolve(NAME) + ": No such file or directory (2)", failure.getMessage());
     }
 }

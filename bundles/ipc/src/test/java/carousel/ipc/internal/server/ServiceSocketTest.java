@@ -34,7 +34,7 @@ class ServiceSocketTest {
     }
 
     @Test
-    void aSocketThatTheLoopDoesNotTakeIsClosedAndNotTakenForOpen() throws Exception {
+    void closesSocketWhenRegistrationFails() throws Exception {
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
         io.netty.channel.EventLoop ended = group.next();
         assertTrue(group.shutdownGracefully(0, 0, TimeUnit.SECONDS).await(10, TimeUnit.SECONDS));

@@ -20,7 +20,7 @@ class StaleConnectionFilesTest {
     private static final long OWN = ProcessHandle.current().pid();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path shared;
     private Path instance;
@@ -28,8 +28,8 @@ class StaleConnectionFilesTest {
 
     @BeforeEach
     void make() throws IOException {
-        shared = Files.createDirectory(folder.resolve("shm"));
-        instance = Files.createDirectory(folder.resolve("instance"));
+        shared = Files.createDirectory(directory.resolve("shm"));
+        instance = Files.createDirectory(directory.resolve("instance"));
         file = instance.resolve("ipc-process");
     }
 
@@ -65,7 +65,7 @@ class StaleConnectionFilesTest {
     }
 
     @Test
-    void connectionsOfTheEarlierProcessGoAndNoOthers() throws Exception {
+    void removesOnlyConnectionsOfPreviousProcess() throws Exception {
         long dead = deadProcess();
         Files.write(file, List.of(Long.toString(dead), "2026-01-01T00:00:00Z"));
         connection(dead);
@@ -81,7 +81,7 @@ class StaleConnectionFilesTest {
     }
 
     @Test
-    void memoryThatWasBeingSharedWhenTheEarlierProcessEndedGoes() throws Exception {
+    void removesZeroCopyFilesOfPreviousProcess() throws Exception {
         Files.write(file, List.of(Long.toString(deadProcess()), "2026-01-01T00:00:00Z"));
         Files.write(shared.resolve("corosync_zerocopy-fresh"), new byte[1]);
         for (String old : List.of("corosync_zerocopy-AbCdEf", "other-AbCdEf")) {
@@ -95,11 +95,11 @@ class StaleConnectionFilesTest {
 
     /** The folders belong to users whom nobody has to trust, and root removes them. */
     @Test
-    void aLinkInThePlaceOfAConnectionIsNotFollowed() throws Exception {
+    void doesNotFollowSymbolicLinks() throws Exception {
         long dead = deadProcess();
         Files.write(file, List.of(Long.toString(dead), "2026-01-01T00:00:00Z"));
         Path precious =
-                Files.write(Files.createDirectory(folder.resolve("precious")).resolve("file"), new byte[1]);
+                Files.write(Files.createDirectory(directory.resolve("precious")).resolve("file"), new byte[1]);
         Files.createSymbolicLink(shared.resolve("qb-" + dead + "-77-21-link"), precious.getParent());
         connection(dead);
         Files.createSymbolicLink(shared.resolve("qb-" + dead + "-77-20-AbCdEf/link"), precious);
@@ -110,7 +110,7 @@ class StaleConnectionFilesTest {
 
     /** In a container each process may have the same number. */
     @Test
-    void anEarlierProcessWithThisOnesNumberIsAnother() throws Exception {
+    void detectsReusedPid() throws Exception {
         Files.write(file, List.of(Long.toString(OWN), "2026-01-01T00:00:00Z"));
         connection(OWN);
         clear();
@@ -118,7 +118,7 @@ class StaleConnectionFilesTest {
     }
 
     @Test
-    void aProcessThatLivesKeepsItsConnections() throws Exception {
+    void keepsConnectionsOfRunningProcess() throws Exception {
         clear();
         connection(OWN);
         clear();
@@ -139,7 +139,7 @@ class StaleConnectionFilesTest {
     }
 
     @Test
-    void nonsenseInTheFileIsOverwritten() throws Exception {
+    void overwritesCorruptFile() throws Exception {
         for (String nonsense : List.of("", "x", "../..", "99999999999999999999")) {
             Files.writeString(file, nonsense);
             connection(7);

@@ -28,29 +28,29 @@ class VotequorumIpcSessionTest {
     private static final RingId RING = new RingId(1, 14);
     private static final String RECORDING = "events-votequorum-two-nodes";
 
-    private final AskedVotequorum votequorum = new AskedVotequorum();
+    private final RecordingVotequorum votequorum = new RecordingVotequorum();
     private final FakeClient client = new FakeClient();
     private boolean hasNewLibrary;
     private final VotequorumIpcSession session =
             new VotequorumIpcSession(votequorum, client, processId -> hasNewLibrary);
 
     /** Writes down questions, too. */
-    private static final class AskedVotequorum extends FakeVotequorum {
-        AskedVotequorum() {
+    private static final class RecordingVotequorum extends FakeVotequorum {
+        RecordingVotequorum() {
             device = new NodeVotes.DeviceFlags(true, true, false, false);
             deviceName = "dev";
         }
 
         @Override
         public CompletableFuture<VotequorumInfo> info(int nodeId) {
-            return done("info " + nodeId).thenCompose(asked -> super.info(nodeId));
+            return recordCall("info " + nodeId).thenCompose(asked -> super.info(nodeId));
         }
 
-        void tellExtra(int nodeId, byte... information) {
+        void notifyExtra(int nodeId, byte... information) {
             List.copyOf(voteListeners).forEach(listener -> listener.extraInformationChanged(nodeId, information));
         }
 
-        void tell() {
+        void notifyListeners() {
             for (VotequorumListener listener : List.copyOf(voteListeners)) {
                 listener.nodesChanged(RING, List.of(1, 2));
                 listener.quorumChanged(true, List.of());
@@ -58,12 +58,12 @@ class VotequorumIpcSessionTest {
         }
     }
 
-    private Progress ask(ByteBuffer request) {
+    private Progress sendRequest(ByteBuffer request) {
         return session.request(request.getInt(0), request);
     }
 
     private Progress track(int flags, long context) {
-        return ask(FakeClient.request(VotequorumRequests.TRACK, 32)
+        return sendRequest(FakeClient.request(VotequorumRequests.TRACK, 32)
                 .putLong(16, context)
                 .putInt(24, flags));
     }
@@ -72,9 +72,9 @@ class VotequorumIpcSessionTest {
     void sendsExtraInformationAfterTheFirstQuorumEventAndAtEachChange() {
         hasNewLibrary = true;
         track(2, 77);
-        votequorum.tellExtra(1, (byte) 5);
-        votequorum.tell();
-        votequorum.tellExtra(2, (byte) 8, (byte) 9);
+        votequorum.notifyExtra(1, (byte) 5);
+        votequorum.notifyListeners();
+        votequorum.notifyExtra(2, (byte) 8, (byte) 9);
         client.runLoop();
         ByteBuffer expected = FakeClient.request(7, 50)
                 .putInt(16, 1)
@@ -89,12 +89,12 @@ class VotequorumIpcSessionTest {
     @Test
     void withholdsExtraInformationEventsUntilAClientShowsThatItKnowsThem() {
         track(2, 77);
-        votequorum.tell();
-        votequorum.tellExtra(2, (byte) 8);
+        votequorum.notifyListeners();
+        votequorum.notifyExtra(2, (byte) 8);
         client.runLoop();
         assertEquals(List.of("5 1", "3 1", "0 1"), client.taken());
-        ask(FakeClient.request(VotequorumRequests.GET_EXTRA, 24));
-        votequorum.tellExtra(2, (byte) 9);
+        sendRequest(FakeClient.request(VotequorumRequests.GET_EXTRA, 24));
+        votequorum.notifyExtra(2, (byte) 9);
         client.runLoop();
         assertEquals(List.of("6 1", "7 1"), client.taken());
     }
@@ -109,7 +109,7 @@ class VotequorumIpcSessionTest {
     }
 
     @Test
-    void recordedRequestsAreUnderstood() throws Exception {
+    void parsesRecordedRequests() throws Exception {
         for (String kind : List.of(
                 "REQ_GETINFO",
                 "REQ_SETEXPECTED",
@@ -119,7 +119,7 @@ class VotequorumIpcSessionTest {
                 "REQ_QDEVICE_POLL",
                 "REQ_QDEVICE_MASTER_WINS",
                 "REQ_QDEVICE_UNREGISTER")) {
-            ask(Recording.messages(RECORDING, kind).get(0));
+            sendRequest(Recording.messages(RECORDING, kind).get(0));
         }
         assertEquals(
                 List.of(
@@ -137,28 +137,28 @@ class VotequorumIpcSessionTest {
 
     @Test
     void informationCarriesTheFlagsOfNodeAndDevice() {
-        ask(FakeClient.request(VotequorumRequests.INFORMATION, 24).putInt(16, 2));
-        ByteBuffer answer = client.last();
-        assertEquals(320, answer.limit());
-        assertEquals(2, answer.getInt(24));
-        assertEquals(2 + 64 + 128, answer.getInt(52));
-        assertEquals('d', answer.get(60));
+        sendRequest(FakeClient.request(VotequorumRequests.INFORMATION, 24).putInt(16, 2));
+        ByteBuffer response = client.last();
+        assertEquals(320, response.limit());
+        assertEquals(2, response.getInt(24));
+        assertEquals(2 + 64 + 128, response.getInt(52));
+        assertEquals('d', response.get(60));
     }
 
     @Test
-    void refusalsAreAnsweredByTheirStatus() {
+    void respondsWithStatusOfFailure() {
         votequorum.result = CompletableFuture.failedFuture(
                 new CorosyncException(CorosyncStatus.NAME_NOT_FOUND, "There is no such node."));
-        ask(FakeClient.request(VotequorumRequests.SET_VOTES, 24));
-        ask(FakeClient.request(VotequorumRequests.INFORMATION, 24));
+        sendRequest(FakeClient.request(VotequorumRequests.SET_VOTES, 24));
+        sendRequest(FakeClient.request(VotequorumRequests.INFORMATION, 24));
         assertEquals(320, client.last().limit());
         assertEquals(List.of("0 17", "1 17"), client.taken());
     }
 
     @Test
-    void aResultThatComesLaterIsAnsweredOnTheLoop() {
+    void sendsLateResultOnLoop() {
         votequorum.result = new CompletableFuture<>();
-        assertEquals(Progress.ANSWER_FOLLOWS, ask(FakeClient.request(VotequorumRequests.REGISTER, 272)));
+        assertEquals(Progress.RESPONSE_PENDING, sendRequest(FakeClient.request(VotequorumRequests.REGISTER, 272)));
         votequorum.result.complete(null);
         assertEquals(List.of(), client.taken());
         client.runLoop();
@@ -166,9 +166,9 @@ class VotequorumIpcSessionTest {
     }
 
     @Test
-    void theContextOfATrackComesBackInItsEvents() {
-        assertEquals(Progress.ANSWER_FOLLOWS, track(Tracking.CHANGES, 0xabcdefL));
-        votequorum.tell();
+    void includesTrackContextInEvents() {
+        assertEquals(Progress.RESPONSE_PENDING, track(Tracking.CHANGES, 0xabcdefL));
+        votequorum.notifyListeners();
         client.runLoop();
         assertEquals(0xabcdefL, client.messages().get(0).getLong(24));
         assertEquals(0xabcdefL, client.messages().get(1).getLong(32));
@@ -180,9 +180,9 @@ class VotequorumIpcSessionTest {
     }
 
     @Test
-    void aSecondTrackIsRefused() {
+    void rejectsSecondTrack() {
         track(Tracking.CHANGES, 1);
-        votequorum.tell();
+        votequorum.notifyListeners();
         client.runLoop();
         client.taken();
         assertEquals(Progress.DONE, track(Tracking.CHANGES_ONLY, 2));
@@ -190,14 +190,14 @@ class VotequorumIpcSessionTest {
     }
 
     @Test
-    void whoDoesNotTrackCannotStop() {
-        ByteBuffer stop = FakeClient.request(VotequorumRequests.TRACK_NO_MORE, 16);
-        ask(stop);
+    void rejectsTrackStopWithoutTrack() {
+        ByteBuffer stop = FakeClient.request(VotequorumRequests.TRACK_STOP, 16);
+        sendRequest(stop);
         assertEquals(List.of("0 12"), client.taken());
         track(Tracking.CHANGES_ONLY, 1);
-        votequorum.tell();
+        votequorum.notifyListeners();
         client.runLoop();
-        ask(stop);
+        sendRequest(stop);
         assertEquals(List.of("0 1", "0 1"), client.taken());
         assertEquals(List.of(), votequorum.voteListeners);
     }
@@ -205,30 +205,30 @@ class VotequorumIpcSessionTest {
     @Test
     void extraInformationIsSetAndRead() {
         byte[] information = {1, 2, 3, 4, 5};
-        ask(FakeClient.request(VotequorumRequests.SET_EXTRA, 24 + 5)
+        sendRequest(FakeClient.request(VotequorumRequests.SET_EXTRA, 24 + 5)
                 .putInt(16, 5)
                 .put(20, information));
-        ask(FakeClient.request(VotequorumRequests.GET_EXTRA, 24).putInt(16, 2));
-        ByteBuffer answer = client.last();
-        assertEquals(32 + 5, answer.limit());
-        assertEquals(5, answer.getInt(24));
-        assertEquals(ByteBuffer.wrap(information), answer.slice(28, 5));
-        ask(FakeClient.request(VotequorumRequests.INFORMATION, 24));
+        sendRequest(FakeClient.request(VotequorumRequests.GET_EXTRA, 24).putInt(16, 2));
+        ByteBuffer response = client.last();
+        assertEquals(32 + 5, response.limit());
+        assertEquals(5, response.getInt(24));
+        assertEquals(ByteBuffer.wrap(information), response.slice(28, 5));
+        sendRequest(FakeClient.request(VotequorumRequests.INFORMATION, 24));
         assertEquals(1024, client.last().getInt(52) & 1024);
         assertEquals(List.of("0 1", "6 1", "1 1"), client.taken());
     }
 
     @Test
-    void extraInformationIsAsLongAsItSaysAndNotTooLong() {
-        ask(FakeClient.request(VotequorumRequests.SET_EXTRA, 24).putInt(16, 5));
-        ask(FakeClient.request(VotequorumRequests.SET_EXTRA, 24 + 4097).putInt(16, 4097));
-        ask(FakeClient.request(VotequorumRequests.SET_EXTRA, 24).putInt(16, -1));
-        ask(FakeClient.request(VotequorumRequests.SET_EXTRA, 24));
+    void validatesLengthOfExtraInformation() {
+        sendRequest(FakeClient.request(VotequorumRequests.SET_EXTRA, 24).putInt(16, 5));
+        sendRequest(FakeClient.request(VotequorumRequests.SET_EXTRA, 24 + 4097).putInt(16, 4097));
+        sendRequest(FakeClient.request(VotequorumRequests.SET_EXTRA, 24).putInt(16, -1));
+        sendRequest(FakeClient.request(VotequorumRequests.SET_EXTRA, 24));
         assertEquals(List.of("0 7", "0 7", "0 7", "0 1"), client.taken());
     }
 
     @Test
-    void aConnectionThatEndsIsNotTold() {
+    void sendsNoEventsAfterClose() {
         track(Tracking.CHANGES, 1);
         session.closed();
         assertEquals(List.of(), votequorum.voteListeners);

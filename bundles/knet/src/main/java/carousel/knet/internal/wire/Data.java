@@ -33,21 +33,21 @@ public final class Data {
     private Data() {}
 
     /** Validates the fields after the common header. */
-    public static Verdict validate(ByteBuffer buffer, int at, int length) {
+    public static PacketCheck validate(ByteBuffer buffer, int at, int length) {
         if (Header.type(buffer, at) != Header.TYPE_DATA) {
-            return Verdict.BAD_TYPE;
+            return PacketCheck.BAD_TYPE;
         }
         if (length <= HEADER_BYTES) {
-            return Verdict.NO_DATA;
+            return PacketCheck.NO_DATA;
         }
         int count = fragmentCount(buffer, at);
         if (count > MAX_FRAGMENTS) {
-            return Verdict.TOO_MANY_FRAGMENTS;
+            return PacketCheck.TOO_MANY_FRAGMENTS;
         }
         int number = fragmentNumber(buffer, at);
         return isFragment(buffer, at) && (number == 0 || number > count)
-                ? Verdict.BAD_FRAGMENT_NUMBER
-                : Verdict.ACCEPTED;
+                ? PacketCheck.BAD_FRAGMENT_NUMBER
+                : PacketCheck.ACCEPTED;
     }
 
     /**

@@ -40,19 +40,19 @@ public final class Header {
     public static final int LINK_OFFSET = 6;
 
     /** Length of the longest header. MTU calculations subtract it for every packet type (knet-wire 1.7). */
-    public static final int LONGEST_BYTES = 26;
+    public static final int MAX_BYTES = 26;
 
     private static final int LINK_TYPE_BIT = 0x80;
-    private static final int SHORTEST_PACKET_BYTES = 7;
+    private static final int MIN_PACKET_BYTES = 7;
 
     private Header() {}
 
     /** Validates only the common header. */
-    public static Verdict validate(ByteBuffer buffer, int at, int length) {
-        if (length < SHORTEST_PACKET_BYTES) {
-            return Verdict.TOO_SHORT;
+    public static PacketCheck validate(ByteBuffer buffer, int at, int length) {
+        if (length < MIN_PACKET_BYTES) {
+            return PacketCheck.TOO_SHORT;
         }
-        return version(buffer, at) == VERSION ? Verdict.ACCEPTED : Verdict.BAD_VERSION;
+        return version(buffer, at) == VERSION ? PacketCheck.ACCEPTED : PacketCheck.BAD_VERSION;
     }
 
     /** Writes the whole header. */
@@ -65,7 +65,7 @@ public final class Header {
     }
 
     /** Turns a request into its response in place. Only the type and the node change (knet-wire 1.4, 1.5). */
-    public static void answer(ByteBuffer buffer, int at, int type, int node) {
+    public static void convertToResponse(ByteBuffer buffer, int at, int type, int node) {
         buffer.put(at + TYPE_OFFSET, (byte) type);
         buffer.putShort(at + NODE_OFFSET, (short) node);
     }

@@ -7,24 +7,24 @@ public final class KnetPacket {
     private KnetPacket() {}
 
     /** Validates the common header and then the fields of the packet's type. */
-    public static Verdict validate(ByteBuffer buffer, int at, int length) {
-        Verdict verdict = Header.validate(buffer, at, length);
-        if (verdict != Verdict.ACCEPTED) {
-            return verdict;
+    public static PacketCheck validate(ByteBuffer buffer, int at, int length) {
+        PacketCheck check = Header.validate(buffer, at, length);
+        if (check != PacketCheck.ACCEPTED) {
+            return check;
         }
         return switch (Header.type(buffer, at)) {
             case Header.TYPE_DATA -> Data.validate(buffer, at, length);
             case Header.TYPE_PING, Header.TYPE_PONG -> Ping.validate(length);
             case Header.TYPE_PMTUD, Header.TYPE_PMTUD_REPLY -> MtuProbe.validate(length);
-            default -> Verdict.BAD_TYPE;
+            default -> PacketCheck.BAD_TYPE;
         };
     }
 
     /** Describes a packet, or the reason why it is invalid. */
     public static String describe(ByteBuffer buffer, int at, int length) {
-        Verdict verdict = validate(buffer, at, length);
-        if (verdict != Verdict.ACCEPTED) {
-            return "packet of " + length + " bytes: " + verdict.text();
+        PacketCheck check = validate(buffer, at, length);
+        if (check != PacketCheck.ACCEPTED) {
+            return "packet of " + length + " bytes: " + check.description();
         }
         return switch (Header.type(buffer, at)) {
             case Header.TYPE_DATA -> Data.describe(buffer, at, length);

@@ -18,8 +18,8 @@ public final class MtuProbe {
     private MtuProbe() {}
 
     /** Validates the packet's length. */
-    public static Verdict validate(int length) {
-        return length < HEADER_BYTES ? Verdict.TRUNCATED_PROBE : Verdict.ACCEPTED;
+    public static PacketCheck validate(int length) {
+        return length < HEADER_BYTES ? PacketCheck.TRUNCATED_PROBE : PacketCheck.ACCEPTED;
     }
 
     /**

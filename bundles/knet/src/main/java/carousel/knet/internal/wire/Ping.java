@@ -33,8 +33,8 @@ public final class Ping {
     private Ping() {}
 
     /** Validates the packet's length. */
-    public static Verdict validate(int length) {
-        return length == LENGTH ? Verdict.ACCEPTED : Verdict.BAD_PING_LENGTH;
+    public static PacketCheck validate(int length) {
+        return length == LENGTH ? PacketCheck.ACCEPTED : PacketCheck.BAD_PING_LENGTH;
     }
 
     /** Writes the whole ping, as libknet does. */

@@ -9,9 +9,9 @@ import carousel.api.cfg.ReloadResult;
 import carousel.api.cfg.ShutdownMode;
 import carousel.api.config.AddressText;
 import carousel.api.config.ConfigurationProblem;
-import carousel.shell.internal.command.Answers;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Sentences;
+import carousel.shell.internal.command.Messages;
+import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
 import carousel.text.Json.JsonObject;
@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 
 /** Does what corosync-cfgtool does, in its words and with its statuses. */
 final class Cfgtool {
-    private static final int RELOAD_REFUSED = 7;
+    private static final int RELOAD_REJECTED = 7;
     private static final String KILL_REASON = "Killed by corosync-cfgtool";
 
     /** Longer than the patience with who may say no (cfg.shutdown_timeout), which anybody can set. */
@@ -70,23 +70,23 @@ final class Cfgtool {
         }
     }
 
-    private static <T> T await(CompletableFuture<T> answer, Function<CorosyncStatus, CommandFailure> refusal)
+    private static <T> T await(CompletableFuture<T> future, Function<CorosyncStatus, CommandFailure> toFailure)
             throws CommandFailure, InterruptedException {
-        return await(answer, Answers.TIMEOUT_SECONDS, refusal);
+        return await(future, Responses.TIMEOUT_SECONDS, toFailure);
     }
 
     private static <T> T await(
-            CompletableFuture<T> answer, int seconds, Function<CorosyncStatus, CommandFailure> refusal)
+            CompletableFuture<T> future, int seconds, Function<CorosyncStatus, CommandFailure> toFailure)
             throws CommandFailure, InterruptedException {
         try {
-            return answer.get(seconds, TimeUnit.SECONDS);
+            return future.get(seconds, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw refusal.apply(CorosyncStatus.TRY_AGAIN);
+            throw toFailure.apply(CorosyncStatus.TRY_AGAIN);
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof CorosyncException refused) {
-                throw refusal.apply(refused.status());
+            if (e.getCause() instanceof CorosyncException rejected) {
+                throw toFailure.apply(rejected.status());
             }
-            throw new CommandFailure(Sentences.of(e.getCause() == null ? e : e.getCause()));
+            throw new CommandFailure(Messages.of(e.getCause() == null ? e : e.getCause()));
         }
     }
 
@@ -105,24 +105,25 @@ final class Cfgtool {
                 .orElse(0);
     }
 
-    private void head(List<NodeState> states) {
+    private void printHeader(List<NodeState> states) {
         String transport = states.isEmpty() ? "knet" : states.get(0).ringTransport();
         output.line("Local node ID " + Integer.toUnsignedString(localId(states)) + ", transport " + transport);
     }
 
     private void links(boolean brief) throws CommandFailure, InterruptedException {
         List<NodeState> states = states();
-        head(states);
-        List<NodeLink> ends = states.stream()
+        printHeader(states);
+        List<NodeLink> localLinks = states.stream()
                 .filter(NodeState::local)
                 .flatMap(node -> node.links().stream())
                 .toList();
-        for (NodeLink end : ends) {
-            output.line("LINK ID " + end.linkNumber() + " " + (states.get(0).usesKnet() ? end.transport() : ""));
-            output.line("\taddr\t= " + end.localAddress());
+        for (NodeLink localLink : localLinks) {
+            output.line("LINK ID " + localLink.linkNumber() + " "
+                    + (states.get(0).usesKnet() ? localLink.transport() : ""));
+            output.line("\taddr\t= " + localLink.localAddress());
             if (brief) {
                 String status = states.stream()
-                        .map(node -> status(node, end.linkNumber()))
+                        .map(node -> status(node, localLink.linkNumber()))
                         .collect(Collectors.joining());
                 output.line("\tstatus\t= " + status);
             } else {
@@ -131,7 +132,7 @@ final class Cfgtool {
                         Locale.ROOT,
                         "\t\tnodeid: %10s:\t%s",
                         Integer.toUnsignedString(node.nodeId()),
-                        word(node, end.linkNumber()))));
+                        linkState(node, localLink.linkNumber()))));
             }
         }
     }
@@ -153,7 +154,7 @@ final class Cfgtool {
     }
 
     /** How a node stands on a link. */
-    static String word(NodeState node, int number) {
+    static String linkState(NodeState node, int number) {
         if (node.local()) {
             return "localhost";
         }
@@ -162,7 +163,7 @@ final class Cfgtool {
 
     private void nodes() throws CommandFailure, InterruptedException {
         List<NodeState> states = states();
-        head(states);
+        printHeader(states);
         for (NodeState node : states) {
             if (!node.local() && (node.usesKnet() || node.reachable())) {
                 output.line(
@@ -187,7 +188,7 @@ final class Cfgtool {
         }
         ReloadResult result = await(
                 cfg.reload(),
-                Answers.RELOAD_TIMEOUT_SECONDS,
+                Responses.RELOAD_TIMEOUT_SECONDS,
                 status -> new CommandFailure("Could not reload configuration. Error CS_ERR_" + status.name()));
         if (json) {
             output.line(CfgtoolJson.reload(result).text());
@@ -196,9 +197,9 @@ final class Cfgtool {
             output.error("Could not reload configuration. Error CS_ERR_INVALID_PARAM");
             result.problems().stream()
                     .map(ConfigurationProblem::toString)
-                    .map(Sentences::printable)
+                    .map(Messages::printable)
                     .forEach(output::error);
-            throw new CommandFailure(RELOAD_REFUSED, "");
+            throw new CommandFailure(RELOAD_REJECTED, "");
         }
         if (!json) {
             output.line("Done");
@@ -238,7 +239,7 @@ final class Cfgtool {
                     SHUTDOWN_TIMEOUT_SECONDS,
                     status -> new CommandFailure("Could not shutdown (error = " + status.number() + ")"));
         } catch (CommandFailure e) {
-            output.error(e.sentence());
+            output.error(e.message());
         }
     }
 }

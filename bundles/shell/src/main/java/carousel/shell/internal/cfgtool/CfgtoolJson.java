@@ -11,7 +11,7 @@ import java.util.List;
 final class CfgtoolJson {
     private CfgtoolJson() {}
 
-    private static JsonObject head(List<NodeState> states) {
+    private static JsonObject header(List<NodeState> states) {
         return new JsonObject().withNode("node_id", Cfgtool.localId(states)).with("transport", "knet");
     }
 
@@ -20,19 +20,19 @@ final class CfgtoolJson {
         List<JsonObject> links = states.stream()
                 .filter(NodeState::local)
                 .flatMap(node -> node.links().stream())
-                .map(end -> new JsonObject()
-                        .with("link", end.linkNumber())
-                        .with("transport", end.transport())
-                        .with("address", end.localAddress())
+                .map(localLink -> new JsonObject()
+                        .with("link", localLink.linkNumber())
+                        .with("transport", localLink.transport())
+                        .with("address", localLink.localAddress())
                         .with(
                                 "nodes",
                                 states.stream()
                                         .map(node -> new JsonObject()
                                                 .withNode("node_id", node.nodeId())
-                                                .with("status", Cfgtool.word(node, end.linkNumber())))
+                                                .with("status", Cfgtool.linkState(node, localLink.linkNumber())))
                                         .toList()))
                 .toList();
-        return head(states).with("links", links);
+        return header(states).with("links", links);
     }
 
     /** Returns the other nodes with their links, including disabled links. */
@@ -46,7 +46,7 @@ final class CfgtoolJson {
                                 "links",
                                 node.links().stream().map(CfgtoolJson::link).toList()))
                 .toList();
-        return head(states).with("nodes", nodes);
+        return header(states).with("nodes", nodes);
     }
 
     private static JsonObject link(NodeLink link) {

@@ -4,9 +4,9 @@ import carousel.api.cfg.Cfg;
 import carousel.api.cfg.ReloadResult;
 import carousel.api.cfg.ShutdownMode;
 import carousel.api.config.ConfigurationProblem;
-import carousel.shell.internal.command.Answers;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Sentences;
+import carousel.shell.internal.command.Messages;
+import carousel.shell.internal.command.Responses;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.felix.service.command.Descriptor;
@@ -29,8 +29,8 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
             "osgi.command.function=shutdown"
         })
 public final class ControlCommands {
-    private static final String TOO_LATE =
-            "No answer within " + Answers.TIMEOUT_SECONDS + " seconds: the ring does not take messages now.";
+    private static final String TIMEOUT_MESSAGE =
+            "No answer within " + Responses.TIMEOUT_SECONDS + " seconds: the ring does not take messages now.";
 
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
@@ -50,21 +50,21 @@ public final class ControlCommands {
     @Descriptor(
             "every node reads its corosync.conf again (corosync-cfgtool -R); says what changed here, or why nothing did")
     public String reload() throws CommandFailure, InterruptedException {
-        ReloadResult result = Answers.await(
+        ReloadResult result = Responses.await(
                 cfg().reload(),
-                Answers.RELOAD_TIMEOUT_SECONDS,
-                "No answer within " + Answers.RELOAD_TIMEOUT_SECONDS
+                Responses.RELOAD_TIMEOUT_SECONDS,
+                "No answer within " + Responses.RELOAD_TIMEOUT_SECONDS
                         + " seconds: the ring does not take messages now.");
         if (!result.isApplied()) {
             List<String> reasons = result.problems().stream()
                     .map(ConfigurationProblem::toString)
-                    .map(Sentences::printable)
+                    .map(Messages::printable)
                     .toList();
             throw new CommandFailure("Nothing was changed: " + String.join("\n", reasons));
         }
         List<String> lines = new ArrayList<>();
-        result.notices().forEach(notice -> lines.add("not changed: " + Sentences.printable(notice)));
-        result.changes().forEach(change -> lines.add(Sentences.printable(change)));
+        result.notices().forEach(notice -> lines.add("not changed: " + Messages.printable(notice)));
+        result.changes().forEach(change -> lines.add(Messages.printable(change)));
         if (lines.isEmpty()) {
             lines.add("the file says what runs already");
         }
@@ -76,7 +76,7 @@ public final class ControlCommands {
     public String kill(@Descriptor("its id") int nodeId, @Descriptor("for its log") String[] reason)
             throws CommandFailure, InterruptedException {
         String text = reason.length == 0 ? "killed by administrator" : String.join(" ", reason);
-        Answers.await(cfg().killNode(nodeId, text), TOO_LATE);
+        Responses.await(cfg().killNode(nodeId, text), TIMEOUT_MESSAGE);
         return "node " + nodeId + " is told to end";
     }
 
@@ -88,9 +88,9 @@ public final class ControlCommands {
         boolean force = options.length == 1 && options[0].equals("--force");
         if (options.length > 0 && !force) {
             throw new CommandFailure("carousel:shutdown takes --force or nothing, not "
-                    + Sentences.printable(String.join(" ", options)) + ".");
+                    + Messages.printable(String.join(" ", options)) + ".");
         }
-        Answers.await(cfg().tryShutdown(force ? ShutdownMode.IMMEDIATE : ShutdownMode.REQUEST), TOO_LATE);
+        Responses.await(cfg().tryShutdown(force ? ShutdownMode.IMMEDIATE : ShutdownMode.REQUEST), TIMEOUT_MESSAGE);
         return "the node leaves";
     }
 }

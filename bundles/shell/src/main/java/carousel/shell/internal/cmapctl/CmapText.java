@@ -3,7 +3,7 @@ package carousel.shell.internal.cmapctl;
 import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Sentences;
+import carousel.shell.internal.command.Messages;
 import java.math.BigInteger;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -35,7 +35,7 @@ final class CmapText {
         if (value instanceof CmapValue.BinaryValue binary) {
             return bytes(binary.bytes());
         }
-        return Sentences.printable(value.toString());
+        return Messages.printable(value.toString());
     }
 
     private static String decimal(double number) {
@@ -73,7 +73,7 @@ final class CmapText {
                 return type;
             }
         }
-        throw new CommandFailure("Unknown type " + Sentences.printable(shortName));
+        throw new CommandFailure("Unknown type " + Messages.printable(shortName));
     }
 
     /** Parses a value of any type except binary. */
@@ -87,14 +87,14 @@ final class CmapText {
     }
 
     private static CmapValue decimal(CmapType type, String text) throws CommandFailure {
-        String word = text.strip().toLowerCase(Locale.ROOT);
+        String normalized = text.strip().toLowerCase(Locale.ROOT);
         double number;
         try {
-            number = switch (word) {
+            number = switch (normalized) {
                 case "inf", "+inf", "infinity" -> Double.POSITIVE_INFINITY;
                 case "-inf", "-infinity" -> Double.NEGATIVE_INFINITY;
                 case "nan" -> Double.NaN;
-                default -> Double.parseDouble(word);
+                default -> Double.parseDouble(normalized);
             };
         } catch (NumberFormatException e) {
             throw notOfType(text, type, "type value");
@@ -110,14 +110,14 @@ final class CmapText {
         BigInteger number = new BigInteger(digits);
         int bits = 8 * type.sizeBytes();
         BigInteger range = BigInteger.ONE.shiftLeft(bits);
-        BigInteger least = type.isSigned() ? range.shiftRight(1).negate() : BigInteger.ZERO;
-        if (number.compareTo(least) < 0 || number.compareTo(least.add(range)) >= 0) {
+        BigInteger min = type.isSigned() ? range.shiftRight(1).negate() : BigInteger.ZERO;
+        if (number.compareTo(min) < 0 || number.compareTo(min.add(range)) >= 0) {
             throw notOfType(text, type, "integer");
         }
         return new CmapValue.IntegerValue(type, number.longValue());
     }
 
     private static CommandFailure notOfType(String text, CmapType type, String what) {
-        return new CommandFailure(Sentences.printable(text) + " is not valid " + type.shortName() + " " + what);
+        return new CommandFailure(Messages.printable(text) + " is not valid " + type.shortName() + " " + what);
     }
 }

@@ -7,7 +7,7 @@ import carousel.api.cmap.CmapListener;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapValue;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Sentences;
+import carousel.shell.internal.command.Messages;
 import carousel.shell.internal.command.ToolOutput;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -20,12 +20,12 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Prints key changes as they occur, until the command is interrupted. */
 final class CmapWatch implements CmapListener {
     /** The queue limit for a slow terminal. Further events are dropped and counted. */
-    private static final int MAX_WAITING_EVENTS = 10_000;
+    private static final int MAX_QUEUED_EVENTS = 10_000;
 
     private final Cmap cmap;
     private final CmapctlOptions options;
     private final ToolOutput output;
-    private final BlockingQueue<CmapEvent> events = new ArrayBlockingQueue<>(MAX_WAITING_EVENTS);
+    private final BlockingQueue<CmapEvent> events = new ArrayBlockingQueue<>(MAX_QUEUED_EVENTS);
     private final AtomicLong dropped = new AtomicLong();
 
     CmapWatch(Cmap cmap, CmapctlOptions options, ToolOutput output) {
@@ -69,13 +69,13 @@ final class CmapWatch implements CmapListener {
                     ? cmap.track(options.map(), key, all, this)
                     : cmap.trackAll(options.map(), key, all, this);
         } catch (CorosyncException e) {
-            throw new CommandFailure("Failed to add track on key " + Sentences.printable(key) + ". Error CS_ERR_"
+            throw new CommandFailure("Failed to add track on key " + Messages.printable(key) + ". Error CS_ERR_"
                     + e.status().name());
         }
     }
 
     private void print(CmapEvent event) {
-        String word = switch (event.kind()) {
+        String label = switch (event.kind()) {
             case ADD -> "create";
             case MODIFY -> "modify";
             case DELETE -> "delete";
@@ -86,7 +86,7 @@ final class CmapWatch implements CmapListener {
         }
         output.line(
                 options.json()
-                        ? CmapJson.event(word, event.key(), value)
-                        : word + "> " + CmapText.line(event.key(), value, false, options.showsBytes()));
+                        ? CmapJson.event(label, event.key(), value)
+                        : label + "> " + CmapText.line(event.key(), value, false, options.showsBytes()));
     }
 }

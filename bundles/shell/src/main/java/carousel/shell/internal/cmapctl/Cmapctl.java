@@ -6,10 +6,10 @@ import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
 import carousel.api.os.FileErrors;
-import carousel.shell.internal.command.Answers;
 import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.command.ExitStatus;
-import carousel.shell.internal.command.Sentences;
+import carousel.shell.internal.command.Messages;
+import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
 import java.io.IOException;
@@ -39,10 +39,10 @@ final class Cmapctl {
     }
 
     /** A rejected request, with Corosync's name for the error. */
-    private static final class Refused extends Exception {
+    private static final class RejectedException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        Refused(String error) {
+        RejectedException(String error) {
             super(error, null, true, false);
         }
 
@@ -77,16 +77,17 @@ final class Cmapctl {
         }
     }
 
-    private static <T> T await(CompletableFuture<T> answer) throws Refused, CommandFailure, InterruptedException {
+    private static <T> T await(CompletableFuture<T> future)
+            throws RejectedException, CommandFailure, InterruptedException {
         try {
-            return answer.get(Answers.TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return future.get(Responses.TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new CommandFailure("The node has not answered within " + Answers.TIMEOUT_SECONDS + " seconds.");
+            throw new CommandFailure("The node has not answered within " + Responses.TIMEOUT_SECONDS + " seconds.");
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof CorosyncException refusal) {
-                throw new Refused("CS_ERR_" + refusal.status().name());
+            if (e.getCause() instanceof CorosyncException rejected) {
+                throw new RejectedException("CS_ERR_" + rejected.status().name());
             }
-            throw new CommandFailure(Sentences.of(e.getCause() == null ? e : e.getCause()));
+            throw new CommandFailure(Messages.of(e.getCause() == null ? e : e.getCause()));
         }
     }
 
@@ -103,8 +104,8 @@ final class Cmapctl {
                 found.putAll(entries);
                 any |= show(entries);
             }
-        } catch (Refused e) {
-            throw initialize(e.error());
+        } catch (RejectedException e) {
+            throw initializationFailure(e.error());
         }
         if (options.json()) {
             output.line(CmapJson.of(found));
@@ -115,7 +116,7 @@ final class Cmapctl {
     }
 
     /** Returns the error that corosync-cmapctl prints when no daemon is running. */
-    static CommandFailure initialize(String error) {
+    static CommandFailure initializationFailure(String error) {
         return new CommandFailure("Failed to initialize the cmap API. Error " + error);
     }
 
@@ -140,8 +141,8 @@ final class Cmapctl {
                 if (!options.json()) {
                     show(key, value);
                 }
-            } catch (Refused e) {
-                throw new CommandFailure("Can't get key " + Sentences.printable(key) + ". Error " + e.error());
+            } catch (RejectedException e) {
+                throw new CommandFailure("Can't get key " + Messages.printable(key) + ". Error " + e.error());
             }
         }
         if (options.json()) {
@@ -154,8 +155,8 @@ final class Cmapctl {
         CmapValue value = type == CmapType.BINARY ? new CmapValue.BinaryValue(bytes(text)) : CmapText.parse(type, text);
         try {
             await(cmap.set(options.map(), key, value));
-        } catch (Refused e) {
-            throw new CommandFailure("Failed to set key " + Sentences.printable(key) + ". Error " + e.error());
+        } catch (RejectedException e) {
+            throw new CommandFailure("Failed to set key " + Messages.printable(key) + ". Error " + e.error());
         }
     }
 
@@ -163,15 +164,15 @@ final class Cmapctl {
         try {
             return input.read(file);
         } catch (IOException | InvalidPathException e) {
-            throw new CommandFailure("Can't open input file: " + Sentences.printable(FileErrors.reason(e)));
+            throw new CommandFailure("Can't open input file: " + Messages.printable(FileErrors.reason(e)));
         }
     }
 
     private void delete(String key) throws CommandFailure, InterruptedException {
         try {
             await(cmap.delete(options.map(), key));
-        } catch (Refused e) {
-            throw new CommandFailure("Can't delete key " + Sentences.printable(key) + ". Error " + e.error());
+        } catch (RejectedException e) {
+            throw new CommandFailure("Can't delete key " + Messages.printable(key) + ". Error " + e.error());
         }
     }
 
@@ -179,18 +180,18 @@ final class Cmapctl {
     private void deletePrefix(String prefix) throws CommandFailure, InterruptedException {
         try {
             for (String key : await(cmap.entries(options.map(), prefix)).keySet()) {
-                deleteOrTell(key);
+                deleteOrReport(key);
             }
-        } catch (Refused e) {
-            throw initialize(e.error());
+        } catch (RejectedException e) {
+            throw initializationFailure(e.error());
         }
     }
 
-    private void deleteOrTell(String key) throws InterruptedException {
+    private void deleteOrReport(String key) throws InterruptedException {
         try {
             delete(key);
         } catch (CommandFailure e) {
-            output.error(e.sentence());
+            output.error(e.message());
         }
     }
 
@@ -198,7 +199,7 @@ final class Cmapctl {
         String key = "stats.clear." + options.argument();
         try {
             await(cmap.set(CmapMap.STATS, key, CmapValue.unsigned8(1)));
-        } catch (Refused e) {
+        } catch (RejectedException e) {
             throw new CommandFailure("Failed to set key " + key + ". Error " + e.error());
         }
     }
@@ -208,20 +209,20 @@ final class Cmapctl {
         try {
             text = new String(input.read(options.argument()), StandardCharsets.UTF_8);
         } catch (IOException | InvalidPathException e) {
-            throw new CommandFailure("Couldn't open file.: " + Sentences.printable(FileErrors.reason(e)));
+            throw new CommandFailure("Couldn't open file.: " + Messages.printable(FileErrors.reason(e)));
         }
         for (String line : text.lines().map(String::strip).toList()) {
             if (line.startsWith("^^")) {
                 deletePrefix(line.substring(2).strip());
             } else if (line.startsWith("^")) {
-                deleteOrTell(line.substring(1).strip());
+                deleteOrReport(line.substring(1).strip());
             } else if (!line.isEmpty() && !line.startsWith("#")) {
-                String[] words = line.split("[ \t]+", 3);
-                if (words.length < 3) {
+                String[] fields = line.split("[ \t]+", 3);
+                if (fields.length < 3) {
                     throw new CommandFailure(
-                            "Both type and value for key " + Sentences.printable(words[0]) + " are required");
+                            "Both type and value for key " + Messages.printable(fields[0]) + " are required");
                 }
-                set(words[0], words[1], words[2]);
+                set(fields[0], fields[1], fields[2]);
             }
         }
     }

@@ -2,9 +2,9 @@ package carousel.shell.internal.cmapctl;
 
 import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapMap;
-import carousel.shell.internal.command.Answers;
-import carousel.shell.internal.command.CallerFolder;
+import carousel.shell.internal.command.CallerDirectory;
 import carousel.shell.internal.command.CommandFailure;
+import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
 import java.io.IOException;
@@ -39,7 +39,7 @@ public final class CmapctlCommand implements KeyNames {
         CmapctlOptions options = CmapctlOptions.parse(List.of(arguments));
         Cmap service = cmap;
         if (service == null && options.action() != CmapctlOptions.Action.HELP) {
-            throw Cmapctl.initialize("CS_ERR_LIBRARY");
+            throw Cmapctl.initializationFailure("CS_ERR_LIBRARY");
         }
         if (service == null) {
             ToolOutput.ofCommand().line(Usage.CMAPCTL);
@@ -62,7 +62,7 @@ public final class CmapctlCommand implements KeyNames {
                 }
                 return HexFormat.of().parseHex(input.toString());
             }
-            return Cmapctl.readFile(CallerFolder.of(session), file);
+            return Cmapctl.readFile(CallerDirectory.of(session), file);
         }
 
         @Override
@@ -78,7 +78,7 @@ public final class CmapctlCommand implements KeyNames {
             return List.of();
         }
         try {
-            return List.copyOf(Answers.await(
+            return List.copyOf(Responses.await(
                             service.entries(statistics ? CmapMap.STATS : CmapMap.ICMAP, prefix), "The node is busy.")
                     .keySet());
         } catch (CommandFailure e) {

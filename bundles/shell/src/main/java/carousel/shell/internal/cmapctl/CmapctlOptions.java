@@ -28,7 +28,7 @@ public record CmapctlOptions(
 
     private static final char JSON = 'j'; // has no short form
     /** The valid arguments of {@code -C}. */
-    public static final List<String> CLEAR_WORDS = List.of("knet", "totem", "ipc", "schedmiss", "all");
+    public static final List<String> CLEAR_TARGETS = List.of("knet", "totem", "ipc", "schedmiss", "all");
 
     /** The actions of the tool. */
     enum Action {
@@ -85,7 +85,7 @@ public record CmapctlOptions(
                 }
                 default -> {
                     action = Action.CLEAR;
-                    argument = clearWord(option.required());
+                    argument = clearTarget(option.required());
                 }
             }
         }
@@ -100,11 +100,11 @@ public record CmapctlOptions(
         };
     }
 
-    private static String clearWord(String word) throws CommandFailure {
-        if (!CLEAR_WORDS.contains(word)) {
+    private static String clearTarget(String target) throws CommandFailure {
+        if (!CLEAR_TARGETS.contains(target)) {
             throw new CommandFailure("argument to -C should be 'knet', 'totem', 'ipc', 'schedmiss' or 'all'");
         }
-        return word;
+        return target;
     }
 
     private static CmapctlOptions checked(CmapctlOptions options) throws CommandFailure {

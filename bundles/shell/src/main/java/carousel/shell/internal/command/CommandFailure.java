@@ -8,22 +8,22 @@ public final class CommandFailure extends Exception implements IntSupplier {
 
     private final int status;
 
-    public CommandFailure(String sentence) {
-        this(ExitStatus.FAILED, sentence);
+    public CommandFailure(String message) {
+        this(ExitStatus.FAILED, message);
     }
 
     /**
      * Creates a failure with a specific exit status.
      *
-     * @param sentence the error message; empty if the command has already printed everything
+     * @param message the error message; empty if the command has already printed everything
      */
-    public CommandFailure(int status, String sentence) {
-        super(sentence, null, true, false);
+    public CommandFailure(int status, String message) {
+        super(message, null, true, false);
         this.status = status;
     }
 
     /** Returns the error message, which is empty if the command has already printed everything. */
-    public String sentence() {
+    public String message() {
         return String.valueOf(getMessage());
     }
 

@@ -3,7 +3,7 @@ package carousel.shell.internal.command;
 /** The exit statuses of commands, following shell conventions. */
 public final class ExitStatus {
     /** The command succeeded. */
-    public static final int FINE = 0;
+    public static final int SUCCESS = 0;
 
     /** The command failed. Its error message has already been sent. */
     public static final int FAILED = 1;

@@ -58,7 +58,7 @@ public record Getopt(List<Option> options, List<String> operands) {
             if (argument.startsWith("--")) {
                 i = longOption(program, letters, names, arguments, i, options);
             } else if (argument.length() > 1 && argument.charAt(0) == '-') {
-                i = cluster(program, letters, arguments, i, options);
+                i = shortOptions(program, letters, arguments, i, options);
             } else {
                 operands.add(argument);
             }
@@ -101,7 +101,7 @@ public record Getopt(List<Option> options, List<String> operands) {
         List<LongOption> candidates =
                 names.stream().filter(option -> option.name().startsWith(name)).toList();
         if (candidates.isEmpty()) {
-            throw new CommandFailure(program + ": unrecognized option '--" + Sentences.printable(name) + "'");
+            throw new CommandFailure(program + ": unrecognized option '--" + Messages.printable(name) + "'");
         }
         for (LongOption candidate : candidates) {
             if (candidate.name().equals(name)) {
@@ -117,14 +117,15 @@ public record Getopt(List<Option> options, List<String> operands) {
         return candidates.get(0);
     }
 
-    private static int cluster(String program, String letters, List<String> arguments, int index, List<Option> options)
+    private static int shortOptions(
+            String program, String letters, List<String> arguments, int index, List<Option> options)
             throws CommandFailure {
         String argument = arguments.get(index);
         for (int i = 1; i < argument.length(); i++) {
             char letter = argument.charAt(i);
             if (letter == ':' || letters.indexOf(letter) < 0) {
                 throw new CommandFailure(
-                        program + ": invalid option -- '" + Sentences.printable(String.valueOf(letter)) + "'");
+                        program + ": invalid option -- '" + Messages.printable(String.valueOf(letter)) + "'");
             }
             if (!hasValue(letters, letter)) {
                 options.add(new Option(letter, null));

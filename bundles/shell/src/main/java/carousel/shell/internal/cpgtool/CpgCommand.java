@@ -3,9 +3,9 @@ package carousel.shell.internal.cpgtool;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
-import carousel.shell.internal.command.Answers;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Sentences;
+import carousel.shell.internal.command.Messages;
+import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.text.TextTable;
 import java.util.Arrays;
 import java.util.List;
@@ -32,7 +32,8 @@ public final class CpgCommand implements GroupNames {
     /** All sub-commands. */
     public static final List<String> SUB_COMMANDS = List.of("groups", "members", "join", "leave", "send", "watch");
 
-    private static final String TOO_LATE = "The ring has not answered within " + Answers.TIMEOUT_SECONDS + " seconds.";
+    private static final String TIMEOUT_MESSAGE =
+            "The ring has not answered within " + Responses.TIMEOUT_SECONDS + " seconds.";
 
     private volatile @Nullable GroupSessions sessions;
 
@@ -53,7 +54,7 @@ public final class CpgCommand implements GroupNames {
     /** Closes the sessions of this service, unless another service has already replaced it. */
     void unbindCpg(Cpg cpg) {
         GroupSessions current = sessions;
-        if (current != null && current.isOf(cpg)) {
+        if (current != null && current.belongsTo(cpg)) {
             sessions = null;
             current.close();
         }
@@ -110,14 +111,14 @@ public final class CpgCommand implements GroupNames {
                 yield null;
             }
             default ->
-                throw new CommandFailure("There is no sub-command " + Sentences.printable(subCommand)
+                throw new CommandFailure("There is no sub-command " + Messages.printable(subCommand)
                         + " of carousel:cpg; there are " + String.join(", ", SUB_COMMANDS) + ".");
         };
     }
 
-    private static void requireArguments(String subCommand, String[] arguments, int least, int most, String usage)
+    private static void requireArguments(String subCommand, String[] arguments, int min, int max, String usage)
             throws CommandFailure {
-        if (arguments.length < least || arguments.length > most) {
+        if (arguments.length < min || arguments.length > max) {
             throw new CommandFailure("Usage: carousel:cpg " + subCommand + usage);
         }
     }
@@ -126,8 +127,8 @@ public final class CpgCommand implements GroupNames {
         if (text.matches("[1-9][0-9]{0,17}")) {
             return Long.parseLong(text);
         }
-        throw new CommandFailure("The number of messages to watch is " + Sentences.printable(text)
-                + ", expected a number of 1 or more.");
+        throw new CommandFailure(
+                "The number of messages to watch is " + Messages.printable(text) + ", expected a number of 1 or more.");
     }
 
     private GroupSessions sessions() throws CommandFailure {
@@ -139,7 +140,7 @@ public final class CpgCommand implements GroupNames {
     }
 
     private SortedMap<GroupName, List<GroupMember>> all() throws CommandFailure, InterruptedException {
-        return Answers.await(sessions().cpg().groups(), TOO_LATE);
+        return Responses.await(sessions().cpg().groups(), TIMEOUT_MESSAGE);
     }
 
     private String groups() throws CommandFailure, InterruptedException {
@@ -149,16 +150,16 @@ public final class CpgCommand implements GroupNames {
         }
         TextTable table = new TextTable("GROUP", "MEMBERS", "NODE:PROCESS");
         groups.forEach((name, members) -> table.row(
-                Sentences.printable(name.toString()),
+                Messages.printable(name.toString()),
                 members.size(),
                 members.stream().map(GroupMember::toString).collect(Collectors.joining(" "))));
         return table.toString();
     }
 
     private String members(String group) throws CommandFailure, InterruptedException {
-        List<GroupMember> members = Answers.await(sessions().cpg().members(group), TOO_LATE);
+        List<GroupMember> members = Responses.await(sessions().cpg().members(group), TIMEOUT_MESSAGE);
         if (members.isEmpty()) {
-            throw new CommandFailure("There is no group " + Sentences.printable(group) + ".");
+            throw new CommandFailure("There is no group " + Messages.printable(group) + ".");
         }
         TextTable table = new TextTable("NODE", "PROCESS");
         members.forEach(member ->

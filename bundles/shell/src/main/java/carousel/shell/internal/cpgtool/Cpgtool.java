@@ -4,8 +4,8 @@ import carousel.api.cfg.Cfg;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
-import carousel.shell.internal.command.Answers;
 import carousel.shell.internal.command.CommandFailure;
+import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.ToolOutput;
 import carousel.text.Json.JsonObject;
 import java.net.InetAddress;
@@ -45,8 +45,8 @@ final class Cpgtool {
     }
 
     void run(CpgtoolOptions options) throws CommandFailure, InterruptedException {
-        SortedMap<GroupName, List<GroupMember>> groups = Answers.await(
-                cpg.groups(), "The node has not answered within " + Answers.TIMEOUT_SECONDS + " seconds.");
+        SortedMap<GroupName, List<GroupMember>> groups = Responses.await(
+                cpg.groups(), "The node has not answered within " + Responses.TIMEOUT_SECONDS + " seconds.");
         if (options.json()) {
             output.line(json(groups, options.namesOnly()).text());
             return;
@@ -128,8 +128,8 @@ final class Cpgtool {
             return List.of();
         }
         try {
-            CompletableFuture<List<InetAddress>> answer = service.addresses(nodeId);
-            return answer.get(Answers.TIMEOUT_SECONDS, TimeUnit.SECONDS).stream()
+            CompletableFuture<List<InetAddress>> future = service.addresses(nodeId);
+            return future.get(Responses.TIMEOUT_SECONDS, TimeUnit.SECONDS).stream()
                     .map(InetAddress::getHostAddress)
                     .toList();
         } catch (ExecutionException | TimeoutException e) {

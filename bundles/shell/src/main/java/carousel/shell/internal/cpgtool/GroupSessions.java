@@ -4,9 +4,9 @@ import carousel.api.cpg.Cpg;
 import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
-import carousel.shell.internal.command.Answers;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Sentences;
+import carousel.shell.internal.command.Messages;
+import carousel.shell.internal.command.Responses;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -16,9 +16,9 @@ import java.util.concurrent.CompletableFuture;
 /** The groups that the shell has joined. There is one session per group, shared by all shell users. */
 final class GroupSessions implements AutoCloseable {
     private static final String NOT_JOINED =
-            "The ring has not ordered the join within " + Answers.TIMEOUT_SECONDS + " seconds.";
+            "The ring has not ordered the join within " + Responses.TIMEOUT_SECONDS + " seconds.";
     private static final String NOT_SENT =
-            "The ring has not taken the message within " + Answers.TIMEOUT_SECONDS + " seconds.";
+            "The ring has not taken the message within " + Responses.TIMEOUT_SECONDS + " seconds.";
 
     private final Cpg cpg;
     private final Map<String, CpgSession> sessions = new HashMap<>();
@@ -33,7 +33,7 @@ final class GroupSessions implements AutoCloseable {
         return cpg;
     }
 
-    boolean isOf(Cpg other) {
+    boolean belongsTo(Cpg other) {
         return cpg == other;
     }
 
@@ -42,21 +42,21 @@ final class GroupSessions implements AutoCloseable {
         CpgSession session;
         synchronized (this) {
             if (closed || sessions.containsKey(group)) {
-                throw new CommandFailure("This shell has joined " + Sentences.printable(group) + " already.");
+                throw new CommandFailure("This shell has joined " + Messages.printable(group) + " already.");
             }
             session = cpg.join(group, new Member(group));
             sessions.put(group, session);
         }
         boolean joined = false;
         try {
-            Answers.await(session.joined(), NOT_JOINED);
+            Responses.await(session.joined(), NOT_JOINED);
             joined = true;
         } finally {
             if (!joined) {
                 forget(group, session);
             }
         }
-        return "Joined " + Sentences.printable(group) + " as " + session.self() + ".";
+        return "Joined " + Messages.printable(group) + " as " + session.self() + ".";
     }
 
     /** Leaves a group that {@link #join} joined. */
@@ -66,10 +66,10 @@ final class GroupSessions implements AutoCloseable {
             session = sessions.remove(group);
         }
         if (session == null) {
-            throw new CommandFailure("This shell has not joined " + Sentences.printable(group) + ".");
+            throw new CommandFailure("This shell has not joined " + Messages.printable(group) + ".");
         }
         session.close();
-        return "Left " + Sentences.printable(group) + ".";
+        return "Left " + Messages.printable(group) + ".";
     }
 
     /**
@@ -85,15 +85,15 @@ final class GroupSessions implements AutoCloseable {
             send(session, text);
             return;
         }
-        try (CpgSession momentary = cpg.join(group, new Silent())) {
-            send(momentary, text);
+        try (CpgSession temporary = cpg.join(group, new SendOnlyListener())) {
+            send(temporary, text);
         }
     }
 
     private static void send(CpgSession session, String text) throws CommandFailure, InterruptedException {
         ByteBuffer message = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-        CompletableFuture<Void> taken = session.joined().thenCompose(unused -> session.multicast(message));
-        Answers.await(taken, NOT_SENT);
+        CompletableFuture<Void> accepted = session.joined().thenCompose(unused -> session.multicast(message));
+        Responses.await(accepted, NOT_SENT);
     }
 
     private void forget(String group, CpgSession session) {
@@ -111,7 +111,7 @@ final class GroupSessions implements AutoCloseable {
     }
 
     /** Removes the session from the map when it ends. */
-    private final class Member extends Silent {
+    private final class Member extends SendOnlyListener {
         private final String group;
 
         Member(String group) {
@@ -119,7 +119,7 @@ final class GroupSessions implements AutoCloseable {
         }
 
         @Override
-        public void ended(String reason) {
+        public void sessionEnded(String reason) {
             synchronized (GroupSessions.this) {
                 sessions.remove(group);
             }
@@ -127,7 +127,7 @@ final class GroupSessions implements AutoCloseable {
     }
 
     /** A member that only sends. */
-    private static class Silent implements GroupListener {
+    private static class SendOnlyListener implements GroupListener {
         @Override
         public void delivered(GroupMember sender, ByteBuffer message) {}
     }

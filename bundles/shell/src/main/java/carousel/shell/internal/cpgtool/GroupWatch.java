@@ -6,9 +6,9 @@ import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.totem.RingId;
-import carousel.shell.internal.command.Answers;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Sentences;
+import carousel.shell.internal.command.Messages;
+import carousel.shell.internal.command.Responses;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Prints a group's messages and membership changes, one per line. */
 final class GroupWatch implements GroupListener {
     /** The queue limit for a slow terminal. Further lines are dropped and counted. */
-    private static final int MAX_WAITING_LINES = 10_000;
+    private static final int MAX_QUEUED_LINES = 10_000;
 
     /** One output line, or the end of the session if {@code endReason} is set. */
     private record Line(
@@ -31,7 +31,7 @@ final class GroupWatch implements GroupListener {
     private final Cpg cpg;
     private final String group;
     private final long count;
-    private final BlockingQueue<Line> lines = new ArrayBlockingQueue<>(MAX_WAITING_LINES);
+    private final BlockingQueue<Line> lines = new ArrayBlockingQueue<>(MAX_QUEUED_LINES);
     private final AtomicLong dropped = new AtomicLong();
 
     /**
@@ -48,9 +48,9 @@ final class GroupWatch implements GroupListener {
     /** Joins the group and prints until {@code count} messages have arrived or the thread is interrupted. */
     void run(PrintStream out) throws CommandFailure, InterruptedException {
         try (CpgSession session = cpg.join(group, this)) {
-            Answers.await(
+            Responses.await(
                     session.joined(),
-                    "The ring has not ordered the join within " + Answers.TIMEOUT_SECONDS + " seconds.");
+                    "The ring has not ordered the join within " + Responses.TIMEOUT_SECONDS + " seconds.");
             long seen = 0;
             while (seen < count) {
                 Line line = lines.take();
@@ -82,7 +82,7 @@ final class GroupWatch implements GroupListener {
     @Override
     public void delivered(GroupMember sender, ByteBuffer message) {
         String text = StandardCharsets.UTF_8.decode(message.duplicate()).toString();
-        offer(new Line("message from " + sender + ": " + Sentences.printable(text), true, null));
+        offer(new Line("message from " + sender + ": " + Messages.printable(text), true, null));
     }
 
     @Override
@@ -110,7 +110,7 @@ final class GroupWatch implements GroupListener {
     }
 
     @Override
-    public void ended(String reason) {
+    public void sessionEnded(String reason) {
         Line line = new Line("", false, reason);
         if (!lines.offer(line)) {
             // The end must not be lost, so discard the queued lines to make space for it.

@@ -2,7 +2,7 @@ package carousel.shell.internal.keygen;
 
 import carousel.api.os.FileErrors;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Sentences;
+import carousel.shell.internal.command.Messages;
 import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
 import java.io.IOException;
@@ -30,16 +30,16 @@ final class Keygen {
     private static final int NOT_WRITTEN = 4;
     private static final int NOT_CLOSED = 5;
 
-    private final Path folder;
+    private final Path directory;
     private final ToolOutput output;
 
     /**
      * Prepares a run of the tool.
      *
-     * @param folder the base directory for relative file names
+     * @param directory the base directory for relative file names
      */
-    Keygen(Path folder, ToolOutput output) {
-        this.folder = folder;
+    Keygen(Path directory, ToolOutput output) {
+        this.directory = directory;
         this.output = output;
     }
 
@@ -50,7 +50,7 @@ final class Keygen {
         }
         output.line("Corosync Cluster Engine Authentication key generator.");
         output.line("Gathering " + options.keySizeBytes() * Byte.SIZE + " bits for key from "
-                + Sentences.printable(options.randomFile()) + ".");
+                + Messages.printable(options.randomFile()) + ".");
         byte[] key = gather(options.randomFile(), options.keySizeBytes());
         try {
             write(options.keyFile(), key);
@@ -61,7 +61,7 @@ final class Keygen {
 
     private byte[] gather(String randomFile, int sizeBytes) throws CommandFailure {
         byte[] key = new byte[sizeBytes];
-        try (InputStream source = Files.newInputStream(folder.resolve(randomFile))) {
+        try (InputStream source = Files.newInputStream(directory.resolve(randomFile))) {
             read(source, randomFile, key);
             return key;
         } catch (IOException | InvalidPathException e) {
@@ -81,7 +81,7 @@ final class Keygen {
             if (count < 0) {
                 throw new CommandFailure(
                         NO_RANDOMNESS,
-                        "keygen: Could not read " + Sentences.printable(randomFile) + ": It ended "
+                        "keygen: Could not read " + Messages.printable(randomFile) + ": It ended "
                                 + (key.length - gathered) * Byte.SIZE + " bits too early");
             }
             gathered += count;
@@ -99,7 +99,7 @@ final class Keygen {
             if (keyFile.isEmpty()) {
                 throw new NoSuchFileException(keyFile); // Java would resolve "" to the directory itself
             }
-            path = folder.resolve(keyFile);
+            path = directory.resolve(keyFile);
             // Create the file unreadable for other users, whatever the umask.
             file = Files.newByteChannel(
                     path,
@@ -110,7 +110,7 @@ final class Keygen {
         }
         try {
             protect(path);
-            output.line("Writing corosync key to " + Sentences.printable(keyFile) + ".");
+            output.line("Writing corosync key to " + Messages.printable(keyFile) + ".");
             ByteBuffer rest = ByteBuffer.wrap(key);
             while (rest.hasRemaining()) {
                 file.write(rest);
@@ -147,6 +147,6 @@ final class Keygen {
 
     private static CommandFailure failure(int status, String what, Exception e) {
         return new CommandFailure(
-                status, "keygen: " + Sentences.printable(what) + ": " + Sentences.printable(FileErrors.reason(e)));
+                status, "keygen: " + Messages.printable(what) + ": " + Messages.printable(FileErrors.reason(e)));
     }
 }

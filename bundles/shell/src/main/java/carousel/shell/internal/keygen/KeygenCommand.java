@@ -1,6 +1,6 @@
 package carousel.shell.internal.keygen;
 
-import carousel.shell.internal.command.CallerFolder;
+import carousel.shell.internal.command.CallerDirectory;
 import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
@@ -20,6 +20,6 @@ public final class KeygenCommand {
     @Descriptor(Usage.KEYGEN)
     public void keygen(CommandSession session, @Descriptor("options") String[] arguments) throws CommandFailure {
         ToolOutput output = ToolOutput.ofCommand();
-        new Keygen(CallerFolder.of(session), output).run(KeygenOptions.parse(List.of(arguments), output));
+        new Keygen(CallerDirectory.of(session), output).run(KeygenOptions.parse(List.of(arguments), output));
     }
 }

@@ -13,11 +13,11 @@ public final class KeygenProgram {
     /** Runs the tool and exits with its status. */
     public static void main(String[] arguments) {
         ToolOutput output = ToolOutput.ofCommand();
-        int status = ExitStatus.FINE;
+        int status = ExitStatus.SUCCESS;
         try {
             new Keygen(Path.of(""), output).run(KeygenOptions.parse(List.of(arguments), output));
         } catch (CommandFailure e) {
-            output.error(e.sentence());
+            output.error(e.message());
             status = e.status();
         }
         System.exit(status);

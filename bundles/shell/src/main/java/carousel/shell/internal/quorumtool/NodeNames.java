@@ -5,8 +5,8 @@ import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.AddressText;
-import carousel.shell.internal.command.Answers;
 import carousel.shell.internal.command.CommandFailure;
+import carousel.shell.internal.command.Responses;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,9 +38,9 @@ final class NodeNames {
     /** Reads the nodelist. */
     static NodeNames of(Cmap cmap, Cfg cfg, QuorumtoolOptions.Format format)
             throws CommandFailure, InterruptedException {
-        NavigableMap<String, CmapValue> keys = Answers.await(
+        NavigableMap<String, CmapValue> keys = Responses.await(
                 cmap.entries(CmapMap.ICMAP, "nodelist.node."),
-                "The node has not answered within " + Answers.TIMEOUT_SECONDS + " seconds.");
+                "The node has not answered within " + Responses.TIMEOUT_SECONDS + " seconds.");
         Map<Integer, String> names = new HashMap<>();
         keys.forEach((key, id) -> {
             Matcher matcher = NODE_ID.matcher(key);
@@ -60,26 +60,26 @@ final class NodeNames {
             return List.of(name);
         }
         List<InetAddress> addresses = addresses(nodeId);
-        List<String> words = new ArrayList<>();
+        List<String> names = new ArrayList<>();
         for (InetAddress address :
                 addresses.subList(0, Math.min(addresses.size(), format.allNames() ? Integer.MAX_VALUE : 1))) {
-            String digits = AddressText.of(address);
+            String numeric = AddressText.of(address);
             if (format.addresses()) {
-                words.add(digits);
-            } else if (words.isEmpty()) {
-                words.add(name == null ? address.getCanonicalHostName() : name);
+                names.add(numeric);
+            } else if (names.isEmpty()) {
+                names.add(name == null ? address.getCanonicalHostName() : name);
             } else {
                 // The nodelist has one name per node. Further addresses are shown only if they resolve to a name.
                 String host = address.getCanonicalHostName();
-                words.add(host.equals(address.getHostAddress()) ? "" : host);
+                names.add(host.equals(address.getHostAddress()) ? "" : host);
             }
         }
-        return words;
+        return names;
     }
 
     private List<InetAddress> addresses(int nodeId) throws CommandFailure, InterruptedException {
         try {
-            return cfg.addresses(nodeId).get(Answers.TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return cfg.addresses(nodeId).get(Responses.TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             return List.of(); // a member that was removed from the nodelist is shown by its id
         }

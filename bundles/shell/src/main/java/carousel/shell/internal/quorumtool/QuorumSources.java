@@ -33,9 +33,9 @@ record QuorumSources(
         return required(cfg, "Cannot initialise CFG service");
     }
 
-    private static <T> T required(@Nullable T service, String sentence) throws CommandFailure {
+    private static <T> T required(@Nullable T service, String message) throws CommandFailure {
         if (service == null) {
-            throw new CommandFailure(sentence);
+            throw new CommandFailure(message);
         }
         return service;
     }

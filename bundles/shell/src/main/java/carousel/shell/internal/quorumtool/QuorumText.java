@@ -3,7 +3,7 @@ package carousel.shell.internal.quorumtool;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.quorum.VotequorumInfo;
 import carousel.api.quorum.VotequorumInfo.Flag;
-import carousel.shell.internal.command.Sentences;
+import carousel.shell.internal.command.Messages;
 import carousel.text.Json.JsonObject;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
@@ -78,13 +78,13 @@ final class QuorumText {
         StringBuilder flags = new StringBuilder();
         for (Flag flag : Flag.values()) {
             if (votes.flags().contains(flag)) {
-                flags.append(word(flag)).append(' ');
+                flags.append(label(flag)).append(' ');
             }
         }
         line("Flags:", flags.append(report.hasDevice() ? "Qdevice " : ""));
     }
 
-    private static String word(Flag flag) {
+    private static String label(Flag flag) {
         return switch (flag) {
             case TWO_NODE -> "2Node";
             case QUORATE -> "Quorate";
@@ -107,14 +107,14 @@ final class QuorumText {
             lines.add(id(node.nodeId()) + " "
                     + (votes == null ? "" : right(votes.votes()) + " ")
                     + (votes == null || !showsDevice ? "" : right(device(votes.device())) + " ")
-                    + Sentences.printable(String.join(", ", node.names()))
+                    + Messages.printable(String.join(", ", node.names()))
                     + (votes != null && node.nodeId() == report.nodeId() ? " (local)" : ""));
         }
         VotequorumInfo votes = report.votes();
         if (votes != null && report.hasDevice()) {
             boolean counts = votes.node().device().castsVote();
             lines.add(id(0) + " " + right(counts ? votes.deviceVotes() : 0) + " " + right("") + " "
-                    + Sentences.printable(votes.deviceName())
+                    + Messages.printable(votes.deviceName())
                     + (counts ? "" : " (votes " + votes.deviceVotes() + ")"));
         }
     }

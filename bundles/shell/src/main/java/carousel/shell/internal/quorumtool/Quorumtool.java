@@ -10,9 +10,9 @@ import carousel.api.quorum.QuorumState;
 import carousel.api.quorum.QuorumTrack;
 import carousel.api.quorum.Votequorum;
 import carousel.api.quorum.VotequorumInfo;
-import carousel.shell.internal.command.Answers;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Sentences;
+import carousel.shell.internal.command.Messages;
+import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
 import java.time.InstantSource;
@@ -131,7 +131,7 @@ final class Quorumtool {
 
     private void setVotes(@Nullable Integer nodeId, long votes) throws CommandFailure, InterruptedException {
         Votequorum votequorum = votequorum("You cannot change node votes, corosync is not using votequorum");
-        int target = nodeId == null ? own(votequorum).node().nodeId() : nodeId;
+        int target = nodeId == null ? localInfo(votequorum).node().nodeId() : nodeId;
         await(
                 votequorum.setVotes(target, votes),
                 error -> "Unable to set votes " + votes + " for nodeid: " + Integer.toUnsignedString(target) + ": "
@@ -156,27 +156,27 @@ final class Quorumtool {
         return sources.requiredVotequorum();
     }
 
-    private static VotequorumInfo own(Votequorum votequorum) throws CommandFailure, InterruptedException {
+    private static VotequorumInfo localInfo(Votequorum votequorum) throws CommandFailure, InterruptedException {
         return await(votequorum.info(0), error -> "Unable to get node info: " + error);
     }
 
     private String provider() throws CommandFailure, InterruptedException {
         Cmap cmap = sources.requiredCmap();
         try {
-            return cmap.get(CmapMap.ICMAP, "quorum.provider").get(Answers.TIMEOUT_SECONDS, TimeUnit.SECONDS)
+            return cmap.get(CmapMap.ICMAP, "quorum.provider").get(Responses.TIMEOUT_SECONDS, TimeUnit.SECONDS)
                             instanceof CmapValue.StringValue provider
                     ? provider.text()
                     : "";
         } catch (TimeoutException e) {
             throw new CommandFailure("Cannot initialize CMAP service");
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof CorosyncException refusal) {
-                return switch (refusal.status()) {
+            if (e.getCause() instanceof CorosyncException rejected) {
+                return switch (rejected.status()) {
                     case NOT_EXIST -> "";
                     default -> throw new CommandFailure("Cannot initialize CMAP service");
                 };
             }
-            throw new CommandFailure(Sentences.of(e));
+            throw new CommandFailure(Messages.of(e));
         }
     }
 
@@ -184,7 +184,7 @@ final class Quorumtool {
         String provider = provider();
         QuorumState state = sources.requiredQuorum().state();
         NodeNames names = NodeNames.of(sources.requiredCmap(), sources.requiredCfg(), format);
-        VotequorumInfo votes = provider.equals(VOTEQUORUM) ? own(sources.requiredVotequorum()) : null;
+        VotequorumInfo votes = provider.equals(VOTEQUORUM) ? localInfo(sources.requiredVotequorum()) : null;
         List<QuorumReport.Node> nodes = new ArrayList<>();
         for (int member : state.members()) {
             nodes.add(new QuorumReport.Node(member, names.of(member), votes == null ? null : votesOf(member)));
@@ -195,7 +195,7 @@ final class Quorumtool {
             case ID -> nodes.sort((one, other) -> Integer.compareUnsigned(one.nodeId(), other.nodeId()));
         }
         int nodeId = votes == null
-                ? Answers.status(sources.node()).nodeId()
+                ? Responses.status(sources.node()).nodeId()
                 : votes.node().nodeId();
         return new QuorumReport(clock.instant().atZone(ZoneId.systemDefault()), provider, nodeId, state, votes, nodes);
     }
@@ -207,18 +207,18 @@ final class Quorumtool {
                 .node();
     }
 
-    private static <T> T await(CompletableFuture<T> answer, Function<String, String> sentence)
+    private static <T> T await(CompletableFuture<T> future, Function<String, String> toMessage)
             throws CommandFailure, InterruptedException {
         try {
-            return answer.get(Answers.TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return future.get(Responses.TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new CommandFailure(sentence.apply("CS_ERR_TIMEOUT"));
+            throw new CommandFailure(toMessage.apply("CS_ERR_TIMEOUT"));
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof CorosyncException refusal) {
+            if (e.getCause() instanceof CorosyncException rejected) {
                 throw new CommandFailure(
-                        sentence.apply("CS_ERR_" + refusal.status().name()));
+                        toMessage.apply("CS_ERR_" + rejected.status().name()));
             }
-            throw new CommandFailure(Sentences.of(e.getCause() == null ? e : e.getCause()));
+            throw new CommandFailure(Messages.of(e.getCause() == null ? e : e.getCause()));
         }
     }
 }

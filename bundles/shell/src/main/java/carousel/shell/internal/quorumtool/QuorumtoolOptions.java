@@ -140,17 +140,17 @@ record QuorumtoolOptions(
     }
 
     /** Parses a number. Returns -1 if it is malformed or out of range. */
-    private static long number(String text, long least, long most) {
+    private static long number(String text, long min, long max) {
         if (text.length() > MAX_DIGITS || !text.matches("[0-9]+")) {
             return -1;
         }
         long number = Long.parseLong(text);
-        return number < least || number > most ? -1 : number;
+        return number < min || number > max ? -1 : number;
     }
 
-    private static void require(long number, String sentence) throws CommandFailure {
+    private static void require(long number, String message) throws CommandFailure {
         if (number < 0) {
-            throw new CommandFailure(sentence);
+            throw new CommandFailure(message);
         }
     }
 }

@@ -29,8 +29,8 @@ public final class BundleConverter implements Converter {
         if (desiredType != Bundle.class || !(in instanceof CharSequence || in instanceof Number)) {
             return null;
         }
-        String word = in.toString();
-        return word.matches("[0-9]{1,18}") ? context.getBundle(Long.parseLong(word)) : byName(word);
+        String argument = in.toString();
+        return argument.matches("[0-9]{1,18}") ? context.getBundle(Long.parseLong(argument)) : byName(argument);
     }
 
     private @Nullable Bundle byName(String name) {

@@ -2,7 +2,7 @@ package carousel.shell.internal.server;
 
 import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.command.ExitStatus;
-import carousel.shell.internal.command.Sentences;
+import carousel.shell.internal.command.Messages;
 import java.io.InputStream;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -38,7 +38,7 @@ final class CommandRunner implements Runnable {
     /** Lines are numbered from 1 as they come; an interrupt is for the oldest that has not ended, started or not. */
     private long submittedLines;
 
-    private long endedLines;
+    private long finishedLines;
     private long interruptedLine;
     private volatile boolean closed;
 
@@ -83,19 +83,19 @@ final class CommandRunner implements Runnable {
 
     private int execute(String line) throws InterruptedException {
         synchronized (lock) {
-            if (interruptedLine == endedLines + 1) {
-                endedLines++;
+            if (interruptedLine == finishedLines + 1) {
+                finishedLines++;
                 return ExitStatus.INTERRUPTED;
             }
             executing = Thread.currentThread();
         }
         Throwable failure = null;
-        CharSequence answer = null;
+        CharSequence formatted = null;
         try {
             Object result = session.execute(line);
             session.put("_", result);
             if (result != null) {
-                answer = session.format(result, Converter.INSPECT);
+                formatted = session.format(result, Converter.INSPECT);
             }
         } catch (Exception | LinkageError | StackOverflowError e) {
             failure = e;
@@ -103,8 +103,8 @@ final class CommandRunner implements Runnable {
         boolean wasInterrupted;
         synchronized (lock) {
             executing = null;
-            endedLines++;
-            wasInterrupted = interruptedLine == endedLines;
+            finishedLines++;
+            wasInterrupted = interruptedLine == finishedLines;
             // The interrupt may have come when the command had just ended by itself.
             Thread.interrupted();
         }
@@ -114,14 +114,14 @@ final class CommandRunner implements Runnable {
         if (wasInterrupted) {
             return ExitStatus.INTERRUPTED;
         }
-        if (answer != null) {
-            writeAnswer(answer.toString());
+        if (formatted != null) {
+            writeResult(formatted.toString());
         }
-        return failure == null ? ExitStatus.FINE : report(failure);
+        return failure == null ? ExitStatus.SUCCESS : report(failure);
     }
 
-    private void writeAnswer(String answer) throws InterruptedException {
-        String text = answer.endsWith("\n") ? answer : answer + "\n";
+    private void writeResult(String formatted) throws InterruptedException {
+        String text = formatted.endsWith("\n") ? formatted : formatted + "\n";
         for (int start = 0; start < text.length(); ) {
             int end = Math.min(text.length(), start + 16 * 1024);
             // A character of two halves stays whole.
@@ -134,13 +134,13 @@ final class CommandRunner implements Runnable {
     }
 
     private int report(Throwable failure) throws InterruptedException {
-        if (failure instanceof CommandFailure refusal) {
-            if (!refusal.sentence().isEmpty()) {
-                writer.send(FrameType.ERROR, refusal.sentence() + "\n");
+        if (failure instanceof CommandFailure commandFailure) {
+            if (!commandFailure.message().isEmpty()) {
+                writer.send(FrameType.ERROR, commandFailure.message() + "\n");
             }
-            return refusal.status();
+            return commandFailure.status();
         }
-        writer.send(FrameType.ERROR, Sentences.of(failure) + "\n");
+        writer.send(FrameType.ERROR, Messages.of(failure) + "\n");
         if (!(failure instanceof CommandNotFoundException missing)) {
             return ExitStatus.FAILED;
         }
@@ -173,10 +173,10 @@ final class CommandRunner implements Runnable {
     /** Interrupts the line that runs or is about to run, if there is one. */
     void interrupt() {
         synchronized (lock) {
-            if (endedLines == submittedLines) {
+            if (finishedLines == submittedLines) {
                 return;
             }
-            interruptedLine = endedLines + 1;
+            interruptedLine = finishedLines + 1;
             if (executing != null) {
                 session.close();
                 executing.interrupt();

@@ -56,10 +56,10 @@ final class Completer {
             Map.entry("watch", List.of("--count", "--help", "--interval", "--json")),
             Map.entry("shutdown", List.of("--force")));
 
-    private final Vocabulary vocabulary;
+    private final CompletionSource source;
 
-    Completer(Vocabulary vocabulary) {
-        this.vocabulary = vocabulary;
+    Completer(CompletionSource source) {
+        this.source = source;
     }
 
     /** Returns the candidates in alphabetical order, or none if the cursor is outside the line. */
@@ -106,7 +106,7 @@ final class Completer {
             }
         }
         if (BUNDLE_COMMANDS.contains(function) && (scope.isEmpty() || scope.equals("felix"))) {
-            return vocabulary.bundleNames();
+            return source.bundleNames();
         }
         return List.of();
     }
@@ -119,22 +119,21 @@ final class Completer {
                 if (words.size() == 1) {
                     yield CpgCommand.SUB_COMMANDS;
                 }
-                yield words.size() == 2 && GROUP_SUB_COMMANDS.contains(before) ? vocabulary.groupNames() : List.of();
+                yield words.size() == 2 && GROUP_SUB_COMMANDS.contains(before) ? source.groupNames() : List.of();
             }
             case "cmapctl" -> cmapctl(words, before, prefix);
-            case "cfgtool" ->
-                Set.of("-k", "-a", "--kill", "--address").contains(before) ? vocabulary.nodeIds() : List.of();
+            case "cfgtool" -> Set.of("-k", "-a", "--kill", "--address").contains(before) ? source.nodeIds() : List.of();
             case "quorumtool" ->
                 switch (before) {
-                    case "-n" -> vocabulary.nodeIds();
+                    case "-n" -> source.nodeIds();
                     case "-o" -> List.of("a", "i", "n");
                     default -> List.of();
                 };
-            case "kill" -> words.size() == 1 ? vocabulary.nodeIds() : List.of();
-            case "undeploy" -> isFirstOperand(words) ? vocabulary.bundleNames() : List.of();
+            case "kill" -> words.size() == 1 ? source.nodeIds() : List.of();
+            case "undeploy" -> isFirstOperand(words) ? source.bundleNames() : List.of();
             case "on" -> isFirstOperand(words) ? nodeLists(prefix) : List.of();
             case "config" -> isFirstOperand(words) ? List.of("list", "set", "unset") : List.of();
-            case "links" -> vocabulary.links();
+            case "links" -> source.links();
             case "sam" -> words.size() == 1 ? SamCommand.ACTIONS : List.of();
             default -> List.of();
         };
@@ -153,19 +152,19 @@ final class Completer {
     private List<String> nodeLists(String prefix) {
         String chosen = prefix.substring(0, prefix.lastIndexOf(',') + 1);
         List<String> lists = new ArrayList<>(List.of("all"));
-        vocabulary.nodeIds().forEach(id -> lists.add(chosen + id));
-        vocabulary.nodeNames().forEach(name -> lists.add(chosen + name));
+        source.nodeIds().forEach(id -> lists.add(chosen + id));
+        source.nodeNames().forEach(name -> lists.add(chosen + name));
         return lists;
     }
 
     private Collection<String> cmapctl(List<String> words, String before, String prefix) {
         return switch (before) {
             case "-m" -> List.of("icmap", "stats");
-            case "-C" -> CmapctlOptions.CLEAR_WORDS;
+            case "-C" -> CmapctlOptions.CLEAR_TARGETS;
             default -> {
                 int map = words.indexOf("-m");
                 boolean statistics = map > 0 && words.get(map + 1).equals("stats");
-                yield vocabulary.keyNames(statistics, prefix);
+                yield source.keyNames(statistics, prefix);
             }
         };
     }

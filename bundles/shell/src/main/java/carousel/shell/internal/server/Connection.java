@@ -46,7 +46,7 @@ final class Connection implements Runnable {
             Thread.currentThread().interrupt();
         } finally {
             // Stop the writer first: a command that is blocked on it would not notice that it must stop.
-            writer.end();
+            writer.stop();
             runner.close(running);
             close();
             writing.interrupt();

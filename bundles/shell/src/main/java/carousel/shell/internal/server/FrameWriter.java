@@ -29,7 +29,7 @@ final class FrameWriter implements Runnable {
         this.channel = channel;
     }
 
-    /** Queues a frame, blocking while the queue is full. Does nothing after {@link #end}. */
+    /** Queues a frame, blocking while the queue is full. Does nothing after {@link #stop}. */
     void send(byte type, byte[] content, int offset, int length) throws InterruptedException {
         ByteBuffer frame = ByteBuffer.allocate(FrameType.HEADER_BYTES + length);
         frame.put(type).putInt(length).put(content, offset, length).flip();
@@ -53,7 +53,7 @@ final class FrameWriter implements Runnable {
         }
     }
 
-    /** Writes queued frames until {@link #end} is called or the client disconnects. */
+    /** Writes queued frames until {@link #stop} is called or the client disconnects. */
     @Override
     public void run() {
         try {
@@ -78,7 +78,7 @@ final class FrameWriter implements Runnable {
     /**
      * Stops the writer after the queued frames. Discards them if the queue is full because the client is not reading.
      */
-    void end() {
+    void stop() {
         if (open && !frames.offer(END)) {
             open = false;
             frames.clear();

@@ -5,7 +5,7 @@ import carousel.api.node.NodeStatus;
 import carousel.shell.internal.cmapctl.KeyNames;
 import carousel.shell.internal.cpgtool.GroupNames;
 import carousel.shell.internal.view.Framework;
-import carousel.shell.internal.view.LinkChoice;
+import carousel.shell.internal.view.LinkSelector;
 import carousel.shell.internal.view.OsgiFramework;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -77,7 +77,7 @@ public final class ShellServerComponent {
             server = null;
             return;
         }
-        Completer completer = new Completer(new NodeVocabulary(new OsgiFramework(context)));
+        Completer completer = new Completer(new NodeCompletions(new OsgiFramework(context)));
         server = new ShellServer(Path.of(state), processor, completer, () -> product + "\n" + nodeName());
     }
 
@@ -90,10 +90,10 @@ public final class ShellServerComponent {
     }
 
     /** Supplies completions from the currently running node. */
-    private final class NodeVocabulary implements Vocabulary {
+    private final class NodeCompletions implements CompletionSource {
         private final Framework framework;
 
-        NodeVocabulary(Framework framework) {
+        NodeCompletions(Framework framework) {
             this.framework = framework;
         }
 
@@ -130,7 +130,7 @@ public final class ShellServerComponent {
 
         @Override
         public List<String> links() {
-            return status().map(LinkChoice::words).orElse(List.of());
+            return status().map(LinkSelector::allSelectors).orElse(List.of());
         }
     }
 

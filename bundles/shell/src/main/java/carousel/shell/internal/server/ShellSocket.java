@@ -26,13 +26,13 @@ final class ShellSocket implements AutoCloseable {
     private final ServerSocketChannel channel;
     private final Path socket;
     private final Path address;
-    private final @Nullable Path ownFolder;
+    private final @Nullable Path temporaryDirectory;
 
-    private ShellSocket(ServerSocketChannel channel, Path socket, Path address, @Nullable Path ownFolder) {
+    private ShellSocket(ServerSocketChannel channel, Path socket, Path address, @Nullable Path temporaryDirectory) {
         this.channel = channel;
         this.socket = socket;
         this.address = address;
-        this.ownFolder = ownFolder;
+        this.temporaryDirectory = temporaryDirectory;
     }
 
     /**
@@ -42,16 +42,17 @@ final class ShellSocket implements AutoCloseable {
      * @throws IOException when another process listens there already, or the file system refuses; nothing is left behind
      */
     static ShellSocket open(Path state) throws IOException {
-        Path folder = state.toAbsolutePath();
-        Files.createDirectories(folder);
-        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
-        Path address = folder.resolve(ADDRESS_NAME);
-        Path socket = folder.resolve(SOCKET_NAME);
-        Path ownFolder = null;
+        Path directory = state.toAbsolutePath();
+        Files.createDirectories(directory);
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+        Path address = directory.resolve(ADDRESS_NAME);
+        Path socket = directory.resolve(SOCKET_NAME);
+        Path temporaryDirectory = null;
         if (socket.toString().getBytes(StandardCharsets.UTF_8).length > MAX_PATH_BYTES) {
             removeOldSocketElsewhere(address);
-            ownFolder = Files.createTempDirectory(Path.of(System.getProperty("java.io.tmpdir")), "carousel-shell");
-            socket = ownFolder.resolve(SOCKET_NAME);
+            temporaryDirectory =
+                    Files.createTempDirectory(Path.of(System.getProperty("java.io.tmpdir")), "carousel-shell");
+            socket = temporaryDirectory.resolve(SOCKET_NAME);
         } else {
             removeStale(socket);
         }
@@ -61,14 +62,14 @@ final class ShellSocket implements AutoCloseable {
             channel.bind(UnixDomainSocketAddress.of(socket));
             Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-------"));
             writeAddress(address, socket);
-            return new ShellSocket(channel, socket, address, ownFolder);
+            return new ShellSocket(channel, socket, address, temporaryDirectory);
         } catch (IOException | RuntimeException e) {
             if (channel != null) {
                 channel.close();
                 Files.deleteIfExists(socket);
             }
-            if (ownFolder != null) {
-                Files.deleteIfExists(ownFolder);
+            if (temporaryDirectory != null) {
+                Files.deleteIfExists(temporaryDirectory);
             }
             throw e;
         }
@@ -79,7 +80,7 @@ final class ShellSocket implements AutoCloseable {
         if (!Files.exists(socket)) {
             return;
         }
-        if (answers(socket)) {
+        if (isListening(socket)) {
             throw new IOException("another node listens on " + socket + " already");
         }
         Files.delete(socket);
@@ -93,14 +94,14 @@ final class ShellSocket implements AutoCloseable {
         Path old = Path.of(Files.readString(address).strip());
         if (old.endsWith(SOCKET_NAME) && Files.exists(old)) {
             removeStale(old);
-            Path folder = old.getParent();
-            if (folder != null) {
-                Files.deleteIfExists(folder);
+            Path directory = old.getParent();
+            if (directory != null) {
+                Files.deleteIfExists(directory);
             }
         }
     }
 
-    private static boolean answers(Path socket) {
+    private static boolean isListening(Path socket) {
         try (SocketChannel probe = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
             return probe.isConnected();
         } catch (IOException e) {
@@ -139,8 +140,8 @@ final class ShellSocket implements AutoCloseable {
         channel.close();
         Files.deleteIfExists(address);
         Files.deleteIfExists(socket);
-        if (ownFolder != null) {
-            Files.deleteIfExists(ownFolder);
+        if (temporaryDirectory != null) {
+            Files.deleteIfExists(temporaryDirectory);
         }
     }
 }

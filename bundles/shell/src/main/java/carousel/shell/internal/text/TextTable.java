@@ -1,6 +1,6 @@
 package carousel.shell.internal.text;
 
-import carousel.shell.internal.command.Sentences;
+import carousel.shell.internal.command.Messages;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,9 +11,9 @@ public final class TextTable {
     private static final String GAP = "  ";
 
     private final List<List<String>> rows = new ArrayList<>();
-    private final Map<Place, Paint> paints = new HashMap<>();
+    private final Map<Position, Colour> cellColours = new HashMap<>();
 
-    private record Place(int row, int column) {}
+    private record Position(int row, int column) {}
 
     public TextTable(String... header) {
         rows.add(List.of(header));
@@ -27,10 +27,10 @@ public final class TextTable {
         }
         List<String> row = new ArrayList<>(cells.length);
         for (Object cell : cells) {
-            if (cell instanceof Paint.Painted painted) {
-                paints.put(new Place(rows.size(), row.size()), painted.paint());
+            if (cell instanceof Colour.Cell coloured) {
+                cellColours.put(new Position(rows.size(), row.size()), coloured.colour());
             }
-            row.add(Sentences.printable(cell.toString()));
+            row.add(Messages.printable(cell.toString()));
         }
         rows.add(row);
         return this;
@@ -51,8 +51,8 @@ public final class TextTable {
             for (int column = 0; column < columns; column++) {
                 String cell = rows.get(i).get(column);
                 String padding = " ".repeat(width(column) - cell.length());
-                Paint paint = paints.get(new Place(i, column));
-                String shown = paint == null ? cell : paint.on(cell, colours);
+                Colour colour = cellColours.get(new Position(i, column));
+                String shown = colour == null ? cell : colour.apply(cell, colours);
                 line.append(column == 0 ? "" : GAP);
                 line.append(isNumeric(column) ? padding + shown : shown + padding);
             }

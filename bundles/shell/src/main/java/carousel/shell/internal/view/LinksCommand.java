@@ -3,8 +3,8 @@ package carousel.shell.internal.view;
 import carousel.api.knet.LinkStatus;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
-import carousel.shell.internal.command.Answers;
 import carousel.shell.internal.command.CommandFailure;
+import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
 import carousel.shell.internal.text.Screen;
 import java.util.List;
@@ -38,8 +38,8 @@ public final class LinksCommand {
         if (options.usage()) {
             return Usage.LINKS;
         }
-        NodeStatus status = Answers.status(node);
-        List<LinkStatus> links = LinkChoice.of(status, options.operands());
+        NodeStatus status = Responses.status(node);
+        List<LinkStatus> links = LinkSelector.of(status, options.operands());
         return options.json()
                 ? LinksText.json(status, links).text()
                 : LinksText.of(status, links).text(Screen.of(session).colours()) + LinksText.problems(links);

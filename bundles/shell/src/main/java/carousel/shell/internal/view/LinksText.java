@@ -3,7 +3,7 @@ package carousel.shell.internal.view;
 import carousel.api.knet.LinkStatus;
 import carousel.api.knet.TrafficStatistics;
 import carousel.api.node.NodeStatus;
-import carousel.shell.internal.text.Paint;
+import carousel.shell.internal.text.Colour;
 import carousel.shell.internal.text.TextTable;
 import carousel.text.Json.JsonObject;
 import java.util.List;
@@ -36,7 +36,7 @@ final class LinksText {
             TrafficStatistics data = link.statistics().data();
             table.row(
                     Integer.toUnsignedString(link.hostId()),
-                    LinkChoice.nodeName(status, link),
+                    LinkSelector.nodeName(status, link),
                     link.linkNumber(),
                     link.transport(),
                     orDash(link.localAddress()),
@@ -83,7 +83,7 @@ final class LinksText {
         TrafficStatistics data = link.statistics().data();
         return new JsonObject()
                 .withNode("node_id", link.hostId())
-                .with("name", LinkChoice.nodeName(status, link))
+                .with("name", LinkSelector.nodeName(status, link))
                 .with("link", link.linkNumber())
                 .with("transport", link.transport())
                 .with("local_address", link.localAddress())
@@ -104,11 +104,11 @@ final class LinksText {
     }
 
     /** Returns the link's state, coloured by whether it is connected. */
-    static Paint.Painted state(LinkStatus link) {
+    static Colour.Cell state(LinkStatus link) {
         if (!link.enabled()) {
-            return Paint.verdict(false, "no transport");
+            return Colour.goodOrBad(false, "no transport");
         }
-        return Paint.verdict(link.connected(), link.connected() ? "connected" : "disconnected");
+        return Colour.goodOrBad(link.connected(), link.connected() ? "connected" : "disconnected");
     }
 
     private static String orDash(String address) {

@@ -61,13 +61,13 @@ public final class OsgiFramework implements Framework {
                         bundle.getBundleId(),
                         true)));
         found.sort(Comparator.comparing(InstalledService::id));
-        List<Provider> silent = new ArrayList<>();
+        List<Provider> inactive = new ArrayList<>();
         for (Bundle bundle : context.getBundles()) {
             if (found.stream().noneMatch(service -> service.bundleId() == bundle.getBundleId())) {
-                unregistered(Kind.SERVICE, ClusterService.NAMESPACE, "name", bundle, silent);
+                unregistered(Kind.SERVICE, ClusterService.NAMESPACE, "name", bundle, inactive);
             }
         }
-        silent.stream()
+        inactive.stream()
                 .sorted(Comparator.comparing(Provider::name).thenComparing(Provider::bundleId))
                 .map(provider -> new InstalledService(
                         InstalledService.UNKNOWN,

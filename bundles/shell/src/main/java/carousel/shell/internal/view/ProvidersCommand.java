@@ -2,8 +2,8 @@ package carousel.shell.internal.view;
 
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
-import carousel.shell.internal.command.Answers;
 import carousel.shell.internal.command.CommandFailure;
+import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
 import carousel.shell.internal.text.Screen;
@@ -54,7 +54,7 @@ public final class ProvidersCommand {
             return Usage.PROVIDERS;
         }
         List<Provider> providers = framework.providers();
-        return shown(
+        return format(
                 options.json()
                         ? status -> ProvidersText.json(providers, status)
                                 .with("deployed", DeployedBundle.json(framework.deployed()))
@@ -73,24 +73,24 @@ public final class ProvidersCommand {
             return Usage.SERVICES;
         }
         List<InstalledService> services = framework.clusterServices();
-        return shown(
+        return format(
                 options.json()
                         ? status -> ServicesText.json(services, status).text()
                         : status -> ServicesText.of(services, status)
                                 .text(Screen.of(session).colours()));
     }
 
-    private String shown(TextOfStatus text) throws CommandFailure, InterruptedException {
+    private String format(StatusFormatter text) throws CommandFailure, InterruptedException {
         Node running = node;
         if (running == null) {
             // Print the list anyway: it helps to find out why no node is running. The failure follows below.
             ToolOutput.ofCommand().line(text.of(null));
         }
-        return text.of(Answers.status(running));
+        return text.of(Responses.status(running));
     }
 
     /** Formats output with the node's status, or without it if no node is running. */
-    private interface TextOfStatus {
+    private interface StatusFormatter {
         String of(@Nullable NodeStatus status);
     }
 }

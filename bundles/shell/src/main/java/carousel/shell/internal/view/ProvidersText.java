@@ -2,7 +2,7 @@ package carousel.shell.internal.view;
 
 import carousel.api.knet.LinkStatus;
 import carousel.api.node.NodeStatus;
-import carousel.shell.internal.text.Paint;
+import carousel.shell.internal.text.Colour;
 import carousel.shell.internal.text.TextTable;
 import carousel.shell.internal.view.Provider.Kind;
 import carousel.text.Json.JsonObject;
@@ -28,14 +28,14 @@ final class ProvidersText {
         /** The configuration names a provider that is not installed. */
         MISSING("configured, no provider");
 
-        private final String words;
+        private final String label;
 
-        Use(String words) {
-            this.words = words;
+        Use(String label) {
+            this.label = label;
         }
 
         /** Returns the value for JSON output. */
-        String word() {
+        String jsonName() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
@@ -54,9 +54,9 @@ final class ProvidersText {
         for (Row row : rows(providers, status)) {
             Provider provider = row.provider;
             Object use = switch (row.use) {
-                case IN_USE -> Paint.verdict(true, row.use.words);
-                case NO_SERVICE, MISSING -> Paint.verdict(false, row.use.words);
-                default -> row.use.words;
+                case IN_USE -> Colour.goodOrBad(true, row.use.label);
+                case NO_SERVICE, MISSING -> Colour.goodOrBad(false, row.use.label);
+                default -> row.use.label;
             };
             if (provider == null) {
                 table.row(row.kind.title(), row.name, "-", "-", "-", "-", use);
@@ -88,7 +88,7 @@ final class ProvidersText {
         JsonObject json = new JsonObject()
                 .with("kind", row.kind.title())
                 .with("name", row.name)
-                .with("use", row.use.word());
+                .with("use", row.use.jsonName());
         Provider provider = row.provider;
         return provider == null
                 ? json

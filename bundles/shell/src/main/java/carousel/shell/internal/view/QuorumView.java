@@ -42,11 +42,11 @@ record QuorumView(QuorumState state, @Nullable VotequorumInfo votes) {
         if (!state.provided()) {
             return "no provider: every node may go on";
         }
-        String verdict = state.quorate() ? "quorate" : "not quorate, activity blocked";
+        String summary = state.quorate() ? "quorate" : "not quorate, activity blocked";
         VotequorumInfo known = votes;
         return known == null
-                ? verdict
-                : verdict + "; " + known.totalVotes() + " of " + known.node().expectedVotes() + " votes, "
+                ? summary
+                : summary + "; " + known.totalVotes() + " of " + known.node().expectedVotes() + " votes, "
                         + known.quorum() + " needed";
     }
 

@@ -2,8 +2,8 @@ package carousel.shell.internal.view;
 
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
-import carousel.shell.internal.command.Answers;
 import carousel.shell.internal.command.CommandFailure;
+import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
 import org.apache.felix.service.command.Descriptor;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,7 @@ public final class RingCommand {
         if (options.usage()) {
             return Usage.RING;
         }
-        NodeStatus status = Answers.status(node);
+        NodeStatus status = Responses.status(node);
         return options.json() ? RingText.json(status).text() : RingText.of(status);
     }
 }

@@ -3,7 +3,7 @@ package carousel.shell.internal.view;
 import carousel.api.knet.DropReason;
 import carousel.api.node.NodeStatus;
 import carousel.api.totem.RingStatus;
-import carousel.shell.internal.command.Sentences;
+import carousel.shell.internal.command.Messages;
 import carousel.text.Json.JsonObject;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -79,6 +79,6 @@ final class RingText {
     }
 
     private static void line(StringBuilder text, String title, Object value) {
-        text.append(String.format("%-20s%s%n", title, Sentences.printable(value.toString())));
+        text.append(String.format("%-20s%s%n", title, Messages.printable(value.toString())));
     }
 }

@@ -2,9 +2,9 @@ package carousel.shell.internal.view;
 
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
-import carousel.shell.internal.command.Answers;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Sentences;
+import carousel.shell.internal.command.Messages;
+import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
 import java.util.List;
 import org.apache.felix.service.command.Descriptor;
@@ -25,8 +25,8 @@ public final class SamCommand {
     /** The actions on an application. */
     public static final List<String> ACTIONS = List.of("start", "stop", "fail");
 
-    private static final String TOO_LATE =
-            "That takes longer than " + Answers.TIMEOUT_SECONDS + " seconds; \"sam\" shows what becomes of it.";
+    private static final String TIMEOUT_MESSAGE =
+            "That takes longer than " + Responses.TIMEOUT_SECONDS + " seconds; \"sam\" shows what becomes of it.";
 
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
@@ -46,27 +46,27 @@ public final class SamCommand {
             throw new CommandFailure(
                     "No applications are watched here; expected the bundle carousel.service.sam to run.");
         }
-        List<String> words = options.operands();
-        if (words.isEmpty()) {
-            List<ApplicationStatus> applications = Answers.await(service.applications(), TOO_LATE);
+        List<String> operands = options.operands();
+        if (operands.isEmpty()) {
+            List<ApplicationStatus> applications = Responses.await(service.applications(), TIMEOUT_MESSAGE);
             return options.json() ? SamText.json(applications).text() : SamText.of(applications);
         }
-        if (words.size() != 2 || !ACTIONS.contains(words.get(0))) {
+        if (operands.size() != 2 || !ACTIONS.contains(operands.get(0))) {
             throw new CommandFailure("sam: takes nothing, or start, stop or fail with a name, not \""
-                    + Sentences.printable(String.join(" ", words)) + "\"; sam -h tells more");
+                    + Messages.printable(String.join(" ", operands)) + "\"; sam -h tells more");
         }
-        String name = words.get(1);
-        return switch (words.get(0)) {
+        String name = operands.get(1);
+        return switch (operands.get(0)) {
             case "start" -> {
-                Answers.await(service.start(name), TOO_LATE);
+                Responses.await(service.start(name), TIMEOUT_MESSAGE);
                 yield name + " is started";
             }
             case "stop" -> {
-                Answers.await(service.stop(name), TOO_LATE);
+                Responses.await(service.stop(name), TIMEOUT_MESSAGE);
                 yield name + " is stopped";
             }
             default -> {
-                Answers.await(service.markFailed(name), TOO_LATE);
+                Responses.await(service.markFailed(name), TIMEOUT_MESSAGE);
                 yield name + " is marked as failed";
             }
         };

@@ -1,7 +1,7 @@
 package carousel.shell.internal.view;
 
 import carousel.api.node.NodeStatus;
-import carousel.shell.internal.text.Paint;
+import carousel.shell.internal.text.Colour;
 import carousel.shell.internal.text.TextTable;
 import carousel.text.Json.JsonObject;
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Cluster services, and which of them are in the node. */
 final class ServicesText {
-    private static final String NOTHING = "-";
+    private static final String UNKNOWN_CELL = "-";
 
     /** How a service stands. */
     private enum State {
@@ -27,14 +27,14 @@ final class ServicesText {
         /** Its bundle is stopped, or its component not satisfied. */
         NO_SERVICE("no service");
 
-        private final String words;
+        private final String label;
 
-        State(String words) {
-            this.words = words;
+        State(String label) {
+            this.label = label;
         }
 
         /** For programs. */
-        String word() {
+        String jsonName() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
@@ -55,13 +55,13 @@ final class ServicesText {
             InstalledService service = row.service;
             boolean hasId = service.id() != InstalledService.UNKNOWN;
             table.row(
-                    hasId ? service.id() : NOTHING,
+                    hasId ? service.id() : UNKNOWN_CELL,
                     service.name(),
-                    service.description().isEmpty() ? NOTHING : service.description(),
+                    service.description().isEmpty() ? UNKNOWN_CELL : service.description(),
                     switch (row.state) {
-                        case ATTACHED -> Paint.verdict(true, row.state.words);
-                        case NO_SERVICE -> Paint.verdict(false, row.state.words);
-                        default -> row.state.words;
+                        case ATTACHED -> Colour.goodOrBad(true, row.state.label);
+                        case NO_SERVICE -> Colour.goodOrBad(false, row.state.label);
+                        default -> row.state.label;
                     },
                     service.bundle(),
                     service.version(),
@@ -88,7 +88,7 @@ final class ServicesText {
         if (!service.description().isEmpty()) {
             json.with("description", service.description());
         }
-        return json.with("state", row.state.word())
+        return json.with("state", row.state.jsonName())
                 .with("bundle", service.bundle())
                 .with("version", service.version())
                 .with("bundle_id", service.bundleId());

@@ -3,7 +3,7 @@ package carousel.shell.internal.view;
 import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.command.Getopt;
 import carousel.shell.internal.command.Getopt.LongOption;
-import carousel.shell.internal.command.Sentences;
+import carousel.shell.internal.command.Messages;
 import java.util.List;
 
 /**
@@ -22,7 +22,7 @@ record ViewOptions(boolean usage, boolean json, List<String> operands) {
         ViewOptions options = parseWithOperands(command, arguments);
         if (!options.operands.isEmpty()) {
             throw new CommandFailure(command + ": takes options only, not \""
-                    + Sentences.printable(options.operands.get(0)) + "\"; " + command + " -h lists them");
+                    + Messages.printable(options.operands.get(0)) + "\"; " + command + " -h lists them");
         }
         return options;
     }

@@ -2,7 +2,7 @@ package carousel.shell.internal.view;
 
 import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.command.ToolOutput;
-import carousel.shell.internal.text.Paint;
+import carousel.shell.internal.text.Colour;
 import carousel.shell.internal.text.Screen;
 import carousel.shell.internal.view.WatchText.Snapshot;
 import java.time.Instant;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Watch {
     /** The polling interval for changes. */
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final String CLEAR = "\u001b[2J";
     private static final String HOME = "\u001b[H";
@@ -31,7 +31,7 @@ final class Watch {
     }
 
     /** The clock of a watch. */
-    interface Pace {
+    interface Clock {
         /** Returns a monotonic time for measuring durations. */
         long nanos();
 
@@ -42,7 +42,7 @@ final class Watch {
         void await(long nanos) throws InterruptedException;
 
         /** The system clock. */
-        Pace REAL = new Pace() {
+        Clock SYSTEM = new Clock() {
             @Override
             public long nanos() {
                 return System.nanoTime();
@@ -61,15 +61,15 @@ final class Watch {
     }
 
     private final Source source;
-    private final Pace pace;
+    private final Clock clock;
     private final WatchOptions options;
     private final Screen screen;
     private final ZoneId zone;
     private final ToolOutput output;
 
-    Watch(Source source, Pace pace, WatchOptions options, Screen screen, ZoneId zone, ToolOutput output) {
+    Watch(Source source, Clock clock, WatchOptions options, Screen screen, ZoneId zone, ToolOutput output) {
         this.source = source;
-        this.pace = pace;
+        this.clock = clock;
         this.options = options;
         this.screen = options.json() ? Screen.NONE : screen;
         this.zone = zone;
@@ -87,7 +87,7 @@ final class Watch {
             if (shown >= options.count()) {
                 return;
             }
-            Snapshot next = screen.isTerminal() ? awaitAndLook(now, before) : await(now);
+            Snapshot next = screen.isTerminal() ? awaitAndPoll(now, before) : await(now);
             before = now;
             now = next;
         }
@@ -99,25 +99,25 @@ final class Watch {
     }
 
     /** Waits for the end of the interval, polling meanwhile and redrawing immediately on a change. */
-    private Snapshot awaitAndLook(Snapshot now, @Nullable Snapshot before) throws CommandFailure, InterruptedException {
+    private Snapshot awaitAndPoll(Snapshot now, @Nullable Snapshot before) throws CommandFailure, InterruptedException {
         long end = now.nanos() + options.interval().toNanos();
-        List<Object> shown = now.essence();
+        List<Object> shown = now.significantState();
         while (true) {
-            awaitUntil(Math.min(end, pace.nanos() + LOOK_NANOS));
-            Snapshot look = source.take();
-            if (look.nanos() - end >= 0) {
-                return look;
+            awaitUntil(Math.min(end, clock.nanos() + POLL_INTERVAL_NANOS));
+            Snapshot polled = source.take();
+            if (polled.nanos() - end >= 0) {
+                return polled;
             }
-            if (!look.essence().equals(shown)) {
-                shown = look.essence();
-                show(look, before);
+            if (!polled.significantState().equals(shown)) {
+                shown = polled.significantState();
+                show(polled, before);
             }
         }
     }
 
     private void awaitUntil(long nanos) throws InterruptedException {
-        for (long rest = nanos - pace.nanos(); rest > 0; rest = nanos - pace.nanos()) {
-            pace.await(rest);
+        for (long rest = nanos - clock.nanos(); rest > 0; rest = nanos - clock.nanos()) {
+            clock.await(rest);
         }
         if (Thread.interrupted()) {
             throw new InterruptedException();
@@ -142,10 +142,10 @@ final class Watch {
         StringBuilder text = new StringBuilder(HOME);
         page.stream()
                 .limit(screen.rows() - 2L)
-                .forEach(line -> text.append(Paint.cut(line, screen.columns()))
+                .forEach(line -> text.append(Colour.truncate(line, screen.columns()))
                         .append(REST_OF_LINE)
                         .append('\n'));
-        text.append(Paint.cut("Any key ends.", screen.columns()))
+        text.append(Colour.truncate("Any key ends.", screen.columns()))
                 .append(REST_OF_LINE)
                 .append('\n')
                 .append(REST_OF_SCREEN);

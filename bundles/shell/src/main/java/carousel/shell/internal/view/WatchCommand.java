@@ -3,8 +3,8 @@ package carousel.shell.internal.view;
 import carousel.api.node.Node;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.Votequorum;
-import carousel.shell.internal.command.Answers;
 import carousel.shell.internal.command.CommandFailure;
+import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
 import carousel.shell.internal.text.Screen;
@@ -54,14 +54,14 @@ public final class WatchCommand {
             output.line(Usage.WATCH);
             return;
         }
-        new Watch(this::take, Watch.Pace.REAL, options, Screen.of(session), ZoneId.systemDefault(), output).run();
+        new Watch(this::take, Watch.Clock.SYSTEM, options, Screen.of(session), ZoneId.systemDefault(), output).run();
     }
 
     private Snapshot take() throws CommandFailure, InterruptedException {
         return new Snapshot(
-                Watch.Pace.REAL.now(),
-                Watch.Pace.REAL.nanos(),
-                Answers.status(node),
+                Watch.Clock.SYSTEM.now(),
+                Watch.Clock.SYSTEM.nanos(),
+                Responses.status(node),
                 QuorumView.of(quorum, votequorum));
     }
 }

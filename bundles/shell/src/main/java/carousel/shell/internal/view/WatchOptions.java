@@ -3,7 +3,7 @@ package carousel.shell.internal.view;
 import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.command.Getopt;
 import carousel.shell.internal.command.Getopt.LongOption;
-import carousel.shell.internal.command.Sentences;
+import carousel.shell.internal.command.Messages;
 import java.time.Duration;
 import java.util.List;
 
@@ -46,7 +46,7 @@ record WatchOptions(boolean usage, boolean json, Duration interval, long count) 
         }
         if (!getopt.operands().isEmpty()) {
             throw new CommandFailure("watch: takes options only, not \""
-                    + Sentences.printable(getopt.operands().get(0)) + "\"; watch -h lists them");
+                    + Messages.printable(getopt.operands().get(0)) + "\"; watch -h lists them");
         }
         return new WatchOptions(usage, json, interval, count);
     }
@@ -59,7 +59,7 @@ record WatchOptions(boolean usage, boolean json, Duration interval, long count) 
             }
         }
         throw new CommandFailure(
-                "watch: the interval is " + Sentences.printable(text) + ", expected seconds from 0.1 to 3600");
+                "watch: the interval is " + Messages.printable(text) + ", expected seconds from 0.1 to 3600");
     }
 
     private static long count(String text) throws CommandFailure {
@@ -67,6 +67,6 @@ record WatchOptions(boolean usage, boolean json, Duration interval, long count) 
             return Long.parseLong(text);
         }
         throw new CommandFailure(
-                "watch: the count is " + Sentences.printable(text) + ", expected a number of 1 or more");
+                "watch: the count is " + Messages.printable(text) + ", expected a number of 1 or more");
     }
 }

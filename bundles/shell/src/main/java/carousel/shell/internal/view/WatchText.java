@@ -5,8 +5,8 @@ import carousel.api.knet.TrafficStatistics;
 import carousel.api.node.NodeStatus;
 import carousel.api.totem.RingState;
 import carousel.api.totem.RingStatus;
-import carousel.shell.internal.command.Sentences;
-import carousel.shell.internal.text.Paint;
+import carousel.shell.internal.command.Messages;
+import carousel.shell.internal.text.Colour;
 import carousel.shell.internal.text.TextTable;
 import carousel.text.Json.JsonObject;
 import java.time.Instant;
@@ -41,15 +41,15 @@ final class WatchText {
             NodeStatus status,
             @Nullable QuorumView quorum) {
         /** Returns the values whose change causes an immediate redraw. Counters are excluded. */
-        List<Object> essence() {
-            List<Object> essence = new ArrayList<>();
-            essence.add(status.ring().state());
-            essence.add(status.ring().ring());
-            essence.add(status.ring().members());
-            essence.add(status.synchronised());
-            essence.add(quorum == null ? "none" : quorum.state());
-            status.links().forEach(link -> essence.add(List.of(link.enabled(), link.connected())));
-            return essence;
+        List<Object> significantState() {
+            List<Object> significantState = new ArrayList<>();
+            significantState.add(status.ring().state());
+            significantState.add(status.ring().ring());
+            significantState.add(status.ring().members());
+            significantState.add(status.synchronised());
+            significantState.add(quorum == null ? "none" : quorum.state());
+            status.links().forEach(link -> significantState.add(List.of(link.enabled(), link.connected())));
+            return significantState;
         }
     }
 
@@ -93,21 +93,21 @@ final class WatchText {
         List<String> lines = new ArrayList<>();
         String title = "Cluster " + (status.clusterName().isEmpty() ? "(no name)" : status.clusterName()) + ", node "
                 + RingText.member(status, status.nodeId());
-        lines.add(Paint.BOLD.on(Sentences.printable(title), colours) + "   "
+        lines.add(Colour.BOLD.apply(Messages.printable(title), colours) + "   "
                 + TIME.format(now.time().atZone(zone)));
         boolean settled = ring.state() == RingState.OPERATIONAL && status.synchronised();
         line(
                 lines,
                 "Ring",
                 ring.ring() + "  "
-                        + (settled ? Paint.GOOD : Paint.BUSY)
-                                .on(
+                        + (settled ? Colour.GOOD : Colour.BUSY)
+                                .apply(
                                         ring.state() + ", " + (status.synchronised() ? "" : "not ") + "synchronised",
                                         colours));
         line(lines, "Members", members());
         QuorumView quorum = now.quorum();
         if (quorum != null) {
-            line(lines, "Quorum", (quorum.state().quorate() ? Paint.GOOD : Paint.BAD).on(quorum.text(), colours));
+            line(lines, "Quorum", (quorum.state().quorate() ? Colour.GOOD : Colour.BAD).apply(quorum.text(), colours));
         }
         line(
                 lines,
@@ -137,11 +137,11 @@ final class WatchText {
                 .filter(id -> !members.contains(id))
                 .map(this::member)
                 .collect(Collectors.joining(", "));
-        return here + (missing.isEmpty() ? "" : "; " + Paint.BAD.on("missing " + missing, colours));
+        return here + (missing.isEmpty() ? "" : "; " + Colour.BAD.apply("missing " + missing, colours));
     }
 
     private String member(int nodeId) {
-        return Sentences.printable(RingText.member(status, nodeId));
+        return Messages.printable(RingText.member(status, nodeId));
     }
 
     private String rate(ToLongFunction<RingStatus> counter) {
@@ -172,7 +172,7 @@ final class WatchText {
             TrafficStatistics past = dataBefore(link);
             table.row(
                     Integer.toUnsignedString(link.hostId()),
-                    LinkChoice.nodeName(status, link),
+                    LinkSelector.nodeName(status, link),
                     link.linkNumber(),
                     link.transport(),
                     LinksText.state(link),

@@ -41,7 +41,7 @@ public class CfgtoolTest {
         final List<String> log = new ArrayList<>();
         boolean refuses;
 
-        private <T> CompletableFuture<T> answer(T value, CorosyncStatus refusal) {
+        private <T> CompletableFuture<T> response(T value, CorosyncStatus refusal) {
             return refuses
                     ? CompletableFuture.failedFuture(new CorosyncException(refusal, "No."))
                     : CompletableFuture.completedFuture(value);
@@ -93,7 +93,7 @@ public class CfgtoolTest {
         @Override
         public CompletableFuture<List<InetAddress>> addresses(int nodeId) {
             try {
-                return answer(
+                return response(
                         List.of(InetAddress.getByName("10.55.0." + nodeId), InetAddress.getByName("fd00::" + nodeId)),
                         CorosyncStatus.NOT_EXIST);
             } catch (UnknownHostException e) {
@@ -129,8 +129,8 @@ public class CfgtoolTest {
             new Cfgtool(cfg, output).run(CfgtoolOptions.parse(List.of(arguments)));
             return 0;
         } catch (CommandFailure e) {
-            if (!e.sentence().isEmpty()) {
-                output.error(e.sentence());
+            if (!e.message().isEmpty()) {
+                output.error(e.message());
             }
             return e.status();
         }
@@ -143,7 +143,7 @@ public class CfgtoolTest {
     }
 
     @Test
-    void linksOfThisNode() throws Exception {
+    void printsLocalLinks() throws Exception {
         String text = """
                 Local node ID 1, transport knet
                 LINK ID 0 udp
@@ -162,7 +162,7 @@ public class CfgtoolTest {
     }
 
     @Test
-    void briefly() throws Exception {
+    void printsBriefLinkStatus() throws Exception {
         prints(0, """
                 Local node ID 1, transport knet
                 LINK ID 0 udp
@@ -175,7 +175,7 @@ public class CfgtoolTest {
     }
 
     @Test
-    void otherNodes() throws Exception {
+    void printsOtherNodes() throws Exception {
         prints(0, """
                 Local node ID 1, transport knet
                 nodeid: 2 reachable
@@ -197,7 +197,7 @@ public class CfgtoolTest {
     }
 
     @Test
-    void killAndAddresses() throws Exception {
+    void killsANodeAndPrintsAddresses() throws Exception {
         prints(0, "Killing node 2\n", "", "-k", "2");
         assertEquals(List.of("kill 2 Killed by corosync-cfgtool"), cfg.log);
         prints(0, "10.55.0.2 fd00::2\n", "", "-a", "2");
@@ -210,7 +210,7 @@ public class CfgtoolTest {
     }
 
     @Test
-    void shutdownAndLogs() throws Exception {
+    void shutsDownAndReopensLogs() throws Exception {
         prints(0, "Shutting down corosync\n", "", "-H");
         prints(0, "Shutting down corosync\n", "", "-H", "--force");
         prints(0, "", "", "-L");
@@ -220,7 +220,7 @@ public class CfgtoolTest {
     }
 
     @Test
-    void forPrograms() throws Exception {
+    void printsJson() throws Exception {
         prints(0, """
                 {
                   "node_id": 1,
@@ -283,7 +283,7 @@ public class CfgtoolTest {
     }
 
     @Test
-    void longNamesMayBeCut() throws Exception {
+    void acceptsAbbreviatedLongOptions() throws Exception {
         prints(0, "Killing node 2\n", "", "--ki", "2");
         prints(1, "", "cfgtool: option '--s' is ambiguous; possibilities: '--status' '--shutdown'\n", "--s");
         prints(1, "", "cfgtool: option '--re' is ambiguous; possibilities: '--reload' '--reopen'\n", "--re");

@@ -70,8 +70,8 @@ class CmapctlTest {
             new Cmapctl(cmap, CmapctlOptions.parse(List.of(arguments)), output, new Input()).run();
             return 0;
         } catch (CommandFailure e) {
-            if (!e.sentence().isEmpty()) {
-                output.error(e.sentence());
+            if (!e.message().isEmpty()) {
+                output.error(e.message());
             }
             return e.status();
         }
@@ -89,7 +89,7 @@ class CmapctlTest {
     }
 
     @Test
-    void keysAreShownAsTheToolShowsThem() throws Exception {
+    void printsKeysInCorosyncsFormat() throws Exception {
         prints(
                 "test.bin (bin)\ntest.d (dbl) = 2.250000\ntest.f (flt) = 1.500000\ntest.one (u16) = 77\ntest.s (str) = a b\n",
                 "test.");
@@ -103,7 +103,7 @@ class CmapctlTest {
     }
 
     @Test
-    void bytesAndNumbersHaveTheirTexts() throws Exception {
+    void formatsBinaryAndNumericValues() throws Exception {
         cmap.icmap.put("abc.a", new CmapValue.BinaryValue(new byte[] {'\\', (byte) 0x80, 'x', 0}));
         cmap.icmap.put("abc.b", new CmapValue.DecimalValue(CmapType.DOUBLE, Double.POSITIVE_INFINITY));
         cmap.icmap.put("abc.c", new CmapValue.DecimalValue(CmapType.FLOAT, 123456792f));
@@ -115,7 +115,7 @@ class CmapctlTest {
     }
 
     @Test
-    void everyTypeIsSet() throws Exception {
+    void setsEveryType() throws Exception {
         prints("", "-s", "abc.i", "i8", "--", "-128");
         prints("", "-s", "abc.u", "u64", "18446744073709551615");
         prints("", "-s", "abc.d", "dbl", "1e3");
@@ -142,13 +142,13 @@ class CmapctlTest {
         "wrong, 1, Unknown type wrong",
         "bin, nofile, Can't open input file: No such file or directory"
     })
-    void badValuesAreRefusedInItsWords(String type, String text, String sentence) throws Exception {
+    void rejectsInvalidValuesWithCorosyncsMessages(String type, String text, String sentence) throws Exception {
         fails(sentence, "-s", "abc.d", type, text);
         assertNull(cmap.icmap.get("abc.d"));
     }
 
     @Test
-    void refusalsHaveCorosyncsNames() throws Exception {
+    void errorsUseCorosyncsStatusNames() throws Exception {
         fails("Failed to set key totem.version. Error CS_ERR_ACCESS", "-s", "totem.version", "u32", "2");
         fails("Can't get key nokey. Error CS_ERR_NOT_EXIST", "-g", "nokey", "totem.version");
         assertEquals("", out.toString(StandardCharsets.UTF_8));
@@ -168,12 +168,12 @@ class CmapctlTest {
         "-Cfoo, 'argument to -C should be ''knet'', ''totem'', ''ipc'', ''schedmiss'' or ''all'''",
         "--foo, cmapctl: unrecognized option '--foo'"
     })
-    void wrongUseIsToldInItsWords(String argument, String sentence) throws Exception {
+    void reportsUsageErrorsWithCorosyncsMessages(String argument, String sentence) throws Exception {
         fails(sentence, argument);
     }
 
     @Test
-    void deletionByPrefixGoesOnBehindWhatStays() throws Exception {
+    void deleteByPrefixContinuesAfterAnError() throws Exception {
         cmap.icmap.put("totem.z", CmapValue.of("z"));
         assertEquals(0, run("-D", "totem."));
         assertEquals("Can't delete key totem.version. Error CS_ERR_ACCESS\n", err.toString(StandardCharsets.UTF_8));
@@ -181,7 +181,7 @@ class CmapctlTest {
     }
 
     @Test
-    void aFileOfChangesIsFollowedLineByLine() throws Exception {
+    void appliesAFileLineByLine() throws Exception {
         Files.writeString(
                 folder.resolve("changes"),
                 "abc.x u8 1\n  # comment\n\n abc.y\tstr   hello world  \n^test.s\n^nokey\n^^test.d\n");
@@ -199,13 +199,13 @@ class CmapctlTest {
     }
 
     @Test
-    void statisticsAreClearedByTheirKey() throws Exception {
+    void clearsStatisticsThroughTheClearKey() throws Exception {
         prints("", "-C", "knet");
         assertEquals(CmapValue.unsigned8(1), cmap.stats.get("stats.clear.knet"));
     }
 
     @Test
-    void programsGetJson() throws Exception {
+    void printsJson() throws Exception {
         cmap.icmap.put("test.s", CmapValue.of("a \"b\"\n"));
         prints("""
                 {
@@ -220,7 +220,7 @@ class CmapctlTest {
     }
 
     @Test
-    void changesArePrintedUntilItIsInterrupted() throws Exception {
+    void printsChangesUntilInterrupted() throws Exception {
         Thread tool = new Thread(() -> {
             try {
                 run("-T", "demo.");

@@ -41,7 +41,7 @@ class CpgCommandTest {
     }
 
     @Test
-    void groupsAndMembers() throws Exception {
+    void listsGroupsAndMembers() throws Exception {
         assertEquals("There are no groups.", command.cpg());
         run("join", "chat");
         cpg.join("chat", new Silent());
@@ -54,7 +54,7 @@ class CpgCommandTest {
     }
 
     @Test
-    void joinedGroupStaysUntilLeft() throws Exception {
+    void staysInAGroupUntilLeave() throws Exception {
         assertEquals("Joined chat as 1:100.", run("join", "chat"));
         assertEquals("This shell has joined chat already.", failure("join", "chat"));
         assertEquals("Left chat.", run("leave", "chat"));
@@ -63,7 +63,7 @@ class CpgCommandTest {
     }
 
     @Test
-    void sendJoinsForTheMoment() throws Exception {
+    void sendJoinsTemporarily() throws Exception {
         assertNull(run("send", "chat", "hello", "w\u00f6rld"));
         assertEquals(List.of("join chat", "send chat hello w\u00f6rld", "leave chat"), cpg.events);
     }
@@ -76,7 +76,7 @@ class CpgCommandTest {
     }
 
     @Test
-    void refusedMessageIsASentence() {
+    void reportsARejectedMessage() {
         cpg.refusing = true;
         assertEquals("Too many messages wait.", failure("send", "chat", "x"));
         assertEquals(List.of("join chat", "leave chat"), cpg.events);
@@ -111,7 +111,7 @@ class CpgCommandTest {
     }
 
     @Test
-    void interruptEndsAWatchAndLeavesTheGroup() throws Exception {
+    void interruptStopsAWatchAndLeavesTheGroup() throws Exception {
         Thread watcher = new Thread(() -> {
             try {
                 new GroupWatch(cpg, "chat", Long.MAX_VALUE)
@@ -131,7 +131,7 @@ class CpgCommandTest {
     }
 
     @Test
-    void endOfTheNodeEndsAWatch() throws Exception {
+    void watchStopsWhenTheNodeStops() throws Exception {
         GroupWatch endless = new GroupWatch(cpg, "chat", Long.MAX_VALUE);
         CompletableFuture<String> watch = CompletableFuture.supplyAsync(() -> String.valueOf(assertThrows(
                         CommandFailure.class,
@@ -141,12 +141,12 @@ class CpgCommandTest {
         while (command.groupNames().isEmpty()) {
             Thread.onSpinWait();
         }
-        cpg.sessions.get(0).listener.ended("The node stopped.");
+        cpg.sessions.get(0).listener.sessionEnded("The node stopped.");
         assertEquals("The watch ended: The node stopped.", watch.get(10, TimeUnit.SECONDS));
     }
 
     @Test
-    void mistakesAreSentences() {
+    void reportsUsageErrors() {
         assertEquals(
                 "There is no sub-command nosuch of carousel:cpg; there are groups, members, join, leave, send, watch.",
                 failure("nosuch"));
@@ -157,7 +157,7 @@ class CpgCommandTest {
     }
 
     @Test
-    void withoutNodeTheCommandSaysSo() throws Exception {
+    void failsWithoutANode() throws Exception {
         run("join", "chat");
         command.unbindCpg(cpg);
         assertEquals("No node with process groups is running in this framework.", failure("groups"));
@@ -166,7 +166,7 @@ class CpgCommandTest {
     }
 
     @Test
-    void betterServiceReplacesAndTheOldOnesUnbindDoesNotHurt() throws Exception {
+    void unbindingAReplacedServiceKeepsTheNewOne() throws Exception {
         run("join", "chat");
         FakeCpg next = new FakeCpg();
         command.bindCpg(next);

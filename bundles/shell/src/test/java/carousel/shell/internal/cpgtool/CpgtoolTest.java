@@ -42,14 +42,14 @@ class CpgtoolTest {
     }
 
     @Test
-    void emptyClusterHasTheHeadAlone() throws Exception {
+    void printsOnlyTheHeaderWithoutGroups() throws Exception {
         assertEquals("Group Name\t       PID\t   Node ID\n", run());
         assertEquals("GRP_NAME:PID:NODEID\n", run("-d:"));
         assertEquals("", run("-n"));
     }
 
     @Test
-    void membersStandBelowTheirGroup() throws Exception {
+    void listsMembersBelowTheirGroup() throws Exception {
         join("savings");
         join("alpha");
         join("savings");
@@ -67,14 +67,14 @@ class CpgtoolTest {
     }
 
     @Test
-    void bytesThatNoTerminalShowsAreEscapedUnlessTheyAreWanted() throws Exception {
+    void escapesUnprintableBytesByDefault() throws Exception {
         join("a\nb\\c\u00e4");
         assertEquals("a\\x0Ab\\\\c\\xFFFFFFC3\\xFFFFFFA4\n", run("-n"));
         assertEquals("a\nb\\c\u00e4\n", run("-n", "-e"));
     }
 
     @Test
-    void forPrograms() throws Exception {
+    void printsJson() throws Exception {
         join("\u00e4");
         assertEquals("""
                 {
@@ -99,7 +99,7 @@ class CpgtoolTest {
     }
 
     @Test
-    void unknownOptionIsRefused() {
+    void rejectsAnUnknownOption() {
         assertThrows(CommandFailure.class, () -> CpgtoolOptions.parse(List.of("-x")));
     }
 }

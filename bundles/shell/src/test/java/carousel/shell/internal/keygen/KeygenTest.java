@@ -22,11 +22,11 @@ class KeygenTest {
     private static final String NOT_PARSED = "Error parsing command line options.\n";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Outcome keygen(String... arguments) throws InterruptedException {
         return ToolRecorder.record(
-                output -> new Keygen(folder, output).run(KeygenOptions.parse(List.of(arguments), output)));
+                output -> new Keygen(directory, output).run(KeygenOptions.parse(List.of(arguments), output)));
     }
 
     private static String gathering(int bits, String source) {
@@ -39,21 +39,21 @@ class KeygenTest {
     }
 
     @Test
-    void aKeyForTheOwnerAlone() throws Exception {
+    void keyIsReadableOnlyByItsOwner() throws Exception {
         assertEquals(
                 new Outcome(0, gathering(2048, "/dev/urandom") + "Writing corosync key to a.\n", ""),
                 keygen("-k", "a"));
-        Path key = folder.resolve("a");
+        Path key = directory.resolve("a");
         byte[] first = Files.readAllBytes(key);
         assertEquals(256, first.length);
         assertEquals("r--------", mode(key));
         keygen("-k", "b");
-        assertFalse(Arrays.equals(first, Files.readAllBytes(folder.resolve("b"))));
+        assertFalse(Arrays.equals(first, Files.readAllBytes(directory.resolve("b"))));
     }
 
     @Test
-    void anOlderFileIsCutAndProtected() throws Exception {
-        Path key = Files.write(folder.resolve("a"), new byte[5000]);
+    void truncatesAndProtectsAnExistingFile() throws Exception {
+        Path key = Files.write(directory.resolve("a"), new byte[5000]);
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
         String text = gathering(1024, "/dev/urandom") + "Writing corosync key to " + key + ".\n";
         assertEquals(new Outcome(0, text, ""), keygen("--size=128", "--less", "--key-file", key.toString(), "ignored"));
@@ -62,21 +62,21 @@ class KeygenTest {
     }
 
     @Test
-    void sizesFrom128To4096() throws Exception {
+    void acceptsSizesFrom128To4096() throws Exception {
         String refusal = "keygen: Unsupported key size (supported <128,4096>)\n\n";
         for (String bad :
                 List.of("127", "4097", "abc", "200x", "0x80", "-5", "", "4294967552", "99999999999999999999")) {
             assertEquals(new Outcome(1, "", refusal), keygen("-k", "a", "-s", bad), bad);
         }
-        assertFalse(Files.exists(folder.resolve("a")));
+        assertFalse(Files.exists(directory.resolve("a")));
         for (String good : List.of("128", " 129", "+4096", "00200")) {
             assertEquals(0, keygen("-k", "a" + good, "-s", good).status(), good);
-            assertEquals(Integer.parseInt(good.strip()), Files.size(folder.resolve("a" + good)));
+            assertEquals(Integer.parseInt(good.strip()), Files.size(directory.resolve("a" + good)));
         }
     }
 
     @Test
-    void optionsAsGetoptReadsThem() throws Exception {
+    void parsesOptionsLikeGetopt() throws Exception {
         assertEquals(new Outcome(1, NOT_PARSED, "keygen: invalid option -- 'x'\n"), keygen("-lx"));
         assertEquals(new Outcome(1, NOT_PARSED, "keygen: option requires an argument -- 's'\n"), keygen("-s"));
         assertEquals(new Outcome(1, NOT_PARSED, "keygen: unrecognized option '--bogus'\n"), keygen("--bogus"));
@@ -86,9 +86,9 @@ class KeygenTest {
     }
 
     @Test
-    void aFileThatCannotBeMade() throws Exception {
-        Files.writeString(folder.resolve("plain"), "");
-        Path loop = Files.createSymbolicLink(folder.resolve("loop"), Path.of("loop"));
+    void failsIfTheKeyFileCannotBeCreated() throws Exception {
+        Files.writeString(directory.resolve("plain"), "");
+        Path loop = Files.createSymbolicLink(directory.resolve("loop"), Path.of("loop"));
         String[][] cases = {
             {"none/a", "No such file or directory"},
             {"", "No such file or directory"},
@@ -108,16 +108,16 @@ class KeygenTest {
     }
 
     @Test
-    void randomnessFromAnotherFile() throws Exception {
+    void readsRandomnessFromTheGivenFile() throws Exception {
         byte[] source = new byte[300];
         new Random(1).nextBytes(source);
-        Files.write(folder.resolve("source"), source);
+        Files.write(directory.resolve("source"), source);
         assertEquals(0, keygen("-k", "a", "-r", "source").status());
-        assertArrayEquals(Arrays.copyOf(source, 256), Files.readAllBytes(folder.resolve("a")));
+        assertArrayEquals(Arrays.copyOf(source, 256), Files.readAllBytes(directory.resolve("a")));
     }
 
     @Test
-    void aSourceThatGivesNothing() throws Exception {
+    void failsIfTheRandomSourceIsUnusable() throws Exception {
         assertEquals(
                 new Outcome(
                         1,
@@ -127,13 +127,13 @@ class KeygenTest {
         assertEquals(
                 new Outcome(1, gathering(2048, "."), "keygen: Could not read .: Is a directory\n"),
                 keygen("-k", "a", "-r", "."));
-        Files.write(folder.resolve("short"), new byte[3]);
+        Files.write(directory.resolve("short"), new byte[3]);
         Outcome cut = keygen("-k", "a", "-r", "short");
         assertEquals(1, cut.status());
         assertEquals("keygen: Could not read short: It ended 2024 bits too early\n", cut.errors());
         assertTrue(
                 cut.output().endsWith("Press keys on your keyboard to generate entropy (2024 bits still needed).\n"),
                 cut.output());
-        assertFalse(Files.exists(folder.resolve("a")));
+        assertFalse(Files.exists(directory.resolve("a")));
     }
 }

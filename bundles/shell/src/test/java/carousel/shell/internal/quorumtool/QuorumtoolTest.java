@@ -107,7 +107,7 @@ class QuorumtoolTest {
     }
 
     @Test
-    void notQuorate() throws Exception {
+    void reportsMissingQuorum() throws Exception {
         quorum.state = new QuorumState(true, false, new RingId(1, 0x2cc), List.of(1));
         quorum.flags = EnumSet.noneOf(Flag.class);
         quorum.totalVotes = 1;
@@ -133,7 +133,7 @@ class QuorumtoolTest {
     }
 
     @Test
-    void allFlagsInTheirOrder() throws Exception {
+    void printsAllFlagsInOrder() throws Exception {
         quorum.flags = EnumSet.allOf(Flag.class);
         quorum.device = new DeviceFlags(true, true, true, false);
         assertTrue(quorumtool()
@@ -180,7 +180,7 @@ class QuorumtoolTest {
     }
 
     @Test
-    void orderOfTheMembers() throws Exception {
+    void sortsMembers() throws Exception {
         cmap.icmap.put("nodelist.node.0.name", CmapValue.of("zoe"));
         List<String> byId = List.of("         1          1 zoe (local)", "         2          1 node2");
         List<String> byName = List.of(byId.get(1), byId.get(0));
@@ -194,7 +194,7 @@ class QuorumtoolTest {
     }
 
     @Test
-    void aDeviceHasItsColumnAndItsRow() throws Exception {
+    void printsColumnAndRowForAQuorumDevice() throws Exception {
         quorum.device = new DeviceFlags(true, true, true, false);
         assertEquals(
                 list(
@@ -210,21 +210,21 @@ class QuorumtoolTest {
     }
 
     @Test
-    void votesAreSet() throws Exception {
+    void setsVotes() throws Exception {
         assertEquals(new Outcome(0, "", ""), quorumtool("-e", "3"));
         assertEquals(new Outcome(0, "", ""), quorumtool("-v0"));
         assertEquals(new Outcome(0, "", ""), quorumtool("-n", "4294967295", "-v", "2"));
         assertEquals(List.of("expected 3", "votes 1 0", "votes 4294967295 2"), quorum.log);
-        quorum.refuse(CorosyncStatus.INVALID_PARAM);
+        quorum.failWith(CorosyncStatus.INVALID_PARAM);
         assertEquals(new Outcome(1, "", "Unable to set expected votes: CS_ERR_INVALID_PARAM\n"), quorumtool("-e", "1"));
-        quorum.refuse(CorosyncStatus.NAME_NOT_FOUND);
+        quorum.failWith(CorosyncStatus.NAME_NOT_FOUND);
         assertEquals(
                 new Outcome(1, "", "Unable to set votes 1 for nodeid: 9: CS_ERR_NAME_NOT_FOUND\n"),
                 quorumtool("-n", "9", "-v", "1"));
     }
 
     @Test
-    void numbersAreChecked() throws Exception {
+    void rejectsInvalidNumbers() throws Exception {
         for (String bad : List.of("0", "abc", "2x", "-3", "", "99999999999", "4294967295")) {
             assertEquals(
                     new Outcome(1, "", "New expected votes value was not valid, try a positive number\n"),
@@ -244,13 +244,13 @@ class QuorumtoolTest {
     }
 
     @Test
-    void aDeviceIsTakenAway() throws Exception {
+    void unregistersTheQuorumDevice() throws Exception {
         assertEquals(new Outcome(0, "", ""), quorumtool("-f"));
         assertEquals(List.of(), quorum.log);
         quorum.device = new DeviceFlags(true, true, true, false);
         assertEquals(new Outcome(0, "", ""), quorumtool("-f"));
         assertEquals(List.of("unregister Qdevice"), quorum.log);
-        quorum.refuse(CorosyncStatus.NOT_EXIST);
+        quorum.failWith(CorosyncStatus.NOT_EXIST);
         assertEquals(new Outcome(1, "", "Unable to unregister quorum device: CS_ERR_NOT_EXIST\n"), quorumtool("-f"));
     }
 
@@ -282,7 +282,7 @@ class QuorumtoolTest {
     }
 
     @Test
-    void withoutProviderTheQuorumPartIsShown() throws Exception {
+    void printsOnlyTheQuorumSectionWithoutAProvider() throws Exception {
         cmap.icmap.remove("quorum.provider");
         Outcome outcome = quorumtool();
         assertEquals(0, outcome.status());
@@ -291,7 +291,7 @@ class QuorumtoolTest {
     }
 
     @Test
-    void withoutANode() throws Exception {
+    void failsWithoutANode() throws Exception {
         QuorumSources none = new QuorumSources(null, null, null, null, null);
         assertEquals(new Outcome(1, "", "Cannot initialize CMAP service\n"), quorumtool(none));
         assertEquals(new Outcome(1, "", "Cannot initialize CMAP service\n"), quorumtool(none, "-e", "3"));
@@ -311,7 +311,7 @@ class QuorumtoolTest {
     }
 
     @Test
-    void forPrograms() throws Exception {
+    void printsJson() throws Exception {
         assertEquals("""
                 {
                   "members": [
@@ -356,7 +356,7 @@ class QuorumtoolTest {
     }
 
     @Test
-    void monitoringShowsEachChangeUntilItIsInterrupted() throws Exception {
+    void monitorPrintsEachChangeUntilInterrupted() throws Exception {
         Written written = new Written();
         PrintStream stream = new PrintStream(written, true, StandardCharsets.UTF_8);
         ToolOutput output = new ToolOutput(stream, stream);

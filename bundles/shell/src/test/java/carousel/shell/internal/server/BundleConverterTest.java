@@ -76,13 +76,13 @@ class BundleConverterTest {
     }
 
     @Test
-    void numbersAndNamesAreBundles() throws Exception {
+    void convertsIdsAndSymbolicNames() throws Exception {
         assertEquals("8 7", session.execute("test:numbers 8 7"));
         assertEquals("9 7", session.execute("test:numbers carousel.knet 7"));
     }
 
     @Test
-    void otherWordsAreNone() {
+    void returnsNullForOtherArguments() {
         assertThrows(Exception.class, () -> session.execute("test:numbers 6"));
         assertThrows(Exception.class, () -> session.execute("test:numbers carousel.none"));
     }

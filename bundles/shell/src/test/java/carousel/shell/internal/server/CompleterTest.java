@@ -19,7 +19,7 @@ class CompleterTest {
     private final Completer completer = new Completer(new FixedVocabulary());
 
     /** Of a node with two others. */
-    static final class FixedVocabulary implements Vocabulary {
+    static final class FixedVocabulary implements CompletionSource {
         @Override
         public List<String> bundleNames() {
             return List.of("carousel.knet", "carousel.totem", "zlib");
@@ -85,7 +85,7 @@ class CompleterTest {
     }
 
     @Test
-    void commandNamesWithAndWithoutScope() {
+    void completesCommandNamesWithAndWithoutScope() {
         assertCandidates("ri^", "ring");
         assertCandidates("st^", "start", "stop");
         assertCandidates("carousel:^", "carousel:cpg", "carousel:ring");
@@ -95,7 +95,7 @@ class CompleterTest {
     }
 
     @Test
-    void keysOfTheMapThatIsMeant() {
+    void completesKeysOfTheSelectedMap() {
         assertCandidates("cmapctl -g totem.v^", "totem.version");
         assertCandidates("carousel:cmapctl ^", "totem.token", "totem.version");
         assertCandidates("cmapctl -m ^", "icmap", "stats");
@@ -105,7 +105,7 @@ class CompleterTest {
     }
 
     @Test
-    void nodesWhereTheyAreMeant() {
+    void completesNodeArguments() {
         assertCandidates("cfgtool -k ^", "1", "2", "20");
         assertCandidates("cfgtool --address 2^", "2", "20");
         assertCandidates("cfgtool -s ^");
@@ -122,7 +122,7 @@ class CompleterTest {
     }
 
     @Test
-    void longOptions() {
+    void completesLongOptions() {
         assertCandidates("links --^", "--help", "--json");
         assertCandidates("cfgtool --re^", "--reload", "--reopen");
         assertCandidates("watch --i^", "--interval");
@@ -131,12 +131,12 @@ class CompleterTest {
     }
 
     @Test
-    void everyCommandAtAnEmptyLine() {
+    void offersAllCommandsOnAnEmptyLine() {
         assertEquals(10, completer.complete("", 0, session).size());
     }
 
     @Test
-    void onlyWhatStandsBeforeTheCursorCounts() {
+    void ignoresTextAfterTheCursor() {
         assertCandidates("ri^ trailing", "ring");
         assertCandidates("ring | st^", "start", "stop");
         assertCandidates("x = (ri^)", "ring");
@@ -145,7 +145,7 @@ class CompleterTest {
     }
 
     @Test
-    void subCommandsOfCpg() {
+    void completesCpgSubCommands() {
         assertCandidates("cpg ^", "groups", "join", "leave", "members", "send", "watch");
         assertCandidates("carousel:cpg m^", "members");
         assertCandidates("other:cpg m^");

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(30)
 class ShellServerTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final TestCommands commands = new TestCommands();
     private static final ThreadIOImpl THREAD_IO = new ThreadIOImpl();
@@ -41,12 +41,12 @@ class ShellServerTest {
 
     /** Takes the place of the standard streams, once for the whole class. */
     @BeforeAll
-    static void takeStreams() {
+    static void redirectStandardStreams() {
         THREAD_IO.start();
     }
 
     @AfterAll
-    static void giveStreamsBack() {
+    static void restoreStandardStreams() {
         THREAD_IO.stop();
     }
 
@@ -55,12 +55,12 @@ class ShellServerTest {
         for (String function : TestCommands.FUNCTIONS) {
             processor.addCommand("test", commands, function);
         }
-        state = folder.resolve("state");
+        state = directory.resolve("state");
     }
 
     @AfterEach
     void tearDown() throws Exception {
-        commands.heal();
+        commands.release();
         for (AutoCloseable closeable : opened) {
             closeable.close();
         }
@@ -92,7 +92,7 @@ class ShellServerTest {
     }
 
     @Test
-    void outputErrorAndStatusOfACommand() throws Exception {
+    void sendsOutputErrorsAndExitStatus() throws Exception {
         ShellClient client = served();
         assertEquals(new Outcome(0, "hello\n", ""), client.execute("test:say hello"));
         assertEquals(new Outcome(0, "hello\n", ""), client.execute("say hello"));
@@ -109,7 +109,7 @@ class ShellServerTest {
     }
 
     @Test
-    void failuresAreOneSentence() throws Exception {
+    void reportsFailuresOnOneLine() throws Exception {
         ShellClient client = served();
         assertEquals(new Outcome(1, "", "This is refused.\n"), client.execute("fail sentence"));
         assertEquals(
@@ -122,7 +122,7 @@ class ShellServerTest {
     }
 
     @Test
-    void unknownCommandIs127() throws Exception {
+    void unknownCommandExitsWith127() throws Exception {
         assertEquals(new Outcome(127, "", "Command not found: nosuch\n"), served().execute("nosuch thing"));
     }
 
@@ -137,7 +137,7 @@ class ShellServerTest {
     }
 
     @Test
-    void linesSentAheadAreExecutedInOrder() throws Exception {
+    void runsPipelinedLinesInOrder() throws Exception {
         ShellClient client = served();
         for (int i = 0; i < 20; i++) {
             client.send('X', "say n" + i);
@@ -148,7 +148,7 @@ class ShellServerTest {
     }
 
     @Test
-    void interruptEndsACommandAndKeepsTheVariables() throws Exception {
+    void interruptStopsACommandAndKeepsTheVariables() throws Exception {
         ShellClient client = served();
         client.execute("x = kept");
         client.send('X', "block");
@@ -169,7 +169,7 @@ class ShellServerTest {
     }
 
     @Test
-    void interruptRightBehindTheLineIsNotLost() throws Exception {
+    void interruptImmediatelyAfterALineIsNotLost() throws Exception {
         ShellClient client = served();
         for (int round = 0; round < 100; round++) {
             client.send('X', "block");
@@ -180,7 +180,7 @@ class ShellServerTest {
     }
 
     @Test
-    void interruptIsForOneLineOnly() throws Exception {
+    void interruptAffectsOnlyOneLine() throws Exception {
         ShellClient client = served();
         client.send('X', "block");
         client.send('X', "say next");
@@ -197,7 +197,7 @@ class ShellServerTest {
     }
 
     @Test
-    void commandThatDoesNotHearIsLeftBehind() throws Exception {
+    void abandonsACommandThatIgnoresInterrupts() throws Exception {
         ShellClient client = served();
         client.send('X', "deaf");
         assertEquals("Odeaf\n", client.next());
@@ -216,7 +216,7 @@ class ShellServerTest {
     }
 
     @Test
-    void closingTheConnectionEndsAFlood() throws Exception {
+    void closingTheConnectionStopsEndlessOutput() throws Exception {
         ShellClient client = served();
         client.send('X', "flood");
         assertEquals("Oflood\n", client.next());
@@ -225,7 +225,7 @@ class ShellServerTest {
     }
 
     @Test
-    void completionAnswersWhileACommandRuns() throws Exception {
+    void completesWhileACommandRuns() throws Exception {
         ShellClient client = served();
         assertEquals(List.of("say", "silent"), client.complete("s", 1));
         assertEquals(List.of(), client.complete("nosuch", 6));
@@ -235,7 +235,7 @@ class ShellServerTest {
     }
 
     @Test
-    void badFramesEndTheConnection() throws Exception {
+    void invalidFramesCloseTheConnection() throws Exception {
         server();
         ShellClient tooLong = client();
         tooLong.next();
@@ -257,14 +257,14 @@ class ShellServerTest {
     }
 
     @Test
-    void frameOfAMebibyteIsTaken() throws Exception {
+    void acceptsAFrameOfOneMebibyte() throws Exception {
         ShellClient client = served();
         String line = "say ok" + " ".repeat((1 << 20) - 6);
         assertEquals(new Outcome(0, "ok\n", ""), client.execute(line));
     }
 
     @Test
-    void seventeenthConnectionIsRefusedUntilOneEnds() throws Exception {
+    void rejectsConnectionsAboveTheLimitUntilOneCloses() throws Exception {
         server();
         List<ShellClient> clients = new ArrayList<>();
         for (int i = 0; i < ShellServer.MAX_CONNECTIONS; i++) {
@@ -282,7 +282,7 @@ class ShellServerTest {
     }
 
     @Test
-    void onlyTheOwnerReachesTheSocketAndNothingIsLeftBehind() throws Exception {
+    void socketIsPrivateAndRemovedOnClose() throws Exception {
         ShellServer server = server();
         Path socket = address();
         assertEquals(state.resolve("shell.sock"), socket);
@@ -298,7 +298,7 @@ class ShellServerTest {
     }
 
     @Test
-    void socketOfADeadNodeIsReplaced() throws Exception {
+    void replacesAStaleSocket() throws Exception {
         Files.createDirectories(state);
         ServerSocketChannel dead = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         dead.bind(UnixDomainSocketAddress.of(state.resolve("shell.sock")));
@@ -308,7 +308,7 @@ class ShellServerTest {
     }
 
     @Test
-    void socketOfALivingNodeIsLeftAlone() throws Exception {
+    void keepsTheSocketOfARunningNode() throws Exception {
         ShellClient client = served();
         IOException refusal = assertThrows(IOException.class, this::server);
         assertTrue(String.valueOf(refusal.getMessage()).contains("already"), refusal.getMessage());
@@ -316,8 +316,8 @@ class ShellServerTest {
     }
 
     @Test
-    void longPathGivesAFolderOfItsOwn() throws Exception {
-        state = folder.resolve("long".repeat(25)).resolve("state");
+    void usesATemporaryDirectoryIfThePathIsTooLong() throws Exception {
+        state = directory.resolve("long".repeat(25)).resolve("state");
         ShellServer server = server();
         Path socket = address();
         assertFalse(socket.startsWith(state));

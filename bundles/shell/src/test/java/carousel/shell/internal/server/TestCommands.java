@@ -10,7 +10,7 @@ public final class TestCommands {
 
     final CountDownLatch entered = new CountDownLatch(1);
     final CountDownLatch interrupted = new CountDownLatch(1);
-    private volatile boolean deafEnough;
+    private volatile boolean released;
 
     public void say(String text) {
         System.out.println(text);
@@ -57,13 +57,13 @@ public final class TestCommands {
     /** Does not hear an interrupt. */
     public void deaf() {
         System.out.println("deaf");
-        while (!deafEnough) {
+        while (!released) {
             Thread.onSpinWait();
         }
     }
 
-    void heal() {
-        deafEnough = true;
+    void release() {
+        released = true;
     }
 
     public String many(int count) {

@@ -29,14 +29,14 @@ public final class FakeCmap implements Cmap {
         return map == CmapMap.ICMAP ? icmap : stats;
     }
 
-    private static <T> CompletableFuture<T> refused(CorosyncStatus status) {
+    private static <T> CompletableFuture<T> rejected(CorosyncStatus status) {
         return CompletableFuture.failedFuture(new CorosyncException(status, "No."));
     }
 
     @Override
     public CompletableFuture<CmapValue> get(CmapMap map, String key) {
         CmapValue value = of(map).get(key);
-        return value == null ? refused(CorosyncStatus.NOT_EXIST) : CompletableFuture.completedFuture(value);
+        return value == null ? rejected(CorosyncStatus.NOT_EXIST) : CompletableFuture.completedFuture(value);
     }
 
     @Override
@@ -47,7 +47,7 @@ public final class FakeCmap implements Cmap {
     @Override
     public CompletableFuture<Void> set(CmapMap map, String key, CmapValue value) {
         if (key.equals("totem.version")) {
-            return refused(CorosyncStatus.ACCESS);
+            return rejected(CorosyncStatus.ACCESS);
         }
         of(map).put(key, value);
         return CompletableFuture.completedFuture(null);
@@ -56,10 +56,10 @@ public final class FakeCmap implements Cmap {
     @Override
     public CompletableFuture<Void> delete(CmapMap map, String key) {
         if (key.equals("totem.version")) {
-            return refused(CorosyncStatus.ACCESS);
+            return rejected(CorosyncStatus.ACCESS);
         }
         return of(map).remove(key) == null
-                ? refused(CorosyncStatus.NOT_EXIST)
+                ? rejected(CorosyncStatus.NOT_EXIST)
                 : CompletableFuture.completedFuture(null);
     }
 
@@ -76,15 +76,15 @@ public final class FakeCmap implements Cmap {
 
     @Override
     public CmapTrack track(CmapMap map, String key, Set<CmapEvent.Kind> kinds, CmapListener listener) {
-        return follow(listener);
+        return addTrack(listener);
     }
 
     @Override
     public CmapTrack trackAll(CmapMap map, String prefix, Set<CmapEvent.Kind> kinds, CmapListener listener) {
-        return follow(listener);
+        return addTrack(listener);
     }
 
-    private CmapTrack follow(CmapListener listener) {
+    private CmapTrack addTrack(CmapListener listener) {
         follower = listener;
         followed.countDown();
         return () -> follower = null;

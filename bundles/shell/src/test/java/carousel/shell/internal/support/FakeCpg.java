@@ -32,11 +32,11 @@ public final class FakeCpg implements Cpg {
         Session session = new Session(group, listener, new GroupMember(1, nextProcess++));
         sessions.add(session);
         events.add("join " + group);
-        tellChange(group, List.of(new GroupChange.Changed(session.self, GroupChange.Reason.JOIN)), List.of());
+        notifyChange(group, List.of(new GroupChange.Changed(session.self, GroupChange.Reason.JOIN)), List.of());
         return session;
     }
 
-    private void tellChange(String group, List<GroupChange.Changed> joined, List<GroupChange.Changed> left) {
+    private void notifyChange(String group, List<GroupChange.Changed> joined, List<GroupChange.Changed> left) {
         List<GroupMember> members = membersOf(group);
         for (Session session : List.copyOf(sessions)) {
             if (session.group.equals(group)) {
@@ -66,7 +66,7 @@ public final class FakeCpg implements Cpg {
     }
 
     @Override
-    public AutoCloseable follow(Executor executor, RingListener listener) {
+    public AutoCloseable trackRing(Executor executor, RingListener listener) {
         throw new UnsupportedOperationException("no tool follows the ring");
     }
 
@@ -128,7 +128,7 @@ public final class FakeCpg implements Cpg {
             synchronized (FakeCpg.this) {
                 if (sessions.remove(this)) {
                     events.add("leave " + group);
-                    tellChange(group, List.of(), List.of(new GroupChange.Changed(self, GroupChange.Reason.LEAVE)));
+                    notifyChange(group, List.of(), List.of(new GroupChange.Changed(self, GroupChange.Reason.LEAVE)));
                 }
             }
         }

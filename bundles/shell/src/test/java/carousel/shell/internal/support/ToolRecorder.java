@@ -27,8 +27,8 @@ public final class ToolRecorder {
         try {
             run.run(output);
         } catch (CommandFailure e) {
-            if (!e.sentence().isEmpty()) {
-                output.error(e.sentence());
+            if (!e.message().isEmpty()) {
+                output.error(e.message());
             }
             status = e.status();
         }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class DeployedBundleTest {
     @Test
-    void tellsWhatCameFromWhereAndWhen() {
+    void printsLocationAndTimeOfDeployedBundles() {
         assertEquals(
                 "\n\nDeployed while the node runs:"
                         + "\n  savings 1.2.0 (bundle 48, active) since 2026-01-02 03:04:05 from file:/deploy/savings.jar",
@@ -25,7 +25,7 @@ class DeployedBundleTest {
     }
 
     @Test
-    void saysNothingOfTheDistribution() {
+    void printsNothingWithoutDeployedBundles() {
         assertEquals("", DeployedBundle.text(List.of(), ZoneOffset.UTC));
     }
 }

@@ -75,7 +75,7 @@ class SamCommandTest {
     }
 
     @Test
-    void tableAndJson() throws Exception {
+    void listsApplicationsAsTableAndJson() throws Exception {
         command.sam = new FakeSam();
         assertEquals("""
                 APPLICATION  STATE               INSTANCE  PROCESS  RESTARTS  LAST FAILURE
@@ -92,7 +92,7 @@ class SamCommandTest {
     }
 
     @Test
-    void ordersAreGivenByName() throws Exception {
+    void controlsApplicationsByName() throws Exception {
         command.sam = new FakeSam();
         assertEquals("clock is stopped", run("stop", "clock"));
         assertEquals("clock is started", run("start", "clock"));
@@ -109,7 +109,7 @@ class SamCommandTest {
     }
 
     @Test
-    void withoutTheBundleItSaysSo() {
+    void failsWithoutTheSamBundle() {
         assertEquals("No applications are watched here; expected the bundle carousel.service.sam to run.", failure());
     }
 }

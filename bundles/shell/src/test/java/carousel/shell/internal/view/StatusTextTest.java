@@ -16,7 +16,7 @@ import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;
 import carousel.api.totem.RingStatus;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Sentences;
+import carousel.shell.internal.command.Messages;
 import carousel.shell.internal.support.FakeNode;
 import carousel.shell.internal.text.TextTable;
 import carousel.shell.internal.view.Provider.Kind;
@@ -181,7 +181,7 @@ public class StatusTextTest {
     }
 
     @Test
-    void linksOfOneAddressTellOnceWhyItCannotBeOpened() {
+    void reportsAnAddressProblemOnceForAllItsLinks() {
         List<LinkStatus> sound = status("none", "none").links();
         LinkStatus link = sound.get(1);
         LinkStatus taken = new LinkStatus(
@@ -226,7 +226,7 @@ public class StatusTextTest {
     }
 
     @Test
-    void providersAndWhatIsInUse() {
+    void showsWhichProvidersAreInUse() {
         TextTable table = ProvidersText.of(
                 List.of(
                         provider(Kind.TRANSPORT, "udp", true),
@@ -254,7 +254,7 @@ public class StatusTextTest {
     }
 
     @Test
-    void withoutNodeTheCommandsSaySo() {
+    void commandsFailWithoutANode() {
         String sentence = "No node is running in this framework.";
         assertEquals(
                 sentence,
@@ -267,7 +267,7 @@ public class StatusTextTest {
     }
 
     @Test
-    void failureOfTheNodeIsTold() {
+    void reportsAFailedStatusQuery() {
         RingCommand command = new RingCommand();
         command.node =
                 new FakeNode(() -> CompletableFuture.failedFuture(new IllegalStateException("The node has stopped.")));
@@ -278,6 +278,6 @@ public class StatusTextTest {
 
     @Test
     void controlCharactersDoNotReachTheTerminal() {
-        assertEquals("a\\x1b[2Jb\\x0a", Sentences.printable("a\u001b[2Jb\n"));
+        assertEquals("a\\x1b[2Jb\\x0a", Messages.printable("a\u001b[2Jb\n"));
     }
 }

@@ -19,7 +19,7 @@ class ViewJsonTest {
     private static final NodeStatus STATUS = StatusTextTest.status("lz4", "none");
 
     @Test
-    void textsNumbersAndLists() {
+    void encodesStringsNumbersAndLists() {
         JsonObject json = new JsonObject()
                 .with("text", "a\"b\\c\u001b\u00e4\ud83d\ude00")
                 .with("number", 1.5)
@@ -81,11 +81,11 @@ class ViewJsonTest {
         assertEquals(
                 "ring: takes options only, not \"x\"; ring -h lists them",
                 assertThrows(CommandFailure.class, () -> command.ring(new String[] {"x"}))
-                        .sentence());
+                        .message());
         assertEquals(
                 "ring: unrecognized option '--jason'",
                 assertThrows(CommandFailure.class, () -> command.ring(new String[] {"--jason"}))
-                        .sentence());
+                        .message());
     }
 
     @Test
@@ -103,27 +103,27 @@ class ViewJsonTest {
     }
 
     private static String chosen(String... words) throws CommandFailure {
-        return LinkChoice.of(STATUS, List.of(words)).stream()
+        return LinkSelector.of(STATUS, List.of(words)).stream()
                 .map(link -> link.hostId() + "/" + link.linkNumber())
                 .collect(Collectors.joining(" "));
     }
 
     @Test
-    void linksByNodeAndNumber() throws Exception {
+    void selectsLinksByNodeAndNumber() throws Exception {
         assertEquals("1/0 1/1 3/0", chosen());
         assertEquals("1/0 1/1", chosen("node1"));
         assertEquals("1/1 3/0", chosen("3", "1/1"));
         assertEquals("1/0", chosen("node1/0", "1/0"));
         assertEquals(
                 "There is no link or node 1/7; expected a node as 2 or node2, or a link to it as 2/0 or node2/0.",
-                assertThrows(CommandFailure.class, () -> chosen("1", "1/7")).sentence());
+                assertThrows(CommandFailure.class, () -> chosen("1", "1/7")).message());
         assertEquals(
                 List.of("1", "1/0", "node1", "node1/0", "1/1", "node1/1", "3", "3/0", "node3", "node3/0"),
-                LinkChoice.words(STATUS));
+                LinkSelector.allSelectors(STATUS));
     }
 
     @Test
-    void coloursOnATerminal() {
+    void usesColoursOnATerminal() {
         String text = LinksText.of(STATUS, STATUS.links()).text(true);
         assertTrue(text.contains("\u001b[32mconnected\u001b[0m     yes"), text);
         assertTrue(text.contains("\u001b[31mno transport\u001b[0m  no"), text);

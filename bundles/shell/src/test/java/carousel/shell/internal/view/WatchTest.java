@@ -13,7 +13,7 @@ import carousel.api.totem.RingStatus;
 import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.support.ToolRecorder;
 import carousel.shell.internal.support.ToolRecorder.Outcome;
-import carousel.shell.internal.text.Paint;
+import carousel.shell.internal.text.Colour;
 import carousel.shell.internal.text.Screen;
 import carousel.shell.internal.view.WatchText.Snapshot;
 import java.time.Instant;
@@ -37,7 +37,7 @@ class WatchTest {
     private int failAfter = Integer.MAX_VALUE;
     private long changeAt = Long.MAX_VALUE;
 
-    private final Watch.Pace pace = new Watch.Pace() {
+    private final Watch.Clock pace = new Watch.Clock() {
         @Override
         public long nanos() {
             return nanos;
@@ -89,7 +89,7 @@ class WatchTest {
     }
 
     @Test
-    void aPageForEachInterval() throws Exception {
+    void printsOnePagePerInterval() throws Exception {
         quorum = new QuorumView(new QuorumState(true, false, new RingId(1, 29), List.of(1, 3)), null);
         Outcome outcome = watch(Screen.NONE, "--count", "2", "--interval=2.5");
         assertEquals(List.of(2500L), waits);
@@ -116,7 +116,7 @@ class WatchTest {
     }
 
     @Test
-    void aMissingNodeIsNamed() throws Exception {
+    void namesMissingNodes() throws Exception {
         NodeStatus status = StatusTextTest.status("none", "none");
         status.nodeNames().put(2, "node2");
         List<String> page = WatchText.page(new Snapshot(Instant.EPOCH, 0, status, null), null, ZoneOffset.UTC, true);
@@ -125,7 +125,7 @@ class WatchTest {
     }
 
     @Test
-    void aLineOfJsonForEachInterval() throws Exception {
+    void printsOneJsonLinePerInterval() throws Exception {
         quorum = new QuorumView(new QuorumState(true, true, new RingId(1, 29), List.of(1, 3)), null);
         Outcome outcome = watch(TERMINAL, "--json", "--count=3");
         List<String> lines = outcome.output().lines().toList();
@@ -140,7 +140,7 @@ class WatchTest {
     }
 
     @Test
-    void onATerminalThePageIsDrawnAnew() throws Exception {
+    void redrawsThePageOnATerminal() throws Exception {
         Outcome outcome = watch(new Screen(5, 20, false), "--count", "2");
         assertEquals(List.of(200L, 200L, 200L, 200L, 200L), waits);
         String page =
@@ -150,7 +150,7 @@ class WatchTest {
     }
 
     @Test
-    void aChangeIsShownBeforeTheIntervalEnds() throws Exception {
+    void showsAChangeBeforeTheIntervalEnds() throws Exception {
         changeAt = nanos + TimeUnit.MILLISECONDS.toNanos(300);
         String text = watch(TERMINAL, "--count", "2", "--interval", "10").output();
         String[] pages = text.split("\u001b\\[H", -1);
@@ -161,7 +161,7 @@ class WatchTest {
     }
 
     @Test
-    void itEndsWithItsNode() throws Exception {
+    void stopsWhenTheNodeStops() throws Exception {
         failAfter = 2;
         Outcome outcome = watch(Screen.NONE);
         assertEquals(1, outcome.status());
@@ -170,14 +170,14 @@ class WatchTest {
     }
 
     @Test
-    void anInterruptEndsIt() {
+    void stopsWhenInterrupted() {
         Thread.currentThread().interrupt();
         assertThrows(InterruptedException.class, () -> watch(Screen.NONE));
         assertFalse(Thread.currentThread().isInterrupted());
     }
 
     @Test
-    void optionsAreChecked() throws Exception {
+    void rejectsInvalidOptions() throws Exception {
         for (String bad : List.of("0", "0.09", "3601", "x", "-1", "", "1e3")) {
             assertEquals(
                     new Outcome(1, "", "watch: the interval is " + bad + ", expected seconds from 0.1 to 3600\n"),
@@ -196,11 +196,11 @@ class WatchTest {
     }
 
     @Test
-    void aLineIsCutWithoutItsColours() {
-        String line = "ab " + Paint.BAD.on("cdef", true) + " g";
-        assertEquals("ab " + Paint.BAD.on("cd", true), Paint.cut(line, 5));
-        assertEquals(line, Paint.cut(line, 9));
-        assertEquals("ab", Paint.cut("abc", 2));
-        assertEquals(List.of("", "a"), Arrays.asList(Paint.cut("abc", 0), Paint.cut("a", 7)));
+    void truncationDoesNotCountColourCodes() {
+        String line = "ab " + Colour.BAD.apply("cdef", true) + " g";
+        assertEquals("ab " + Colour.BAD.apply("cd", true), Colour.truncate(line, 5));
+        assertEquals(line, Colour.truncate(line, 9));
+        assertEquals("ab", Colour.truncate("abc", 2));
+        assertEquals(List.of("", "a"), Arrays.asList(Colour.truncate("abc", 0), Colour.truncate("a", 7)));
     }
 }

@@ -33,30 +33,30 @@ public final class CommitToken {
     private CommitToken() {}
 
     /** Validates the fields after the common header, including the address order and the index (totem-checklist 63). */
-    public static Verdict validate(ByteBuffer buffer, int at, int length) {
+    public static ValidationResult validate(ByteBuffer buffer, int at, int length) {
         if (length < ADDR_OFFSET) {
-            return Verdict.TRUNCATED;
+            return ValidationResult.TRUNCATED;
         }
         int entries = addrEntries(buffer, at);
         if (Integer.compareUnsigned(entries, Header.MAX_MEMBERS) > 0) {
-            return Verdict.TOO_MANY_ENTRIES;
+            return ValidationResult.TOO_MANY_ENTRIES;
         }
         if (length < length(entries)) {
-            return Verdict.TRUNCATED;
+            return ValidationResult.TRUNCATED;
         }
         int index = membIndex(buffer, at);
         if (entries == 0
                 || index < 0
                 || index > entries
                 || addr(buffer, at, 0) != RingIdField.representative(buffer, at + RING_OFFSET)) {
-            return Verdict.INCONSISTENT;
+            return ValidationResult.INCONSISTENT;
         }
         for (int i = 1; i < entries; i++) {
             if (Integer.compareUnsigned(addr(buffer, at, i - 1), addr(buffer, at, i)) >= 0) {
-                return Verdict.INCONSISTENT;
+                return ValidationResult.INCONSISTENT;
             }
         }
-        return Verdict.ACCEPTED;
+        return ValidationResult.ACCEPTED;
     }
 
     /** Returns the length in bytes of a commit token for this number of members. */

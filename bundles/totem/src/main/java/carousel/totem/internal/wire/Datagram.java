@@ -7,13 +7,13 @@ public final class Datagram {
     private Datagram() {}
 
     /** Validates a datagram in Corosync's order: first the common header, then the type's fields (totem-wire 2). */
-    public static Verdict validate(ByteBuffer buffer, int at, int length) {
-        Verdict verdict = Header.validate(buffer, at, length);
-        if (verdict != Verdict.ACCEPTED) {
+    public static ValidationResult validate(ByteBuffer buffer, int at, int length) {
+        ValidationResult verdict = Header.validate(buffer, at, length);
+        if (verdict != ValidationResult.ACCEPTED) {
             return verdict;
         }
         if (length > Header.MAX_DATAGRAM_BYTES) {
-            return Verdict.TOO_LONG;
+            return ValidationResult.TOO_LONG;
         }
         return switch (Header.type(buffer, at)) {
             case ORF_TOKEN -> OrfToken.validate(buffer, at, length);
@@ -27,8 +27,8 @@ public final class Datagram {
 
     /** Describes a datagram, or the reason why it is invalid, for logs. */
     public static String describe(ByteBuffer buffer, int at, int length) {
-        Verdict verdict = validate(buffer, at, length);
-        if (verdict != Verdict.ACCEPTED) {
+        ValidationResult verdict = validate(buffer, at, length);
+        if (verdict != ValidationResult.ACCEPTED) {
             return "datagram of " + length + " bytes that " + verdict.text();
         }
         return switch (Header.type(buffer, at)) {

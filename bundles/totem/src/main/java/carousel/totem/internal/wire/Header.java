@@ -36,19 +36,21 @@ public final class Header {
     private Header() {}
 
     /** Validates only the common header. */
-    public static Verdict validate(ByteBuffer buffer, int at, int length) {
+    public static ValidationResult validate(ByteBuffer buffer, int at, int length) {
         if (length < LENGTH) {
-            return Verdict.TOO_SHORT;
+            return ValidationResult.TOO_SHORT;
         }
         short magic = buffer.getShort(at + MAGIC_OFFSET);
         if (magic != MAGIC) {
-            return magic == Short.reverseBytes(MAGIC) ? Verdict.SWAPPED_BYTE_ORDER : Verdict.BAD_MAGIC;
+            return magic == Short.reverseBytes(MAGIC)
+                    ? ValidationResult.SWAPPED_BYTE_ORDER
+                    : ValidationResult.BAD_MAGIC;
         }
         if (buffer.get(at + VERSION_OFFSET) != VERSION) {
-            return Verdict.BAD_VERSION;
+            return ValidationResult.BAD_VERSION;
         }
         byte type = buffer.get(at + TYPE_OFFSET);
-        return type < 0 || type >= MessageType.count() ? Verdict.BAD_TYPE : Verdict.ACCEPTED;
+        return type < 0 || type >= MessageType.count() ? ValidationResult.BAD_TYPE : ValidationResult.ACCEPTED;
     }
 
     /** Writes the whole header. */

@@ -22,17 +22,17 @@ public final class Join {
     private Join() {}
 
     /** Validates the fields after the common header. */
-    public static Verdict validate(ByteBuffer buffer, int at, int length) {
+    public static ValidationResult validate(ByteBuffer buffer, int at, int length) {
         if (length < LISTS_OFFSET) {
-            return Verdict.TRUNCATED;
+            return ValidationResult.TRUNCATED;
         }
         int proc = procEntries(buffer, at);
         int failed = failedEntries(buffer, at);
         if (Integer.compareUnsigned(proc, Header.MAX_MEMBERS) > 0
                 || Integer.compareUnsigned(failed, Header.MAX_MEMBERS) > 0) {
-            return Verdict.TOO_MANY_ENTRIES;
+            return ValidationResult.TOO_MANY_ENTRIES;
         }
-        return length < length(proc, failed) ? Verdict.TRUNCATED : Verdict.ACCEPTED;
+        return length < length(proc, failed) ? ValidationResult.TRUNCATED : ValidationResult.ACCEPTED;
     }
 
     /** Returns the length in bytes of a join with these list sizes. */

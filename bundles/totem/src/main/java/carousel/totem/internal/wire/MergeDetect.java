@@ -15,8 +15,8 @@ public final class MergeDetect {
     private MergeDetect() {}
 
     /** Validates the fields after the common header. */
-    public static Verdict validate(ByteBuffer buffer, int at, int length) {
-        return length < LENGTH ? Verdict.TRUNCATED : Verdict.ACCEPTED;
+    public static ValidationResult validate(ByteBuffer buffer, int at, int length) {
+        return length < LENGTH ? ValidationResult.TRUNCATED : ValidationResult.ACCEPTED;
     }
 
     /** Writes the whole datagram. */

@@ -39,18 +39,18 @@ public final class OrfToken {
     private OrfToken() {}
 
     /** Validates the fields after the common header. */
-    public static Verdict validate(ByteBuffer buffer, int at, int length) {
+    public static ValidationResult validate(ByteBuffer buffer, int at, int length) {
         if (length < RTR_LIST_OFFSET) {
-            return Verdict.TRUNCATED;
+            return ValidationResult.TRUNCATED;
         }
         if (length > MAX_RECEIVED_BYTES) {
-            return Verdict.TOO_LONG;
+            return ValidationResult.TOO_LONG;
         }
         int entries = rtrEntries(buffer, at);
         if (entries < 0 || entries > MAX_RTR_ENTRIES) {
-            return Verdict.TOO_MANY_ENTRIES;
+            return ValidationResult.TOO_MANY_ENTRIES;
         }
-        return length < length(entries) ? Verdict.TRUNCATED : Verdict.ACCEPTED;
+        return length < length(entries) ? ValidationResult.TRUNCATED : ValidationResult.ACCEPTED;
     }
 
     /** Returns the length in bytes of a token with this number of retransmit requests. */

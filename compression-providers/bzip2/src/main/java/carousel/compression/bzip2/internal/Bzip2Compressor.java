@@ -24,7 +24,7 @@ final class Bzip2Compressor implements Compressor {
     @Override
     public boolean compress(ByteBuffer source, ByteBuffer target) {
         int length = source.remaining();
-        byte[] bytes = message.holding(source);
+        byte[] bytes = message.copyOf(source);
         sink.start(target.remaining());
         int digit = Math.min(level, Bzip2Header.digitFor(length));
         try (BZip2CompressorOutputStream encoder = new BZip2CompressorOutputStream(sink, digit)) {

@@ -12,17 +12,17 @@ import org.apache.commons.compress.compressors.bzip2.BZip2CompressorInputStream;
  */
 final class Bzip2Decompressor extends StreamDecompressor {
     @Override
-    protected boolean accept(byte[] message, int messageBytes, int roomBytes) {
-        if (!Bzip2Header.isAt(message, messageBytes)) {
+    protected boolean accept(byte[] message, int messageBytes, int maxOutputBytes) {
+        if (!Bzip2Header.isPresent(message, messageBytes)) {
             return false;
         }
-        int digit = Math.min(message[Bzip2Header.DIGIT_OFFSET], '0' + Bzip2Header.digitFor(roomBytes));
+        int digit = Math.min(message[Bzip2Header.DIGIT_OFFSET], '0' + Bzip2Header.digitFor(maxOutputBytes));
         message[Bzip2Header.DIGIT_OFFSET] = (byte) digit;
         return true;
     }
 
     @Override
-    protected InputStream open(InputStream message, int roomBytes) throws IOException {
+    protected InputStream open(InputStream message, int maxOutputBytes) throws IOException {
         return new BZip2CompressorInputStream(message);
     }
 }

@@ -8,7 +8,7 @@ package carousel.compression.bzip2.internal;
 final class Bzip2Header {
     static final int DIGIT_OFFSET = 3;
 
-    private static final int LARGEST_BLOCK_DIGIT = 9;
+    private static final int MAX_BLOCK_DIGIT = 9;
     private static final int BLOCK_UNIT_BYTES = 100_000;
 
     private Bzip2Header() {}
@@ -16,11 +16,11 @@ final class Bzip2Header {
     /** Returns the lowest digit for a message size. The initial run-length encoding adds at most a quarter. */
     static int digitFor(int messageBytes) {
         long blockBytes = messageBytes * 5L / 4 + 100;
-        return (int) Math.min(LARGEST_BLOCK_DIGIT, 1 + blockBytes / BLOCK_UNIT_BYTES);
+        return (int) Math.min(MAX_BLOCK_DIGIT, 1 + blockBytes / BLOCK_UNIT_BYTES);
     }
 
     /** Returns whether a stream starts with a bzip2 header. */
-    static boolean isAt(byte[] stream, int streamBytes) {
+    static boolean isPresent(byte[] stream, int streamBytes) {
         return streamBytes > DIGIT_OFFSET
                 && stream[0] == 'B'
                 && stream[1] == 'Z'

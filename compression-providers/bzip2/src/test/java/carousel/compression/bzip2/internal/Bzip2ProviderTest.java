@@ -51,7 +51,7 @@ class Bzip2ProviderTest extends CompressionContract {
     }
 
     @Test
-    void theHeaderHasTheLevel() {
+    void writesLevelIntoHeader() {
         byte[] message = SampleMessages.text(LARGEST_MESSAGE_BYTES);
         for (int level = 1; level <= 9; level++) {
             try (Compressor compressor = provider.newCompressor(level)) {
@@ -61,7 +61,7 @@ class Bzip2ProviderTest extends CompressionContract {
     }
 
     @Test
-    void otherHeadersAreRefused() {
+    void rejectsInvalidHeaders() {
         try (Compressor compressor = provider.newCompressor(1);
                 Decompressor decompressor = provider.newDecompressor()) {
             byte[] stream = compress(compressor, SampleMessages.text(1000));
@@ -79,7 +79,7 @@ class Bzip2ProviderTest extends CompressionContract {
 
     /** Four equal bytes become five in a block: no message needs larger ones. */
     @Test
-    void messagesThatRunLengthsMakeLongerFitIntoTheSmallestBlock() {
+    void worstCaseRunLengthExpansionFitsSmallestBlock() {
         assertEquals(1, Bzip2Header.digitFor(LARGEST_MESSAGE_BYTES));
         byte[] message = new byte[LARGEST_MESSAGE_BYTES];
         for (int i = 0; i < message.length; i++) {
@@ -94,7 +94,7 @@ class Bzip2ProviderTest extends CompressionContract {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 5, 9})
-    void theToolReadsAndWritesTheSame(int level) throws Exception {
+    void interoperatesWithBzip2Tool(int level) throws Exception {
         byte[] message = SampleMessages.text(LARGEST_MESSAGE_BYTES);
         try (Compressor compressor = provider.newCompressor(level);
                 Decompressor decompressor = provider.newDecompressor()) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Only some classes of the library are embedded: in the framework, where the bundle sees no other, they have to do. */
 class EmbeddedLibraryTest {
     @Test
-    void theBundleRunsOnWhatItContainsAndImports() throws Exception {
+    void runsWithOnlyEmbeddedAndImportedClasses() throws Exception {
         URL content = Bzip2Provider.class.getProtectionDomain().getCodeSource().getLocation();
         try (URLClassLoader bundle = new URLClassLoader(new URL[] {content}, new ImportedPackages())) {
             Class<?> component = bundle.loadClass(Bzip2Provider.class.getName());
@@ -40,14 +40,14 @@ class EmbeddedLibraryTest {
             byte[] stream = Arrays.copyOf(target.array(), target.position());
             assertTrue(decompressor.decompress(ByteBuffer.wrap(stream), target.clear()));
             assertArrayEquals(message, Arrays.copyOf(target.array(), target.position()));
-            int refused = 0;
+            int rejected = 0;
             for (int round = 0; round < 200; round++) {
                 int length = round % 5 == 0 ? 1 + random.nextInt(stream.length - 1) : stream.length;
                 byte[] damaged = Arrays.copyOf(stream, length);
                 damaged[round % length] ^= (byte) (1 << random.nextInt(8));
-                refused += decompressor.decompress(ByteBuffer.wrap(damaged), target.clear()) ? 0 : 1;
+                rejected += decompressor.decompress(ByteBuffer.wrap(damaged), target.clear()) ? 0 : 1;
             }
-            assertTrue(refused > 150, refused + " refused");
+            assertTrue(rejected > 150, rejected + " refused");
         }
     }
 

@@ -35,7 +35,7 @@ final class Lz4BlockCompressor implements Compressor {
 
     @Override
     public boolean compress(ByteBuffer source, ByteBuffer target) {
-        ByteBuffer in = source.hasArray() ? source : sourceCopy.holding(source);
+        ByteBuffer in = source.hasArray() ? source : sourceCopy.directViewOf(source);
         int boundBytes = encoder.maxCompressedLength(in.remaining());
         if (target.remaining() >= boundBytes) {
             int position = target.position();

@@ -21,7 +21,7 @@ final class Lz4BlockDecompressor implements Decompressor {
         if (!source.hasRemaining()) {
             return false;
         }
-        ByteBuffer in = source.hasArray() ? source : sourceCopy.holding(source);
+        ByteBuffer in = source.hasArray() ? source : sourceCopy.directViewOf(source);
         int position = target.position();
         try {
             target.position(position

@@ -13,7 +13,7 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 @Capability(namespace = CompressionProvider.NAMESPACE, attribute = "model=lz4hc")
 public final class Lz4HcProvider implements CompressionProvider {
     private static final int DEFAULT_LEVEL = 9;
-    private static final int LARGEST_LEVEL = 12;
+    private static final int MAX_LEVEL = 12;
 
     private final Lz4Library library;
 
@@ -44,7 +44,7 @@ public final class Lz4HcProvider implements CompressionProvider {
      */
     @Override
     public Compressor newCompressor(int level) {
-        return Lz4BlockCompressor.high(library, level < 1 ? DEFAULT_LEVEL : Math.min(level, LARGEST_LEVEL));
+        return Lz4BlockCompressor.high(library, level < 1 ? DEFAULT_LEVEL : Math.min(level, MAX_LEVEL));
     }
 
     @Override

@@ -24,7 +24,7 @@ class Lz4LevelsTest {
     }
 
     @Test
-    void theLevelOfLz4IsTheAcceleration() {
+    void usesLz4LevelAsAcceleration() {
         assertTrue(stream(lz4, 1).length < stream(lz4, 8).length);
         assertTrue(stream(lz4, 8).length < stream(lz4, 100).length);
         for (int level : new int[] {0, -1, Integer.MIN_VALUE}) {
@@ -33,7 +33,7 @@ class Lz4LevelsTest {
     }
 
     @Test
-    void levelsOfLz4HcBelowOneMeanNineAndAboveTwelveTwelve() {
+    void mapsOutOfRangeLz4HcLevelsLikeLibknet() {
         assertTrue(stream(lz4hc, 12).length < stream(lz4hc, 1).length);
         for (int level : new int[] {0, -1, Integer.MIN_VALUE}) {
             assertArrayEquals(stream(lz4hc, 9), stream(lz4hc, level));
@@ -44,7 +44,7 @@ class Lz4LevelsTest {
     }
 
     @Test
-    void oneModelReadsTheOther() {
+    void lz4AndLz4HcDecodeEachOther() {
         byte[] message = SampleMessages.text(20_000);
         ByteBuffer target = ByteBuffer.allocate(message.length);
         assertTrue(lz4hc.newDecompressor().decompress(ByteBuffer.wrap(stream(lz4, 1)), target));

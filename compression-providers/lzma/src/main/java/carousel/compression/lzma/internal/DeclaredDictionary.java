@@ -11,7 +11,7 @@ final class DeclaredDictionary {
     private static final int STREAM_HEADER_BYTES = 12;
     private static final int CRC_BYTES = 4;
     private static final int LZMA2_FILTER = 0x21;
-    private static final int LARGEST_SIZE_CODE = 40;
+    private static final int MAX_SIZE_CODE = 40;
     private static final int MAX_INTEGER_BYTES = 9;
 
     private final CRC32 crc = new CRC32();
@@ -32,9 +32,7 @@ final class DeclaredDictionary {
         }
         int dictionary = findSizeCode();
         int needed = sizeCode(resultBytes);
-        if (dictionary >= 0
-                && (header[dictionary] & 0xff) > needed
-                && (header[dictionary] & 0xff) <= LARGEST_SIZE_CODE) {
+        if (dictionary >= 0 && (header[dictionary] & 0xff) > needed && (header[dictionary] & 0xff) <= MAX_SIZE_CODE) {
             header[dictionary] = (byte) needed;
             int changed = crc();
             for (int i = 0; i < CRC_BYTES; i++) {
@@ -46,7 +44,7 @@ final class DeclaredDictionary {
     /** Returns the code of the smallest sufficient dictionary. Valid sizes are 2^n and 2^n + 2^(n-1), from 4 KiB. */
     static int sizeCode(int bytes) {
         int code = 0;
-        while (code < LARGEST_SIZE_CODE && (2L | (code & 1)) << (code / 2 + 11) < bytes) {
+        while (code < MAX_SIZE_CODE && (2L | (code & 1)) << (code / 2 + 11) < bytes) {
             code++;
         }
         return code;

@@ -39,7 +39,7 @@ final class LzmaCompressor implements Compressor {
     @Override
     public boolean compress(ByteBuffer source, ByteBuffer target) {
         int length = source.remaining();
-        byte[] bytes = message.holding(source);
+        byte[] bytes = message.copyOf(source);
         sink.start(target.remaining());
         try (XZOutputStream encoder = new XZOutputStream(sink, options, XZ.CHECK_NONE, arrays)) {
             encoder.write(bytes, 0, length);

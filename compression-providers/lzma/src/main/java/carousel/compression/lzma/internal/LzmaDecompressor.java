@@ -22,13 +22,13 @@ final class LzmaDecompressor extends StreamDecompressor {
     private final DeclaredDictionary dictionary = new DeclaredDictionary();
 
     @Override
-    protected boolean accept(byte[] message, int messageBytes, int roomBytes) {
-        dictionary.limit(message, messageBytes, roomBytes);
+    protected boolean accept(byte[] message, int messageBytes, int maxOutputBytes) {
+        dictionary.limit(message, messageBytes, maxOutputBytes);
         return true;
     }
 
     @Override
-    protected InputStream open(InputStream message, int roomBytes) throws IOException {
-        return new SingleXZInputStream(message, MEMORY_LIMIT_KIBIBYTES + roomBytes / 1024, true, arrays);
+    protected InputStream open(InputStream message, int maxOutputBytes) throws IOException {
+        return new SingleXZInputStream(message, MEMORY_LIMIT_KIBIBYTES + maxOutputBytes / 1024, true, arrays);
     }
 }

@@ -81,7 +81,7 @@ class LzmaProviderTest extends CompressionContract {
     }
 
     @Test
-    void aStreamHasNoIntegrityCheckAndASmallDictionary() throws IOException {
+    void writesNoIntegrityCheckAndSmallDictionary() throws IOException {
         try (Compressor compressor = provider.newCompressor(9)) {
             byte[] stream = compress(compressor, SampleMessages.text(1000));
             try (SingleXZInputStream in = new SingleXZInputStream(new ByteArrayInputStream(stream), 200)) {
@@ -93,7 +93,7 @@ class LzmaProviderTest extends CompressionContract {
 
     @ParameterizedTest
     @ValueSource(ints = {XZ.CHECK_NONE, XZ.CHECK_CRC32, XZ.CHECK_CRC64, XZ.CHECK_SHA256})
-    void everyIntegrityCheckIsReadAndVerified(int check) throws IOException {
+    void verifiesEveryIntegrityCheckType(int check) throws IOException {
         byte[] message = SampleMessages.noise(3000, new Random(check));
         byte[] stream = encode(check, message, new LZMA2Options(6));
         try (Decompressor decompressor = provider.newDecompressor()) {
@@ -106,7 +106,7 @@ class LzmaProviderTest extends CompressionContract {
     }
 
     @Test
-    void otherFiltersAreReadToo() throws IOException {
+    void decodesOtherFilters() throws IOException {
         byte[] message = SampleMessages.text(LARGEST_MESSAGE_BYTES);
         byte[] stream = encode(XZ.CHECK_CRC32, message, new X86Options(), new LZMA2Options(6));
         try (Decompressor decompressor = provider.newDecompressor()) {
@@ -115,7 +115,7 @@ class LzmaProviderTest extends CompressionContract {
     }
 
     @Test
-    void aHeaderThatDeclaresALargeDictionaryIsReadWithoutAllocatingIt() {
+    void doesNotAllocateDeclaredLargeDictionary() {
         byte[] message = SampleMessages.text(LARGEST_MESSAGE_BYTES);
         try (Compressor compressor = provider.newCompressor(6);
                 Decompressor decompressor = provider.newDecompressor()) {
@@ -139,7 +139,7 @@ class LzmaProviderTest extends CompressionContract {
     }
 
     @Test
-    void laterBlocksMayNotDeclareLargeDictionaries() throws IOException {
+    void rejectsLargeDictionaryInLaterBlocks() throws IOException {
         byte[] message = SampleMessages.text(20_000);
         for (int dictionaryBytes : new int[] {65_536, 64 << 20}) {
             LZMA2Options options = new LZMA2Options(0);
@@ -163,7 +163,7 @@ class LzmaProviderTest extends CompressionContract {
     }
 
     @Test
-    void sizesOfDictionariesAreThoseOfTheFormat() {
+    void encodesDictionarySizesAsSpecified() {
         assertEquals(0, DeclaredDictionary.sizeCode(0));
         assertEquals(0, DeclaredDictionary.sizeCode(4096));
         assertEquals(1, DeclaredDictionary.sizeCode(4097));
@@ -174,7 +174,7 @@ class LzmaProviderTest extends CompressionContract {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 6, 9})
-    void theToolReadsAndWritesTheSame(int level) throws Exception {
+    void interoperatesWithXzTool(int level) throws Exception {
         byte[] message = SampleMessages.text(LARGEST_MESSAGE_BYTES);
         try (Compressor compressor = provider.newCompressor(level);
                 Decompressor decompressor = provider.newDecompressor()) {

@@ -7,17 +7,17 @@ final class Lzo1xDecoder {
     /** The result of {@link #decode} if the stream is corrupt or its output does not fit. */
     static final int BAD_STREAM = -1;
 
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY = {};
 
     /** The state after a run of four or more literals. Lower states are the number of literals after the last match. */
     private static final int AFTER_RUN = 4;
 
     private static final int END_DISTANCE = 16_384;
 
-    private byte[] in = NOTHING;
+    private byte[] in = EMPTY;
     private int inPosition;
     private int inEnd;
-    private byte[] out = NOTHING;
+    private byte[] out = EMPTY;
     private int outPosition;
     private int outEnd;
 
@@ -29,10 +29,10 @@ final class Lzo1xDecoder {
         out = target;
         outPosition = 0;
         outEnd = targetBytes;
-        boolean whole = decode();
-        in = NOTHING;
-        out = NOTHING;
-        return whole ? outPosition : BAD_STREAM;
+        boolean complete = decode();
+        in = EMPTY;
+        out = EMPTY;
+        return complete ? outPosition : BAD_STREAM;
     }
 
     private boolean decode() {

@@ -3,9 +3,9 @@ package carousel.compression.lzo2.internal;
 /** Writes LZO1X instructions (knet-wire Appendix A). */
 final class Lzo1xWriter {
     /** The maximum distance of a match. */
-    static final int LARGEST_DISTANCE = 49_151;
+    static final int MAX_DISTANCE = 49_151;
 
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY = {};
     private static final int SHORT_DISTANCE = 2_048;
     private static final int SHORT_LENGTH = 8;
     private static final int MIDDLE_DISTANCE = 16_384;
@@ -15,8 +15,8 @@ final class Lzo1xWriter {
     /** Up to this many literals are counted in two bits of the preceding match. */
     private static final int LITERALS_IN_MATCH = 3;
 
-    private byte[] in = NOTHING;
-    private byte[] out = NOTHING;
+    private byte[] in = EMPTY;
+    private byte[] out = EMPTY;
     private int position;
 
     /** Returns an upper bound of the stream size. Literals add one byte per 255, and a match never adds any. */
@@ -60,8 +60,8 @@ final class Lzo1xWriter {
         put(0x11);
         put(0);
         put(0);
-        in = NOTHING;
-        out = NOTHING;
+        in = EMPTY;
+        out = EMPTY;
         return position;
     }
 

@@ -18,7 +18,7 @@ final class Lzo2Compressor implements Compressor {
     @Override
     public boolean compress(ByteBuffer source, ByteBuffer target) {
         int length = source.remaining();
-        byte[] in = sourceCopy.holding(source);
+        byte[] in = sourceCopy.copyOf(source);
         byte[] out = result.ofAtLeast(Lzo1xWriter.boundBytes(length));
         int resultBytes = encode(in, length, out);
         if (resultBytes > target.remaining()) {

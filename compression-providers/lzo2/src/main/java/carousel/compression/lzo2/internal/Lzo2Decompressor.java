@@ -13,7 +13,7 @@ final class Lzo2Decompressor implements Decompressor {
     /** {@inheritDoc} As in libknet, trailing bytes after the end of the stream are an error. */
     @Override
     public boolean decompress(ByteBuffer source, ByteBuffer target) {
-        byte[] in = sourceCopy.holding(source);
+        byte[] in = sourceCopy.copyOf(source);
         byte[] out = result.ofAtLeast(target.remaining());
         int length = decoder.decode(in, source.remaining(), out, target.remaining());
         if (length < 0) {

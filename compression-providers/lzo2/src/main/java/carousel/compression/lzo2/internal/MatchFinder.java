@@ -10,11 +10,11 @@ final class MatchFinder {
     /** The number of bytes that must remain at a position to search there. */
     static final int LOOK_AHEAD_BYTES = 4;
 
-    private static final int SHORTEST_MATCH_BYTES = 4;
-    private static final int SMALLEST_TABLE_BITS = 8;
+    private static final int MIN_MATCH_BYTES = 4;
+    private static final int MIN_TABLE_BITS = 8;
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
 
-    private final int largestTableBits;
+    private final int maxTableBits;
     private final int attempts;
     /** Holds positions plus one, so that 0 means empty. */
     private final int[] table;
@@ -27,7 +27,7 @@ final class MatchFinder {
     private int length;
 
     MatchFinder(int tableBits, int attempts) {
-        this.largestTableBits = tableBits;
+        this.maxTableBits = tableBits;
         this.attempts = attempts;
         table = new int[1 << tableBits];
     }
@@ -37,7 +37,7 @@ final class MatchFinder {
         in = message;
         end = lengthBytes;
         int wantedBits = Integer.SIZE - Integer.numberOfLeadingZeros(lengthBytes);
-        int tableBits = Math.min(largestTableBits, Math.max(SMALLEST_TABLE_BITS, wantedBits));
+        int tableBits = Math.min(maxTableBits, Math.max(MIN_TABLE_BITS, wantedBits));
         shift = Integer.SIZE - tableBits;
         Arrays.fill(table, 0, 1 << tableBits, 0);
         if (attempts > 1 && chain.length < lengthBytes) {
@@ -48,20 +48,20 @@ final class MatchFinder {
     /** Returns whether the bytes at a position match earlier ones, and adds the position to the table. */
     boolean find(int position) {
         int first = (int) INT.get(in, position);
-        int place = place(first);
-        int candidate = table[place] - 1;
-        enter(position, place);
+        int slot = slot(first);
+        int candidate = table[slot] - 1;
+        insert(position, slot);
         length = 0;
         for (int attempt = 0; attempt < attempts && candidate >= 0; attempt++) {
-            int away = position - candidate;
-            if (away > Lzo1xWriter.LARGEST_DISTANCE) {
+            int candidateDistance = position - candidate;
+            if (candidateDistance > Lzo1xWriter.MAX_DISTANCE) {
                 break;
             }
             if ((int) INT.get(in, candidate) == first) {
                 int bytes = matchLength(candidate, position);
-                if (bytes > length && Lzo1xWriter.isWorthwhile(away, bytes)) {
+                if (bytes > length && Lzo1xWriter.isWorthwhile(candidateDistance, bytes)) {
                     length = bytes;
-                    distance = away;
+                    distance = candidateDistance;
                 }
             }
             candidate = attempts > 1 ? chain[candidate] - 1 : -1;
@@ -74,7 +74,7 @@ final class MatchFinder {
         int start = attempts > 1 ? from : Math.max(from, to - 2);
         int last = Math.min(to, end - LOOK_AHEAD_BYTES + 1);
         for (int position = start; position < last; position++) {
-            enter(position, place((int) INT.get(in, position)));
+            insert(position, slot((int) INT.get(in, position)));
         }
     }
 
@@ -91,19 +91,19 @@ final class MatchFinder {
         chain = new int[0];
     }
 
-    private void enter(int position, int place) {
+    private void insert(int position, int slot) {
         if (attempts > 1) {
-            chain[position] = table[place];
+            chain[position] = table[slot];
         }
-        table[place] = position + 1;
+        table[slot] = position + 1;
     }
 
-    private int place(int fourBytes) {
+    private int slot(int fourBytes) {
         return (fourBytes * 0x9e3779b1) >>> shift;
     }
 
     private int matchLength(int candidate, int position) {
-        int bytes = SHORTEST_MATCH_BYTES;
+        int bytes = MIN_MATCH_BYTES;
         while (position + bytes + Integer.BYTES <= end
                 && (int) INT.get(in, candidate + bytes) == (int) INT.get(in, position + bytes)) {
             bytes += Integer.BYTES;

@@ -63,14 +63,14 @@ class Lzo2ProviderTest extends CompressionContract {
         "a longer length, 126120010000110000, 6161616161616161616161616161616161616161616161616161616161616161616161",
         "a run after a match, 15616263644c000165666768110000, 6162636461626365666768",
     })
-    void everyInstructionIsRead(String what, String stream, String message) {
+    void decodesEveryInstruction(String what, String stream, String message) {
         ByteBuffer target = ByteBuffer.allocate(100);
         assertTrue(provider.newDecompressor().decompress(ByteBuffer.wrap(HEX.parseHex(stream)), target), what);
         assertEquals(message, HEX.formatHex(target.array(), 0, target.position()), what);
     }
 
     @Test
-    void aShortMatchAfterALongRunIsFarAway() {
+    void decodesShortMatchAfterLongRunWithFarDistance() {
         byte[] literals = SampleMessages.noise(2050, new Random(8));
         ByteBuffer stream = ByteBuffer.allocate(2100);
         stream.put((byte) 0).put(new byte[7]).put((byte) (2050 - 18 - 7 * 255)).put(literals);
@@ -91,7 +91,7 @@ class Lzo2ProviderTest extends CompressionContract {
         "a match before the beginning, 12612d0400110000",
         "a run that is cut, 1661626364",
     })
-    void badStreamsAreRefused(String what, String stream) {
+    void rejectsMalformedStreams(String what, String stream) {
         ByteBuffer target = ByteBuffer.allocate(100);
         assertFalse(provider.newDecompressor().decompress(ByteBuffer.wrap(HEX.parseHex(stream)), target), what);
         assertEquals(0, target.position());
@@ -99,7 +99,7 @@ class Lzo2ProviderTest extends CompressionContract {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 11, 12, 15, 999})
-    void anotherDecoderReadsWhatEveryLevelWrites(int level) {
+    void independentDecoderReadsEveryLevel(int level) {
         Random random = new Random(level);
         try (Compressor compressor = provider.newCompressor(level)) {
             for (int round = 0; round < 300; round++) {
@@ -115,7 +115,7 @@ class Lzo2ProviderTest extends CompressionContract {
     }
 
     @Test
-    void whatAnotherEncoderWritesIsRead() {
+    void decodesOutputOfIndependentEncoder() {
         Random random = new Random(5);
         LzoCompressor compressor = new LzoCompressor();
         try (Decompressor decompressor = provider.newDecompressor()) {
@@ -132,7 +132,7 @@ class Lzo2ProviderTest extends CompressionContract {
 
     /** Whatever the bytes are: the same message as another decoder gives. */
     @Test
-    void anotherDecoderAgreesOnDamagedStreams() {
+    void agreesWithIndependentDecoderOnCorruptStreams() {
         Random random = new Random(6);
         byte[] message = SampleMessages.ofEveryKind(600, random).get(4);
         int agreed = 0;
@@ -156,7 +156,7 @@ class Lzo2ProviderTest extends CompressionContract {
     }
 
     @Test
-    void theSimplestEncoderOfTheReferenceIsRead() {
+    void decodesLiteralOnlyStreams() {
         try (Decompressor decompressor = provider.newDecompressor()) {
             byte[] noise = SampleMessages.noise(LARGEST_MESSAGE_BYTES, new Random(9));
             for (int size : new int[] {1, 3, 4, 238, 239, 272, 273, 274, 5000, LARGEST_MESSAGE_BYTES}) {
@@ -181,7 +181,7 @@ class Lzo2ProviderTest extends CompressionContract {
 
     /** Zero bytes lengthen a length by 255 each: many of them must neither overflow nor take long. */
     @Test
-    void endlessLengthsAreRefused() {
+    void rejectsUnterminatedLengths() {
         try (Decompressor decompressor = provider.newDecompressor()) {
             byte[] stream = new byte[20_000_000];
             assertFalse(decompressor.decompress(ByteBuffer.wrap(stream), ByteBuffer.allocate(LARGEST_MESSAGE_BYTES)));
@@ -192,7 +192,7 @@ class Lzo2ProviderTest extends CompressionContract {
     }
 
     @Test
-    void moreEffortShrinksMore() {
+    void higherLevelCompressesBetter() {
         byte[] message = SampleMessages.ofEveryKind(60_000, new Random(4)).get(4);
         try (Compressor fast = provider.newCompressor(1);
                 Compressor thorough = provider.newCompressor(999)) {

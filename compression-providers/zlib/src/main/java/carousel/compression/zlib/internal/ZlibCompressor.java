@@ -6,7 +6,7 @@ import java.util.zip.Deflater;
 
 /** Compresses with a single deflater, which is reset for each message. */
 final class ZlibCompressor implements Compressor {
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     private final Deflater deflater;
 
@@ -25,7 +25,7 @@ final class ZlibCompressor implements Compressor {
         while (!deflater.finished() && bytes > 0) {
             bytes = deflater.deflate(target);
         }
-        deflater.setInput(NOTHING);
+        deflater.setInput(EMPTY);
         source.position(sourcePosition);
         if (deflater.finished()) {
             return true;

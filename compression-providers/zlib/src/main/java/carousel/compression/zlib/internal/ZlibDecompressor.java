@@ -7,7 +7,7 @@ import java.util.zip.Inflater;
 
 /** Decompresses with a single inflater, which is reset for each message. */
 final class ZlibDecompressor implements Decompressor {
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     private final Inflater inflater = new Inflater();
 
@@ -16,7 +16,7 @@ final class ZlibDecompressor implements Decompressor {
     public boolean decompress(ByteBuffer source, ByteBuffer target) {
         int sourcePosition = source.position();
         int targetPosition = target.position();
-        boolean whole;
+        boolean complete;
         inflater.reset();
         inflater.setInput(source);
         try {
@@ -24,16 +24,16 @@ final class ZlibDecompressor implements Decompressor {
             while (!inflater.finished() && bytes > 0) {
                 bytes = inflater.inflate(target);
             }
-            whole = inflater.finished() && inflater.getRemaining() == 0;
+            complete = inflater.finished() && inflater.getRemaining() == 0;
         } catch (DataFormatException e) {
-            whole = false;
+            complete = false;
         }
-        inflater.setInput(NOTHING);
+        inflater.setInput(EMPTY);
         source.position(sourcePosition);
-        if (!whole) {
+        if (!complete) {
             target.position(targetPosition);
         }
-        return whole;
+        return complete;
     }
 
     @Override

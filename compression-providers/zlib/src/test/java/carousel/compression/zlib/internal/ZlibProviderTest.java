@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ZlibProviderTest {
-    private static final int LARGEST_MESSAGE_BYTES = 65_536;
+    private static final int MAX_MESSAGE_BYTES = 65_536;
 
     private final ZlibProvider provider = new ZlibProvider();
     private final Decompressor decompressor = provider.newDecompressor();
@@ -35,7 +35,7 @@ class ZlibProviderTest {
     }
 
     @Test
-    void isModelOne() {
+    void hasModelNumberOne() {
         assertEquals("zlib", provider.model());
         assertEquals(1, provider.modelNumber());
     }
@@ -56,7 +56,7 @@ class ZlibProviderTest {
     void streamsOfOtherEncodersDecompressAsInLibknet() throws Exception {
         List<CapturedStreams.Message> messages = CapturedStreams.received("rx-compress.json", 1);
         assertEquals(6, messages.size());
-        ByteBuffer target = ByteBuffer.allocate(LARGEST_MESSAGE_BYTES);
+        ByteBuffer target = ByteBuffer.allocate(MAX_MESSAGE_BYTES);
         for (CapturedStreams.Message message : messages) {
             if (message.isDelivered()) {
                 assertDelivered(message);
@@ -69,7 +69,7 @@ class ZlibProviderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {-1, 0, 1, 6, 9})
-    void anyDecoderReadsWhatEveryLevelWrites(int level) throws Exception {
+    void roundTripsAtEveryLevel(int level) throws Exception {
         try (Compressor compressor = provider.newCompressor(level)) {
             for (byte[] message : messages()) {
                 byte[] stream = compress(compressor, message);
@@ -90,7 +90,7 @@ class ZlibProviderTest {
     }
 
     @Test
-    void levelsThatZlibDoesNotHaveAreRefusedWithTheRange() {
+    void rejectsUnsupportedLevelsAndStatesRange() {
         for (int level : new int[] {-2, 10}) {
             String message = assertThrows(IllegalArgumentException.class, () -> provider.newCompressor(level))
                     .toString();
@@ -99,7 +99,7 @@ class ZlibProviderTest {
     }
 
     @Test
-    void aResultThatDoesNotFitIsReportedAndTheNextOneIsGood() throws Exception {
+    void reportsFullTargetAndStaysUsable() throws Exception {
         byte[] message = new byte[2000];
         new Random(3).nextBytes(message);
         try (Compressor compressor = provider.newCompressor(6)) {
@@ -116,9 +116,9 @@ class ZlibProviderTest {
     }
 
     @Test
-    void damagedStreamsAreRefused() throws Exception {
+    void rejectsCorruptStreams() throws Exception {
         Random random = new Random(20);
-        ByteBuffer target = ByteBuffer.allocateDirect(LARGEST_MESSAGE_BYTES);
+        ByteBuffer target = ByteBuffer.allocateDirect(MAX_MESSAGE_BYTES);
         try (Compressor compressor = provider.newCompressor(6)) {
             byte[] message = text(1500);
             byte[] stream = compress(compressor, message);
@@ -178,7 +178,7 @@ class ZlibProviderTest {
     private static List<byte[]> messages() {
         byte[] noise = new byte[5000];
         new Random(1).nextBytes(noise);
-        return List.of(new byte[] {1}, text(500), text(LARGEST_MESSAGE_BYTES), new byte[LARGEST_MESSAGE_BYTES], noise);
+        return List.of(new byte[] {1}, text(500), text(MAX_MESSAGE_BYTES), new byte[MAX_MESSAGE_BYTES], noise);
     }
 
     private static byte[] text(int lengthBytes) {
@@ -203,7 +203,7 @@ class ZlibProviderTest {
 
     private static List<ByteBuffer> targets() {
         return List.of(
-                ByteBuffer.allocate(LARGEST_MESSAGE_BYTES + 1000).position(5),
-                ByteBuffer.allocateDirect(LARGEST_MESSAGE_BYTES + 1000).position(5));
+                ByteBuffer.allocate(MAX_MESSAGE_BYTES + 1000).position(5),
+                ByteBuffer.allocateDirect(MAX_MESSAGE_BYTES + 1000).position(5));
     }
 }

@@ -19,7 +19,7 @@ final class ZstdCompressor implements Compressor {
 
     @Override
     public boolean compress(ByteBuffer source, ByteBuffer target) {
-        ByteBuffer in = sourceCopy.holding(source);
+        ByteBuffer in = sourceCopy.directViewOf(source);
         int sourceBytes = in.remaining();
         int boundBytes = (int) Zstd.compressBound(sourceBytes);
         if (target.isDirect() && target.remaining() >= boundBytes) {

@@ -17,7 +17,7 @@ final class ZstdDecompressor implements Decompressor {
         if (!source.hasRemaining()) {
             return false;
         }
-        ByteBuffer in = sourceCopy.holding(source);
+        ByteBuffer in = sourceCopy.directViewOf(source);
         int position = target.position();
         try {
             if (target.isDirect()) {

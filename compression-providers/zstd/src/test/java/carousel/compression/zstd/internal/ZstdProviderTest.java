@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ZstdProviderTest {
-    private static final int LARGEST_MESSAGE_BYTES = 65_536;
+    private static final int MAX_MESSAGE_BYTES = 65_536;
 
     private final ZstdProvider provider = new ZstdProvider();
     private final Decompressor decompressor = provider.newDecompressor();
@@ -32,7 +32,7 @@ class ZstdProviderTest {
     }
 
     @Test
-    void isModelSeven() {
+    void hasModelNumberSeven() {
         assertEquals("zstd", provider.model());
         assertEquals(7, provider.modelNumber());
     }
@@ -60,7 +60,7 @@ class ZstdProviderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {-1_000_000, -5, 0, 1, 3, 19, 1000})
-    void anyDecoderReadsWhatEveryLevelWrites(int level) throws Exception {
+    void roundTripsAtEveryLevel(int level) throws Exception {
         try (Compressor compressor = provider.newCompressor(level)) {
             for (byte[] message : messages()) {
                 byte[] stream = compress(compressor, message);
@@ -81,7 +81,7 @@ class ZstdProviderTest {
     }
 
     @Test
-    void aFrameHasItsContentSizeAndNeitherChecksumNorDictionary() {
+    void writesContentSizeWithoutChecksumOrDictionary() {
         try (Compressor compressor = provider.newCompressor(3)) {
             byte[] stream = compress(compressor, text(1000));
             assertEquals(1000, Zstd.getFrameContentSize(stream));
@@ -92,7 +92,7 @@ class ZstdProviderTest {
     }
 
     @Test
-    void levelsBeyondThoseOfZstdAreTheNearestOnes() {
+    void clampsOutOfRangeLevels() {
         byte[] message = text(5000);
         try (Compressor largest = provider.newCompressor(Zstd.maxCompressionLevel());
                 Compressor beyond = provider.newCompressor(Integer.MAX_VALUE);
@@ -103,7 +103,7 @@ class ZstdProviderTest {
     }
 
     @Test
-    void aResultThatDoesNotFitIsReportedAndTheNextOneIsGood() throws Exception {
+    void reportsFullTargetAndStaysUsable() throws Exception {
         byte[] message = new byte[2000];
         new Random(3).nextBytes(message);
         try (Compressor compressor = provider.newCompressor(6)) {
@@ -120,8 +120,8 @@ class ZstdProviderTest {
     }
 
     @Test
-    void cutAndForeignStreamsAreRefused() {
-        ByteBuffer target = ByteBuffer.allocateDirect(LARGEST_MESSAGE_BYTES);
+    void rejectsTruncatedAndForeignStreams() {
+        ByteBuffer target = ByteBuffer.allocateDirect(MAX_MESSAGE_BYTES);
         try (Compressor compressor = provider.newCompressor(3)) {
             byte[] stream = compress(compressor, text(1500));
             for (int length = 0; length < stream.length; length++) {
@@ -141,10 +141,10 @@ class ZstdProviderTest {
 
     /** Without a checksum zstd cannot find all damage; but it stays within the target and works on. */
     @Test
-    void damagedStreamsDoNoHarm() {
+    void corruptStreamsStayWithinTarget() {
         Random random = new Random(20);
         ByteBuffer target = ByteBuffer.allocateDirect(3000);
-        int refused = 0;
+        int rejected = 0;
         try (Compressor compressor = provider.newCompressor(3)) {
             byte[] message = text(1500);
             byte[] stream = compress(compressor, message);
@@ -156,12 +156,12 @@ class ZstdProviderTest {
                 }
                 target.clear().putLong(1992, 0x5afe5afe5afe5afeL).position(10).limit(1992);
                 if (!decompressor.decompress(ByteBuffer.wrap(damaged), target)) {
-                    refused++;
+                    rejected++;
                     assertEquals(10, target.position());
                 }
                 assertEquals(0x5afe5afe5afe5afeL, target.clear().getLong(1992));
             }
-            assertTrue(refused > 1000, refused + " refused");
+            assertTrue(rejected > 1000, rejected + " refused");
             assertTrue(decompressor.decompress(ByteBuffer.wrap(stream), target.clear()));
             byte[] result = new byte[target.position()];
             target.get(0, result);
@@ -200,7 +200,7 @@ class ZstdProviderTest {
     private static List<byte[]> messages() {
         byte[] noise = new byte[5000];
         new Random(1).nextBytes(noise);
-        return List.of(new byte[] {1}, text(500), text(LARGEST_MESSAGE_BYTES), new byte[LARGEST_MESSAGE_BYTES], noise);
+        return List.of(new byte[] {1}, text(500), text(MAX_MESSAGE_BYTES), new byte[MAX_MESSAGE_BYTES], noise);
     }
 
     private static byte[] text(int lengthBytes) {
@@ -225,7 +225,7 @@ class ZstdProviderTest {
 
     private static List<ByteBuffer> targets() {
         return List.of(
-                ByteBuffer.allocate(LARGEST_MESSAGE_BYTES + 1000).position(5),
-                ByteBuffer.allocateDirect(LARGEST_MESSAGE_BYTES + 1000).position(5));
+                ByteBuffer.allocate(MAX_MESSAGE_BYTES + 1000).position(5),
+                ByteBuffer.allocateDirect(MAX_MESSAGE_BYTES + 1000).position(5));
     }
 }

@@ -54,7 +54,7 @@ public final class BouncyCastleCryptoProvider implements CryptoProvider {
             return suite.aesKeyBytes() == 0
                     ? new HashPacketCrypto(hmac)
                     : new AesPacketCrypto(
-                            new BouncyCastleBlockChain(key, suite.aesKeyBytes()), hmac, new SaltSource(random));
+                            new BouncyCastleCbcCipher(key, suite.aesKeyBytes()), hmac, new SaltSource(random));
         } finally {
             Arrays.fill(key, (byte) 0);
         }

@@ -11,7 +11,7 @@ class BouncyCastleCryptoProviderTest extends CryptoProviderContract {
     }
 
     @Test
-    void isTheModelNss() {
+    void providesModelNss() {
         assertEquals("nss", new BouncyCastleCryptoProvider().model());
     }
 }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /** The part of Bouncy Castle that this bundle holds: complete, with native code, and loaded and forgotten as often as one likes. */
 class EmbeddedLibraryTest {
     @Test
-    void noClassIsMissing() throws Exception {
+    void embedsEveryReferencedClass() throws Exception {
         ToolProvider jdeps = ToolProvider.findFirst("jdeps").orElse(null);
         Assumptions.assumeTrue(jdeps != null, "this Java runtime has no jdeps");
         StringWriter out = new StringWriter();
@@ -42,7 +42,7 @@ class EmbeddedLibraryTest {
                 "base",
                 "-include",
                 "org[.]bouncycastle.*",
-                BundleCopy.bundle().toString());
+                BundleClassLoader.bundle().toString());
         List<String> missing = out.toString()
                 .lines()
                 .filter(line -> line.contains("-> org.bouncycastle"))
@@ -52,9 +52,9 @@ class EmbeddedLibraryTest {
     }
 
     @Test
-    void theClassesAreOurCopy() throws Exception {
+    void testsRunAgainstEmbeddedClasses() throws Exception {
         assertEquals(
-                BundleCopy.bundle().toUri(),
+                BundleClassLoader.bundle().toUri(),
                 org.bouncycastle.crypto.engines.AESEngine.class
                         .getProtectionDomain()
                         .getCodeSource()
@@ -63,7 +63,7 @@ class EmbeddedLibraryTest {
     }
 
     @Test
-    void nativeCodeIsUsedWhereTheProcessorHasAes() throws IOException {
+    void usesNativeCodeOnCpuWithAes() throws IOException {
         Path processors = Path.of("/proc/cpuinfo");
         Assumptions.assumeTrue(
                 System.getProperty("os.arch", "").equals("amd64") && Files.exists(processors), "not Linux on x86_64");
@@ -78,7 +78,7 @@ class EmbeddedLibraryTest {
     }
 
     @Test
-    void theNativeCodeLeavesNoFile() throws IOException {
+    void deletesExtractedNativeLibrary() throws IOException {
         Path maps = Path.of("/proc/self/maps");
         Assumptions.assumeTrue(Files.exists(maps), "no /proc here");
         Assumptions.assumeTrue(
@@ -93,12 +93,12 @@ class EmbeddedLibraryTest {
     }
 
     @Test
-    void aDeployedVersionAfterAnotherLoadsTheNativeCodeAndTheOldOneIsForgotten() throws Exception {
+    void redeploymentReloadsNativeCodeAndUnloadsOldVersion() throws Exception {
         byte[] key = new byte[128];
         CryptoSettings settings = new CryptoSettings("nss", "aes256", "sha256", key);
         List<WeakReference<ClassLoader>> loaders = new ArrayList<>();
         for (int version = 0; version < 3; version++) {
-            loaders.add(runIn(new BundleCopy(), settings));
+            loaders.add(runIn(new BundleClassLoader(), settings));
         }
         Instant end = Instant.now().plus(Duration.ofSeconds(30));
         for (WeakReference<ClassLoader> loader : loaders) {
@@ -110,7 +110,8 @@ class EmbeddedLibraryTest {
         }
     }
 
-    private static WeakReference<ClassLoader> runIn(BundleCopy loader, CryptoSettings settings) throws Exception {
+    private static WeakReference<ClassLoader> runIn(BundleClassLoader loader, CryptoSettings settings)
+            throws Exception {
         CryptoProvider provider = loader.newProvider();
         assertNotSame(BouncyCastleCryptoProvider.class, provider.getClass());
         assertEquals(CryptoServicesRegistrar.nativeStatus(), loader.nativeStatus());

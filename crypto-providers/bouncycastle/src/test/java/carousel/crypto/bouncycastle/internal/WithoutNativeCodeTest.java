@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Test;
 
 /** On a system that the library has no native code for, its Java code does the same. */
 class WithoutNativeCodeTest extends CryptoProviderContract {
-    private static final BundleCopy COPY;
+    private static final BundleClassLoader COPY;
     private static final CryptoProvider PROVIDER;
 
     static {
         String architecture = System.getProperty("os.arch", "");
         System.setProperty("os.arch", "unknown");
         try {
-            COPY = new BundleCopy();
+            COPY = new BundleClassLoader();
             COPY.nativeStatus();
             PROVIDER = COPY.newProvider();
         } catch (Exception e) {
@@ -31,7 +31,7 @@ class WithoutNativeCodeTest extends CryptoProviderContract {
     }
 
     @Test
-    void isWithoutNativeCode() throws Exception {
+    void fallsBackToJavaCode() throws Exception {
         assertEquals("there is none for this system", COPY.nativeStatus());
         assertNotSame(BouncyCastleCryptoProvider.class, PROVIDER.getClass());
     }

@@ -46,7 +46,7 @@ public final class JceProvider implements CryptoProvider {
             JceHmac hmac = new JceHmac(suite.hash(), key);
             return suite.aesKeyBytes() == 0
                     ? new HashPacketCrypto(hmac)
-                    : new AesPacketCrypto(new JceBlockChain(key, suite.aesKeyBytes()), hmac, new SaltSource(random));
+                    : new AesPacketCrypto(new JceCbcCipher(key, suite.aesKeyBytes()), hmac, new SaltSource(random));
         } catch (GeneralSecurityException e) {
             throw new IllegalArgumentException(
                     "This Java runtime lacks crypto cipher " + settings.cipher() + " with hash " + settings.hash()

@@ -16,12 +16,12 @@ class JceProviderTest extends CryptoProviderContract {
     }
 
     @Test
-    void isTheModelOpenssl() {
+    void providesModelOpenssl() {
         assertEquals("openssl", new JceProvider().model());
     }
 
     @Test
-    void gcryptPacketsAreThoseOfOpenssl() {
+    void gcryptIsCompatibleWithOpenssl() {
         CryptoProvider gcrypt = new GcryptProvider();
         assertEquals("gcrypt", gcrypt.model());
         CryptoSettings settings = new CryptoSettings("gcrypt", "aes256", "sha256", new byte[128]);

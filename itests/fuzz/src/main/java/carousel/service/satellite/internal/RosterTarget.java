@@ -37,7 +37,7 @@ public final class RosterTarget {
         ManualLoop loop = new ManualLoop();
         LoopbackGroup group = new LoopbackGroup();
         Roster roster = new Roster(SETTINGS.satellites());
-        var unused = new Parents(LoopbackGroup.SELF.nodeId(), loop, group, roster, new Checks(roster));
+        var unused = new ParentGroup(LoopbackGroup.SELF.nodeId(), loop, group, roster, new Checks(roster));
         group.togglePeer();
         GroupInput.play(input, (step, message) -> {
             loop.run();
@@ -50,7 +50,7 @@ public final class RosterTarget {
         });
     }
 
-    private record Checks(Roster roster) implements Parents.Owner {
+    private record Checks(Roster roster) implements ParentGroup.Owner {
         @Override
         public Collection<Integer> held() {
             return SATELLITES.subList(1, 2);
@@ -62,7 +62,7 @@ public final class RosterTarget {
         }
 
         @Override
-        public void asked(RosterMessage request) {
+        public void requestReceived(RosterMessage request) {
             Violation.unless(RosterMessage.read(request.bytes()).equals(request), "a message changes when encoded");
         }
 
@@ -75,7 +75,8 @@ public final class RosterTarget {
             for (int parent : roster.parents()) {
                 assigned.addAll(roster.of(parent));
                 Violation.unless(
-                        roster.inheritance(parent).stream().noneMatch(heir -> roster.holder(heir.nodeId()) == parent),
+                        roster.standbySatellites(parent).stream()
+                                .noneMatch(heir -> roster.holder(heir.nodeId()) == parent),
                         "a parent stands by for its own satellite");
             }
             assigned.sort(null);

@@ -93,7 +93,7 @@ final class Recorder implements GroupListener, AutoCloseable {
     }
 
     @Override
-    public void ended(String reason) {
+    public void sessionEnded(String reason) {
         write("E " + reason + "\n");
     }
 

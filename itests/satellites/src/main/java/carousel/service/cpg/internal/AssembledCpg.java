@@ -50,12 +50,14 @@ public final class AssembledCpg implements Cpg {
         EventLoop loop = request.loop();
         Executor executor = request.executor();
         return service.join(
-                request, listener, loop != null ? CpgComponent.inLine(loop) : executor != null ? executor : results);
+                request,
+                listener,
+                loop != null ? CpgComponent.inlineExecutor(loop) : executor != null ? executor : results);
     }
 
     @Override
-    public AutoCloseable follow(Executor executor, RingListener listener) {
-        return service.follow(executor, listener);
+    public AutoCloseable trackRing(Executor executor, RingListener listener) {
+        return service.trackRing(executor, listener);
     }
 
     @Override

@@ -18,7 +18,7 @@ public final class AssembledParent {
     private static final int BACKLOG_BYTES = 8 << 20;
 
     /** Told what comes of a call. */
-    public interface Answer {
+    public interface ConnectListener {
         /** The connection is made, with what seals it. */
         void opened(Channel channel, ChannelHandler security);
 
@@ -27,16 +27,16 @@ public final class AssembledParent {
     }
 
     /** Connects to satellites. */
-    public interface Caller {
+    public interface Connector {
         /** Begins to connect to a satellite by its id. */
-        void call(int satellite, Answer answer);
+        void connect(int satellite, ConnectListener callback);
     }
 
     private final SatelliteService service;
 
     /** One that is in no node yet. */
-    public AssembledParent(Cpg cpg, GroupRelay relay, Supplier<QuorumState> quorum, Caller caller) {
-        Dialler dialler = connection -> caller.call(connection.satellite().nodeId(), new Answer() {
+    public AssembledParent(Cpg cpg, GroupRelay relay, Supplier<QuorumState> quorum, Connector connector) {
+        Dialler dialler = connection -> connector.connect(connection.satellite().nodeId(), new ConnectListener() {
             @Override
             public void opened(Channel channel, ChannelHandler security) {
                 connection.opened(LinkChannel.of(channel, security, BACKLOG_BYTES, connection));
@@ -60,7 +60,7 @@ public final class AssembledParent {
         Connections connections = service.connections();
         Map<Integer, Integer> parents = new TreeMap<>();
         if (connections != null) {
-            connections.whoIsWhose().forEach((satellite, parent) -> parents.put(satellite.nodeId(), parent));
+            connections.assignments().forEach((satellite, parent) -> parents.put(satellite.nodeId(), parent));
         }
         return parents;
     }
@@ -69,7 +69,7 @@ public final class AssembledParent {
     public void move(int satellite, int parent) {
         Connections connections = service.connections();
         if (connections != null && connections.isParent(parent)) {
-            connections.ask(RosterMessage.of(Kind.MOVE, parent, List.of(satellite)));
+            connections.submit(RosterMessage.of(Kind.MOVE, parent, List.of(satellite)));
         }
     }
 }

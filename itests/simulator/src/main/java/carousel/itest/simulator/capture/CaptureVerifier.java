@@ -6,7 +6,7 @@ import carousel.totem.internal.wire.Header;
 import carousel.totem.internal.wire.Mcast;
 import carousel.totem.internal.wire.MessageType;
 import carousel.totem.internal.wire.PackedMessages;
-import carousel.totem.internal.wire.Verdict;
+import carousel.totem.internal.wire.ValidationResult;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
@@ -22,16 +22,16 @@ public final class CaptureVerifier {
     public static @Nullable String problem(byte[] datagram) {
         ByteOrder order = ByteOrder.LITTLE_ENDIAN;
         ByteBuffer buffer = ByteBuffer.wrap(datagram).order(order);
-        Verdict verdict = Datagram.validate(buffer, 0, datagram.length);
-        if (verdict == Verdict.SWAPPED_BYTE_ORDER) {
+        ValidationResult verdict = Datagram.validate(buffer, 0, datagram.length);
+        if (verdict == ValidationResult.SWAPPED_BYTE_ORDER) {
             order = ByteOrder.BIG_ENDIAN;
             verdict = Datagram.validate(buffer.order(order), 0, datagram.length);
         }
-        if (verdict != Verdict.ACCEPTED) {
+        if (verdict != ValidationResult.ACCEPTED) {
             return verdict.text();
         }
         if (!hasWholeMessages(buffer, 0, datagram.length)) {
-            return Verdict.BAD_PACKET.text();
+            return ValidationResult.BAD_PACKET.text();
         }
         byte[] again = Reencoder.reencode(datagram, order);
         for (int i = 0; i < datagram.length; i++) {
@@ -51,7 +51,7 @@ public final class CaptureVerifier {
         if (Header.encapsulated(datagram, at) != Header.ENCAPSULATED) {
             return PackedMessages.isValid(datagram, inner, innerLength);
         }
-        return Datagram.validate(datagram, inner, innerLength) == Verdict.ACCEPTED
+        return Datagram.validate(datagram, inner, innerLength) == ValidationResult.ACCEPTED
                 && Header.type(datagram, inner) == MessageType.MCAST
                 && Header.encapsulated(datagram, inner) == Header.PLAIN
                 && hasWholeMessages(datagram, inner, innerLength);

@@ -131,7 +131,7 @@ final class Replay {
     }
 
     private void run(long begin, double fromSeconds) {
-        noteSynchronisations();
+        findSynchronisations();
         node.sent = (datagram, target) -> {
             ours.sent(datagram, target);
             if (target == ReplayedNode.ALL
@@ -243,7 +243,7 @@ final class Replay {
     }
 
     /** S-5: every service needs a barrier of every member. */
-    private void noteSynchronisations() {
+    private void findSynchronisations() {
         Map<String, TreeMap<Integer, byte[]>> rings = new HashMap<>();
         Map<String, Set<Integer>> members = new HashMap<>();
         for (CapturedDatagram captured : capture) {

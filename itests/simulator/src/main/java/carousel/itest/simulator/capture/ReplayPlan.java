@@ -21,7 +21,7 @@ public final class ReplayPlan {
     /** The file beside captures; without it the project's own list counts, by the names of the captures. */
     public static final String FILE_NAME = "replays.txt";
 
-    private static final Set<String> WORDS =
+    private static final Set<String> KEYS =
             Set.of("node", "token", "start", "at", "messages", "until", "missing", "mtu", "fail_recv_const", "filter");
 
     private final String capture;
@@ -34,9 +34,9 @@ public final class ReplayPlan {
         capture = words[0];
         for (int i = 1; i < words.length; i++) {
             String[] pair = words[i].split("=", 2);
-            if (pair.length != 2 || !WORDS.contains(pair[0])) {
+            if (pair.length != 2 || !KEYS.contains(pair[0])) {
                 throw new IllegalArgumentException(
-                        "\"" + words[i] + "\" is no WORD=VALUE with a word of " + new java.util.TreeSet<>(WORDS));
+                        "\"" + words[i] + "\" is no WORD=VALUE with a word of " + new java.util.TreeSet<>(KEYS));
             }
             values.put(pair[0], pair[1]);
         }
@@ -56,15 +56,13 @@ public final class ReplayPlan {
      *
      * @throws IOException when there is a list that cannot be read or makes no sense; the message names the line
      */
-    public static List<ReplayPlan> of(Path folder) throws IOException {
-        Path file = folder.resolve(FILE_NAME);
-        return Files.exists(file)
-                ? read(file.toString(), Files.readString(file, StandardCharsets.UTF_8))
-                : ofTheProject();
+    public static List<ReplayPlan> of(Path directory) throws IOException {
+        Path file = directory.resolve(FILE_NAME);
+        return Files.exists(file) ? read(file.toString(), Files.readString(file, StandardCharsets.UTF_8)) : builtIn();
     }
 
     /** The plans for the captures that the project ships. */
-    public static List<ReplayPlan> ofTheProject() throws IOException {
+    public static List<ReplayPlan> builtIn() throws IOException {
         try (InputStream list = ReplayPlan.class.getResourceAsStream(FILE_NAME)) {
             if (list == null) {
                 throw new IOException("the project's " + FILE_NAME + " is missing");
@@ -95,7 +93,7 @@ public final class ReplayPlan {
     }
 
     /** The place that is taken, in words. */
-    public String place() {
+    public String describeNode() {
         return "node " + text("node");
     }
 
@@ -140,19 +138,19 @@ public final class ReplayPlan {
         return settings;
     }
 
-    private String text(String word) {
-        String value = values.get(word);
-        if (value == null && !word.equals("filter")) {
-            throw new IllegalArgumentException(word + "= is missing");
+    private String text(String key) {
+        String value = values.get(key);
+        if (value == null && !key.equals("filter")) {
+            throw new IllegalArgumentException(key + "= is missing");
         }
         return value == null ? "" : value;
     }
 
-    private double number(String word) {
+    private double number(String key) {
         try {
-            return Double.parseDouble(text(word));
+            return Double.parseDouble(text(key));
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException(word + "=" + text(word) + " is no number", e);
+            throw new IllegalArgumentException(key + "=" + text(key) + " is no number", e);
         }
     }
 

@@ -14,13 +14,13 @@ import java.util.function.UnaryOperator;
  * is checked where. What does not hold is thrown as a {@link Violation}.
  */
 public final class Checker {
-    private final Judge judge;
+    private final ViolationFactory violations;
     private final WireChecker wire;
     private final OrderChecker order;
     private final ViewChecker views;
     private final List<NodeLog> logs = new ArrayList<>();
     private final Map<Integer, List<NodeLog>> incarnations = new HashMap<>();
-    private boolean trusting = true;
+    private boolean contentsIntact = true;
 
     /**
      * A checker.
@@ -28,10 +28,10 @@ public final class Checker {
      * @param describe adds to a violation what helps to understand it
      */
     public Checker(UnaryOperator<String> describe) {
-        judge = new Judge(describe);
-        wire = new WireChecker(judge);
-        order = new OrderChecker(judge);
-        views = new ViewChecker(judge);
+        violations = new ViolationFactory(describe);
+        wire = new WireChecker(violations);
+        order = new OrderChecker(violations);
+        views = new ViewChecker(violations);
     }
 
     /** What was seen on the wire. */
@@ -50,18 +50,18 @@ public final class Checker {
     }
 
     /** Messages of applications that members took. */
-    public long messagesTaken() {
-        return logs.stream().mapToLong(log -> log.application.taken()).sum();
+    public long messagesAccepted() {
+        return logs.stream().mapToLong(log -> log.application.accepted()).sum();
     }
 
     /** Some datagrams arrive changed, and nothing tells: from now on only E-25 can be asked for. */
-    public void distrustContents() {
-        trusting = false;
+    public void assumeCorruption() {
+        contentsIntact = false;
     }
 
     /** Whether contents arrive as they were sent. */
-    public boolean isTrusting() {
-        return trusting;
+    public boolean areContentsIntact() {
+        return contentsIntact;
     }
 
     /** E-24: whether all faults and their consequences are over. */
@@ -89,34 +89,34 @@ public final class Checker {
 
     /** A node sends a datagram. */
     public void sent(NodeLog from, ByteBuffer datagram) {
-        if (trusting) {
+        if (contentsIntact) {
             wire.sent(from, datagram);
         }
     }
 
     /** A member took a message of its owner; returns its number. */
-    public int taken(NodeLog log, Stream stream, int bytes) {
+    public int accepted(NodeLog log, Stream stream, int bytes) {
         SentMessages sent = log.sent(stream);
-        sent.take(bytes, log.installed, log.next);
-        wire.taken(log, stream);
-        return sent.taken() - 1;
+        sent.accept(bytes, log.installed, log.next);
+        wire.accepted(log, stream);
+        return sent.accepted() - 1;
     }
 
     /** The number of the message that is offered to the member next. */
     public int nextNumber(NodeLog log, Stream stream) {
-        return log.sent(stream).taken();
+        return log.sent(stream).accepted();
     }
 
     /** Something delivered is not what was sent. */
     public void damaged(NodeLog log, String what) {
-        if (trusting) {
-            throw judge.violation("E-1: {} got {}", log, what);
+        if (contentsIntact) {
+            throw violations.violation("E-1: {} got {}", log, what);
         }
     }
 
     /** A message was delivered. */
     public void delivered(NodeLog log, Stream stream, int sender, int incarnation, int number) {
-        if (trusting) {
+        if (contentsIntact) {
             List<NodeLog> senders = incarnations.getOrDefault(sender, List.of());
             boolean known = incarnation >= 0 && incarnation < senders.size();
             order.delivered(log, stream, sender, incarnation, number, known ? senders.get(incarnation) : null);
@@ -130,7 +130,7 @@ public final class Checker {
 
     /** A node has synchronised so many services. */
     public void synchronised(NodeLog log, int services) {
-        if (trusting) {
+        if (contentsIntact) {
             order.synchronised(log, services);
         }
     }
@@ -141,7 +141,7 @@ public final class Checker {
      * @param packets how many packets the node has delivered by its own count
      */
     public void changed(NodeLog log, ConfigurationChange change, long packets) {
-        if (trusting) {
+        if (contentsIntact) {
             views.changed(log, change, packets);
         } else {
             log.note(change);
@@ -151,7 +151,7 @@ public final class Checker {
     /** Everything has come to rest, and whoever runs is in one ring: nothing may be missing. */
     public void finished() {
         for (NodeLog log : logs) {
-            if (log.survived && trusting) {
+            if (log.survived && contentsIntact) {
                 order.finished(log);
             }
         }
@@ -159,7 +159,7 @@ public final class Checker {
 
     /** E-25 and the like: a member stopped by itself. */
     public Violation failed(NodeLog log, Throwable cause) {
-        Violation violation = judge.violation("E-25: {} stopped: {}", log, cause);
+        Violation violation = violations.violation("E-25: {} stopped: {}", log, cause);
         violation.initCause(cause);
         return violation;
     }

@@ -33,13 +33,13 @@ public final class NodeLog {
     /** Behind the last message delivered that nobody may miss. */
     int nextUncut;
     /** {@link #nextUncut} at the transitional configuration. */
-    int placeBefore;
+    int positionBefore;
 
-    long messagesBehind;
+    long messagesAfter;
     long packetsAtInstallation;
     long packetsAtTransitional;
     /** Senders whose message this node may have begun to hear in the middle. */
-    final Set<Integer> halfHeard = new HashSet<>();
+    final Set<Integer> partlyReceived = new HashSet<>();
     /** Own messages delivered. */
     int ownDelivered;
 

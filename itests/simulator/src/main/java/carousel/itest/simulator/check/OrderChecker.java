@@ -11,65 +11,66 @@ import org.jspecify.annotations.Nullable;
  * deliver any two messages in the same order.
  */
 final class OrderChecker {
-    private final Judge judge;
+    private final ViolationFactory violations;
 
-    OrderChecker(Judge judge) {
-        this.judge = judge;
+    OrderChecker(ViolationFactory violations) {
+        this.violations = violations;
     }
 
     void delivered(NodeLog log, Stream stream, int sender, int incarnation, int number, @Nullable NodeLog origin) {
         RingRecord ring = log.installed;
         if (ring == null) {
-            throw judge.violation(
+            throw violations.violation(
                     "E-11: {} delivered {} without a ring", log, name(stream, sender, incarnation, number));
         }
         if (stream == Stream.APPLICATION && !log.synchronised) {
-            throw judge.violation(
+            throw violations.violation(
                     "E-18: {} delivered {} before the end of the synchronisation of ring {}",
                     log,
                     name(stream, sender, incarnation, number),
                     ring);
         }
-        int place = log.next;
-        while (place < ring.messages()
-                && !ring.isAt(place, stream, sender, incarnation, number)
-                && maySkip(log, ring, place)) {
-            place++;
+        int position = log.next;
+        while (position < ring.messages()
+                && !ring.isAt(position, stream, sender, incarnation, number)
+                && maySkip(log, ring, position)) {
+            position++;
         }
-        if (place >= ring.messages() || !ring.isAt(place, stream, sender, incarnation, number)) {
+        if (position >= ring.messages() || !ring.isAt(position, stream, sender, incarnation, number)) {
             throw misplaced(log, ring, stream, sender, incarnation, number, origin);
         }
-        log.next = place + 1;
+        log.next = position + 1;
         ConfigurationChange transitional = log.transitional;
         if (transitional != null) {
             if (!transitional.members().contains(sender)) {
-                throw judge.violation(
+                throw violations.violation(
                         "E-9: {} delivered {} after {}", log, name(stream, sender, incarnation, number), transitional);
             }
-            if (!ring.isCut(place)) {
-                log.messagesBehind = log.messagesBehind * 31 + place + 1;
+            if (!ring.isCut(position)) {
+                log.messagesAfter = log.messagesAfter * 31 + position + 1;
             }
-        } else if (!ring.isCut(place)) {
-            log.nextUncut = place + 1;
+        } else if (!ring.isCut(position)) {
+            log.nextUncut = position + 1;
         }
         if (stream == Stream.APPLICATION) {
             own(log, sender, incarnation, number);
-            if (!log.halfHeard.isEmpty()) {
-                log.halfHeard.remove(sender);
+            if (!log.partlyReceived.isEmpty()) {
+                log.partlyReceived.remove(sender);
             }
             log.noteDelivery();
         }
     }
 
     /** Behind the transitional configuration there may be gaps; before it only a message heard from its middle on is missed. */
-    private static boolean maySkip(NodeLog log, RingRecord ring, int place) {
-        return log.transitional != null || (ring.isCut(place) && log.halfHeard.contains(ring.sender(place).node));
+    private static boolean maySkip(NodeLog log, RingRecord ring, int position) {
+        return log.transitional != null
+                || (ring.isCut(position) && log.partlyReceived.contains(ring.sender(position).node));
     }
 
     /** E-2 and E-6: own messages come back one after the other. */
     private void own(NodeLog log, int sender, int incarnation, int number) {
         if (sender == log.node && incarnation == log.incarnation && number != log.ownDelivered++) {
-            throw judge.violation(
+            throw violations.violation(
                     "E-6: {} delivered its own {} instead of number {}",
                     log,
                     name(Stream.APPLICATION, sender, incarnation, number),
@@ -87,28 +88,28 @@ final class OrderChecker {
             int number,
             @Nullable NodeLog origin) {
         String name = name(stream, sender, incarnation, number);
-        if (origin == null || number < 0 || number >= origin.sent(stream).taken()) {
-            return judge.violation("E-1: {} delivered {}, which was never sent", log, name);
+        if (origin == null || number < 0 || number >= origin.sent(stream).accepted()) {
+            return violations.violation("E-1: {} delivered {}, which was never sent", log, name);
         }
         RingRecord sentIn = origin.sent(stream).ring(number);
         if (sentIn != ring) {
-            return judge.violation("E-3: {} delivered {} in ring {}, it was sent in {}", log, name, ring, sentIn);
+            return violations.violation("E-3: {} delivered {} in ring {}, it was sent in {}", log, name, ring, sentIn);
         }
-        int place = origin.sent(stream).place(number);
-        if (place < log.next) {
-            return judge.violation(
+        int position = origin.sent(stream).position(number);
+        if (position < log.next) {
+            return violations.violation(
                     "E-1/E-2: {} delivered {} (message {} of ring {}) twice or too late, it was at message {}",
                     log,
                     name,
-                    place,
+                    position,
                     ring,
                     log.next);
         }
-        return judge.violation(
+        return violations.violation(
                 "E-3/E-5: {} delivered {} (message {} of ring {}) although it had not delivered message {}, {}",
                 log,
                 name,
-                place,
+                position,
                 ring,
                 log.next,
                 ring.describe(log.next));
@@ -125,9 +126,9 @@ final class OrderChecker {
     void synchronised(NodeLog log, int services) {
         RingRecord ring = log.installed;
         if (ring == null || log.synchronised) {
-            throw judge.violation("E-18: {} ended its synchronisation in ring {}", log, ring);
+            throw violations.violation("E-18: {} ended its synchronisation in ring {}", log, ring);
         }
-        judge.require(
+        violations.require(
                 log.barriers.size() == services * ring.members.size(),
                 "E-19: {} ended its synchronisation in ring {} with {} barriers",
                 log,
@@ -136,7 +137,7 @@ final class OrderChecker {
         if (ring.synchronisedAt < 0) {
             ring.synchronisedAt = log.next;
         }
-        judge.require(
+        violations.require(
                 ring.synchronisedAt == log.next,
                 "E-18: {} ended its synchronisation in ring {} at message {}, others at {}",
                 log,
@@ -149,18 +150,18 @@ final class OrderChecker {
     /** When nothing is under way any more: E-6, and everybody has everything of the running ring. */
     void finished(NodeLog log) {
         SentMessages own = log.application;
-        judge.require(
-                log.ownDelivered == own.taken(),
+        violations.require(
+                log.ownDelivered == own.accepted(),
                 "E-6: {} never delivered its own {}",
                 log,
                 name(Stream.APPLICATION, log.node, log.incarnation, log.ownDelivered));
         RingRecord ring = log.installed;
-        for (int place = log.next; ring != null && place < ring.messages(); place++) {
-            judge.require(
-                    maySkip(log, ring, place),
+        for (int position = log.next; ring != null && position < ring.messages(); position++) {
+            violations.require(
+                    maySkip(log, ring, position),
                     "E-5: {} never delivered {} of ring {}",
                     log,
-                    ring.describe(place),
+                    ring.describe(position),
                     ring);
         }
     }

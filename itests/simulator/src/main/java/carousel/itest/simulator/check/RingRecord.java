@@ -26,9 +26,9 @@ final class RingRecord {
     /** As the commit token names them. */
     final List<Integer> members;
     /** Everybody who installed it. */
-    final List<Passage> installers = new ArrayList<>();
+    final List<RingTransition> installers = new ArrayList<>();
     /** The first who came from each ring. */
-    final Map<RingRecord, Passage> firstFrom = new HashMap<>();
+    final Map<RingRecord, RingTransition> firstFrom = new HashMap<>();
     /** Senders of which a message began in this ring: what they send from then on is missed by nobody. */
     final Set<NodeLog> clean = new HashSet<>();
     /** Where the synchronisation was complete (E-18), -1 before. */
@@ -130,24 +130,27 @@ final class RingRecord {
         return messages;
     }
 
-    NodeLog sender(int place) {
-        return senders[place];
+    NodeLog sender(int position) {
+        return senders[position];
     }
 
-    boolean isCut(int place) {
-        return (kinds[place] & CUT) != 0;
+    boolean isCut(int position) {
+        return (kinds[position] & CUT) != 0;
     }
 
-    boolean isAt(int place, Stream stream, int sender, int incarnation, int number) {
-        return numbers[place] == number
-                && senders[place].node == sender
-                && senders[place].incarnation == incarnation
-                && ((kinds[place] & SYNC) != 0) == (stream == Stream.SYNCHRONISATION);
+    boolean isAt(int position, Stream stream, int sender, int incarnation, int number) {
+        return numbers[position] == number
+                && senders[position].node == sender
+                && senders[position].incarnation == incarnation
+                && ((kinds[position] & SYNC) != 0) == (stream == Stream.SYNCHRONISATION);
     }
 
-    String describe(int place) {
+    String describe(int position) {
         return MessageName.of(
-                (kinds[place] & SYNC) != 0, senders[place].node, senders[place].incarnation, numbers[place]);
+                (kinds[position] & SYNC) != 0,
+                senders[position].node,
+                senders[position].incarnation,
+                numbers[position]);
     }
 
     @Override

@@ -5,43 +5,43 @@ import org.jspecify.annotations.Nullable;
 
 /** The messages of one stream of one incarnation, by number: when they were taken, and where they went on the wire. */
 final class SentMessages {
-    private int taken;
+    private int accepted;
     private int onWire;
     private long waitingBytes;
     private int[] bytes = new int[16];
     private @Nullable RingRecord[] causeRings = new @Nullable RingRecord[16];
     private int[] causes = new int[16];
     private @Nullable RingRecord[] rings = new @Nullable RingRecord[16];
-    private int[] places = new int[16];
+    private int[] positions = new int[16];
 
     /** Takes the next message; it comes behind everything before {@code place} of that ring (E-4). */
-    void take(int length, @Nullable RingRecord ring, int place) {
-        if (taken == bytes.length) {
-            bytes = Arrays.copyOf(bytes, 2 * taken);
-            causeRings = Arrays.copyOf(causeRings, 2 * taken);
-            causes = Arrays.copyOf(causes, 2 * taken);
-            rings = Arrays.copyOf(rings, 2 * taken);
-            places = Arrays.copyOf(places, 2 * taken);
+    void accept(int length, @Nullable RingRecord ring, int position) {
+        if (accepted == bytes.length) {
+            bytes = Arrays.copyOf(bytes, 2 * accepted);
+            causeRings = Arrays.copyOf(causeRings, 2 * accepted);
+            causes = Arrays.copyOf(causes, 2 * accepted);
+            rings = Arrays.copyOf(rings, 2 * accepted);
+            positions = Arrays.copyOf(positions, 2 * accepted);
         }
-        bytes[taken] = length;
-        causeRings[taken] = ring;
-        causes[taken] = place;
+        bytes[accepted] = length;
+        causeRings[accepted] = ring;
+        causes[accepted] = position;
         waitingBytes += length;
-        taken++;
+        accepted++;
     }
 
     /** The next message was completed by a packet: this is its place in the order. Returns its number. */
-    int complete(RingRecord ring, int place) {
+    int complete(RingRecord ring, int position) {
         int number = onWire++;
         rings[number] = ring;
-        places[number] = place;
+        positions[number] = position;
         waitingBytes -= bytes[number];
         return number;
     }
 
     /** Messages taken. */
-    int taken() {
-        return taken;
+    int accepted() {
+        return accepted;
     }
 
     /** Messages that were sent whole. */
@@ -69,7 +69,7 @@ final class SentMessages {
         return rings[number];
     }
 
-    int place(int number) {
-        return places[number];
+    int position(int number) {
+        return positions[number];
     }
 }

@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks each change of membership: E-7, E-8, E-10 to E-15 and E-24. */
 final class ViewChecker {
-    private final Judge judge;
+    private final ViolationFactory violations;
     /** The sequence of each node's last ring, over its restarts. */
     private final Map<Integer, Long> lastSequences = new HashMap<>();
 
     private long changes;
     private boolean stable;
 
-    ViewChecker(Judge judge) {
-        this.judge = judge;
+    ViewChecker(ViolationFactory violations) {
+        this.violations = violations;
     }
 
     /** Regular configurations of all nodes. */
@@ -36,10 +36,10 @@ final class ViewChecker {
     }
 
     void changed(NodeLog log, ConfigurationChange change, long packets) {
-        judge.require(!stable, "E-24: {} got {} without a fault", log, change);
+        violations.require(!stable, "E-24: {} got {} without a fault", log, change);
         RingRecord ring = log.committed;
         if (ring == null || !ring.id.equals(change.ring())) {
-            throw judge.violation("E-13: {} got {}, but committed to {}", log, change, ring);
+            throw violations.violation("E-13: {} got {}, but committed to {}", log, change, ring);
         }
         if (change.kind() == ConfigurationChange.Kind.TRANSITIONAL) {
             transitional(log, change, packets);
@@ -51,17 +51,17 @@ final class ViewChecker {
     }
 
     private void transitional(NodeLog log, ConfigurationChange change, long packets) {
-        judge.require(log.transitional == null, "E-14: {} got two transitional configurations", log);
+        violations.require(log.transitional == null, "E-14: {} got two transitional configurations", log);
         ConfigurationChange old = log.last(ConfigurationChange.Kind.REGULAR);
         List<Integer> members = old == null ? List.of() : old.members();
-        judge.require(
+        violations.require(
                 members.containsAll(change.members())
                         && (old == null || change.members().contains(log.node)),
                 "E-8: {} got {} after {}",
                 log,
                 change,
                 old);
-        judge.require(
+        violations.require(
                 change.left().equals(minus(members, change.members()))
                         && change.joined().isEmpty(),
                 "E-14: {} got {} after {}",
@@ -69,52 +69,52 @@ final class ViewChecker {
                 change,
                 old);
         log.transitional = change;
-        log.placeBefore = log.nextUncut;
-        log.messagesBehind = 0;
+        log.positionBefore = log.nextUncut;
+        log.messagesAfter = 0;
         log.packetsAtTransitional = packets;
     }
 
     private void regular(NodeLog log, RingRecord ring, ConfigurationChange change, long packets) {
         ConfigurationChange transitional = log.transitional;
         if (transitional == null || !transitional.ring().equals(change.ring())) {
-            throw judge.violation("E-14: {} got {} after {}", log, change, transitional);
+            throw violations.violation("E-14: {} got {} after {}", log, change, transitional);
         }
-        judge.require(change.members().contains(log.node), "E-11: {} got {}", log, change);
-        judge.require(
+        violations.require(change.members().contains(log.node), "E-11: {} got {}", log, change);
+        violations.require(
                 change.members().equals(ring.members),
                 "E-10: {} got {}, the ring was made of {}",
                 log,
                 change,
                 ring.members);
-        judge.require(
+        violations.require(
                 change.members().containsAll(transitional.members()),
                 "E-8: {} got {} after {}",
                 log,
                 change,
                 transitional);
-        judge.require(
+        violations.require(
                 change.left().isEmpty() && change.joined().equals(minus(change.members(), transitional.members())),
                 "E-14: {} got {} after {}",
                 log,
                 change,
                 transitional);
         Long before = lastSequences.put(log.node, change.ring().sequence());
-        judge.require(
+        violations.require(
                 before == null || Long.compareUnsigned(before, change.ring().sequence()) < 0,
                 "E-12: {} got {} after the sequence {}",
                 log,
                 change,
                 before);
-        passage(
+        transition(
                 ring,
-                new Passage(
+                new RingTransition(
                         log,
                         log.installed,
                         transitional,
-                        log.placeBefore,
+                        log.positionBefore,
                         log.packetsAtTransitional - log.packetsAtInstallation,
                         packets - log.packetsAtTransitional,
-                        log.messagesBehind));
+                        log.messagesAfter));
         log.installed = ring;
         log.transitional = null;
         log.next = 0;
@@ -124,44 +124,47 @@ final class ViewChecker {
         log.barriers.clear();
         for (int joined : change.joined()) {
             if (joined != log.node) {
-                log.halfHeard.add(joined);
+                log.partlyReceived.add(joined);
             }
         }
     }
 
     /** E-7, E-8 and E-15: who came from the same ring came the same way, and knows of each other. */
-    private void passage(RingRecord ring, Passage passage) {
-        for (Passage other : ring.installers) {
-            boolean together = passage.from() != null && passage.from() == other.from();
-            knows(passage, other, together, ring);
-            knows(other, passage, together, ring);
+    private void transition(RingRecord ring, RingTransition transition) {
+        for (RingTransition other : ring.installers) {
+            boolean together = transition.from() != null && transition.from() == other.from();
+            checkTransitionalSet(transition, other, together, ring);
+            checkTransitionalSet(other, transition, together, ring);
         }
-        ring.installers.add(passage);
-        @Nullable RingRecord from = passage.from();
+        ring.installers.add(transition);
+        @Nullable RingRecord from = transition.from();
         if (from == null) {
             return;
         }
-        Passage first = ring.firstFrom.putIfAbsent(from, passage);
+        RingTransition first = ring.firstFrom.putIfAbsent(from, transition);
         if (first != null) {
-            judge.require(
-                    passage.transitional().members().equals(first.transitional().members()),
+            violations.require(
+                    transition
+                            .transitional()
+                            .members()
+                            .equals(first.transitional().members()),
                     "E-8: to ring {}, {}, but {}",
                     ring,
-                    passage,
+                    transition,
                     first);
-            judge.require(
-                    passage.deliveredTheSameAs(first),
+            violations.require(
+                    transition.deliveredTheSameAs(first),
                     "E-7: from ring {} to {}, {}, but {}",
                     from,
                     ring,
-                    passage,
+                    transition,
                     first);
         }
     }
 
-    private void knows(Passage one, Passage other, boolean together, RingRecord ring) {
+    private void checkTransitionalSet(RingTransition one, RingTransition other, boolean together, RingRecord ring) {
         if (one.transitional().members().contains(other.log().node) != together) {
-            throw judge.violation(
+            throw violations.violation(
                     "E-8: to ring {}, {} came from {} and {} from {}, but {}",
                     ring,
                     one.log(),

@@ -11,7 +11,7 @@ import carousel.totem.internal.wire.MessageType;
 import carousel.totem.internal.wire.OrfToken;
 import carousel.totem.internal.wire.PackedMessages;
 import carousel.totem.internal.wire.RingIdField;
-import carousel.totem.internal.wire.Verdict;
+import carousel.totem.internal.wire.ValidationResult;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,7 +31,7 @@ public final class WireChecker {
     /** A send queue, and one message that just fitted (totem-wire 14). */
     private static final long MAX_WAITING_BYTES = 4 * 1024 * 1024 + 1024 * 1024;
 
-    private final Judge judge;
+    private final ViolationFactory violations;
     private final Map<RingId, RingRecord> rings = new HashMap<>();
     private final Set<Integer> lostStores = new HashSet<>();
     private final CRC32C checksum = new CRC32C();
@@ -40,8 +40,8 @@ public final class WireChecker {
     private long encapsulatedSent;
     private long retransmitted;
 
-    WireChecker(Judge judge) {
-        this.judge = judge;
+    WireChecker(ViolationFactory violations) {
+        this.violations = violations;
     }
 
     /** Different tokens seen. */
@@ -81,8 +81,8 @@ public final class WireChecker {
 
     void sent(NodeLog from, ByteBuffer datagram) {
         int length = datagram.remaining();
-        if (Datagram.validate(datagram, 0, length) != Verdict.ACCEPTED) {
-            throw judge.violation("E-25: {} sent a {}", from, Datagram.describe(datagram, 0, length));
+        if (Datagram.validate(datagram, 0, length) != ValidationResult.ACCEPTED) {
+            throw violations.violation("E-25: {} sent a {}", from, Datagram.describe(datagram, 0, length));
         }
         MessageType type = Header.type(datagram, 0);
         sentByType[type.number()]++;
@@ -103,18 +103,18 @@ public final class WireChecker {
             RingId id = RingIdField.get(token, CommitToken.RING_OFFSET);
             ring = rings.get(id);
             if (id.representative() == from.node) {
-                judge.require(
+                violations.require(
                         ring == null || lostStores.contains(from.node), "E-13: {} makes the ring {} again", from, id);
                 ring = new RingRecord(id, members(token));
                 rings.put(id, ring);
             }
             if (ring == null) {
-                throw judge.violation("E-13: {} committed to the ring {}, which nobody made", from, id);
+                throw violations.violation("E-13: {} committed to the ring {}, which nobody made", from, id);
             }
             from.committed = ring;
             from.ringSentAtToken = 0;
             from.hasVisited = false;
-            judge.require(
+            violations.require(
                     members(token).equals(ring.members),
                     "E-13: {} committed to the ring {} of {}, it was made of {}",
                     from,
@@ -136,7 +136,7 @@ public final class WireChecker {
     private RingRecord ring(NodeLog from, ByteBuffer datagram, int ringAt) {
         RingRecord committed = from.committed;
         if (committed == null || !isOf(committed, datagram, ringAt)) {
-            throw judge.violation(
+            throw violations.violation(
                     "E-13: {} speaks for the ring {}, but committed to {}",
                     from,
                     RingIdField.describe(datagram, ringAt),
@@ -154,10 +154,10 @@ public final class WireChecker {
         switch (ring.noteToken(OrfToken.tokenSeq(token, 0), checksum(token, Header.NODE_ID_OFFSET))) {
             case COPY -> {}
             case DIFFERENT ->
-                throw judge.violation(
+                throw violations.violation(
                         "E-22: {} sent a second token with this number: {}", from, OrfToken.describe(token, 0));
             case OUT_OF_SEQUENCE ->
-                throw judge.violation("E-22: {} sent a token out of turn: {}", from, OrfToken.describe(token, 0));
+                throw violations.violation("E-22: {} sent a token out of turn: {}", from, OrfToken.describe(token, 0));
             case NEW -> newToken(from, ring, token);
         }
     }
@@ -174,7 +174,7 @@ public final class WireChecker {
                 ring.released = from.released;
             }
             if (seq - from.released > MAX_UNRELEASED) {
-                throw judge.violation(
+                throw violations.violation(
                         "E-21: {} holds more than {} messages of ring {}: {}, {}",
                         from,
                         MAX_UNRELEASED,
@@ -197,7 +197,7 @@ public final class WireChecker {
         long inRotation = ring.sent - from.ringSentAtToken;
         from.ringSentAtToken = ring.sent;
         if (inRotation > from.windowSize + (long) ring.members.size() * from.maxMessages) {
-            throw judge.violation("E-20: {} messages in one rotation of ring {}", inRotation, ring);
+            throw violations.violation("E-20: {} messages in one rotation of ring {}", inRotation, ring);
         }
     }
 
@@ -206,7 +206,7 @@ public final class WireChecker {
         for (int i = 0; i < OrfToken.rtrEntries(token, 0); i++) {
             int seq = OrfToken.rtrSeq(token, 0, i);
             if (seq - ring.released <= 0 && isOf(ring, token, OrfToken.rtrItem(0, i))) {
-                throw judge.violation(
+                throw violations.violation(
                         "E-21: message {} of ring {} is asked for, but everybody had acknowledged up to {} ({} sent {})",
                         Integer.toUnsignedString(seq),
                         ring,
@@ -225,27 +225,28 @@ public final class WireChecker {
         RingRecord ring = ring(from, message, Mcast.RING_OFFSET);
         ring.sent++;
         if (++from.sentThisVisit > from.maxMessages) {
-            throw judge.violation("E-20: {} sent {} messages at one visit of the token", from, from.sentThisVisit);
+            throw violations.violation("E-20: {} sent {} messages at one visit of the token", from, from.sentThisVisit);
         }
         switch (ring.notePacket(Mcast.seq(message, 0), checksum(message, Header.LENGTH))) {
             case COPY -> retransmitted++;
             case DIFFERENT ->
-                throw judge.violation(
+                throw violations.violation(
                         "E-17: {} sent a second message with this number: {}",
                         from,
                         Mcast.describe(message, 0, length));
             case OUT_OF_SEQUENCE ->
-                throw judge.violation(
+                throw violations.violation(
                         "E-5: {} left a gap: {} after {}",
                         from,
                         Mcast.describe(message, 0, length),
                         Integer.toUnsignedString(ring.highSeq()));
             case NEW -> {
                 if (Mcast.systemFrom(message, 0) != from.node) {
-                    throw judge.violation("E-17: {} invented a message: {}", from, Mcast.describe(message, 0, length));
+                    throw violations.violation(
+                            "E-17: {} invented a message: {}", from, Mcast.describe(message, 0, length));
                 }
                 if (Header.encapsulated(message, 0) == Header.ENCAPSULATED) {
-                    wrapped(from, message, length);
+                    checkEncapsulated(from, message, length);
                 } else {
                     packed(from, ring, message, length);
                 }
@@ -254,18 +255,18 @@ public final class WireChecker {
     }
 
     /** E-17: inside is a message of the old ring as it was. */
-    private void wrapped(NodeLog from, ByteBuffer message, int length) {
+    private void checkEncapsulated(NodeLog from, ByteBuffer message, int length) {
         encapsulatedSent++;
         RingRecord old = from.installed;
         int at = Mcast.LENGTH;
         if (old == null
-                || Datagram.validate(message, at, length - at) != Verdict.ACCEPTED
+                || Datagram.validate(message, at, length - at) != ValidationResult.ACCEPTED
                 || Header.type(message, at) != MessageType.MCAST
                 || !isOf(old, message, at + Mcast.RING_OFFSET)
                 || !old.hasPacket(Mcast.seq(message, at))
                 || old.notePacket(Mcast.seq(message, at), checksum(message, at + Header.LENGTH))
                         != RingRecord.Seen.COPY) {
-            throw judge.violation(
+            throw violations.violation(
                     "E-17: {} wrapped something that was never sent in {}: {}",
                     from,
                     old,
@@ -277,7 +278,8 @@ public final class WireChecker {
     private void packed(NodeLog from, RingRecord ring, ByteBuffer message, int length) {
         int packet = Mcast.LENGTH;
         if (!PackedMessages.isValid(message, packet, length - packet)) {
-            throw judge.violation("E-25: {} sent a malformed packet: {}", from, Mcast.describe(message, 0, length));
+            throw violations.violation(
+                    "E-25: {} sent a malformed packet: {}", from, Mcast.describe(message, 0, length));
         }
         int count = PackedMessages.messageCount(message, packet);
         boolean continues = PackedMessages.continuation(message, packet) != 0;
@@ -293,15 +295,15 @@ public final class WireChecker {
         SentMessages sent = from.sent(stream);
         int complete = PackedMessages.fragmented(message, packet) == 0 ? count : count - 1;
         for (int i = 0; i < complete; i++) {
-            int place = ring.messages();
-            if (sent.onWire() == sent.taken()) {
-                throw judge.violation("E-1: {} sent more messages than it was given", from);
+            int position = ring.messages();
+            if (sent.onWire() == sent.accepted()) {
+                throw violations.violation("E-1: {} sent more messages than it was given", from);
             }
-            int number = sent.complete(ring, place);
-            if (ring.addMessage(from, stream, number, cut) != place) {
+            int number = sent.complete(ring, position);
+            if (ring.addMessage(from, stream, number, cut) != position) {
                 throw new IllegalStateException("places of ring " + ring);
             }
-            causalOrder(sent, ring, place, number);
+            causalOrder(sent, ring, position, number);
         }
     }
 
@@ -310,17 +312,17 @@ public final class WireChecker {
     }
 
     /** E-4: it comes behind everything that its sender had delivered when it was taken. */
-    private void causalOrder(SentMessages sent, RingRecord ring, int place, int number) {
+    private void causalOrder(SentMessages sent, RingRecord ring, int position, int number) {
         RingRecord cause = sent.causeRing(number);
         boolean holds = cause == null
                 || (cause == ring
-                        ? sent.cause(number) <= place
+                        ? sent.cause(number) <= position
                         : Long.compareUnsigned(cause.id.sequence(), ring.id.sequence()) < 0);
         if (!holds) {
-            throw judge.violation(
+            throw violations.violation(
                     "E-4: {} is message {} of ring {}, its sender had delivered to {} of {} before",
-                    ring.describe(place),
-                    place,
+                    ring.describe(position),
+                    position,
                     ring,
                     sent.cause(number),
                     cause);
@@ -328,9 +330,9 @@ public final class WireChecker {
     }
 
     /** E-21. */
-    void taken(NodeLog from, Stream stream) {
+    void accepted(NodeLog from, Stream stream) {
         if (from.sent(stream).waitingBytes() > MAX_WAITING_BYTES) {
-            throw judge.violation(
+            throw violations.violation(
                     "E-21: {} bytes wait in a send queue of {}",
                     from.sent(stream).waitingBytes(),
                     from);

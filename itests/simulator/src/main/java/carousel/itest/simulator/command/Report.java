@@ -35,7 +35,7 @@ final class Report {
                 text,
                 "messages",
                 "%,d sent, %,d delivered; on the wire %,d packets, %,d of them sent again, %,d from old rings",
-                simulation.checker.messagesTaken(),
+                simulation.checker.messagesAccepted(),
                 delivered,
                 wire.messagesSent(),
                 wire.retransmitted(),

@@ -57,13 +57,13 @@ final class SequenceChart {
                 width,
                 height));
         svg.append("<defs>\n");
-        for (Ink ink : Ink.values()) {
+        for (LineColour lineColour : LineColour.values()) {
             svg.append(String.format(
                     Locale.ROOT,
                     "<marker id=\"%s\" viewBox=\"0 0 8 8\" refX=\"7\" refY=\"4\" markerWidth=\"7\" markerHeight=\"7\""
                             + " orient=\"auto\"><path d=\"M0 0.5 L8 4 L0 7.5 Z\" fill=\"%s\"/></marker>%n",
-                    ink.name(),
-                    ink.colour));
+                    lineColour.name(),
+                    lineColour.colour));
         }
         svg.append("</defs>\n<rect width=\"100%\" height=\"100%\" fill=\"#ffffff\"/>\n");
         text(16, 22, "start", "#1c2733", "font-size=\"14\" font-weight=\"bold\"", title);
@@ -136,25 +136,25 @@ final class SequenceChart {
             note(row, y);
             return;
         }
-        Ink ink = Ink.of(row);
+        LineColour lineColour = LineColour.of(row);
         boolean right = true;
         for (ChartRow.Copy copy : row.copies) {
-            arrow(row, copy, y, ink);
+            arrow(row, copy, y, lineColour);
             right &= index(copy.to()) > index(row.node);
         }
         double x = x(row.node);
         svg.append(String.format(
-                Locale.ROOT, "<circle cx=\"%.1f\" cy=\"%.1f\" r=\"2.6\" fill=\"%s\"/>%n", x, y, ink.colour));
+                Locale.ROOT, "<circle cx=\"%.1f\" cy=\"%.1f\" r=\"2.6\" fill=\"%s\"/>%n", x, y, lineColour.colour));
         text(
                 x + (right ? 8 : -8),
                 y - 3.5,
                 right ? "start" : "end",
-                ink.colour,
+                lineColour.colour,
                 "font-size=\"10\" class=\"l\"",
                 row.text);
     }
 
-    private void arrow(ChartRow row, ChartRow.Copy copy, double y, Ink ink) {
+    private void arrow(ChartRow row, ChartRow.Copy copy, double y, LineColour lineColour) {
         double fromX = x(row.node);
         double toX = x(copy.to());
         double toY = Math.max(y + 2, heights.getOrDefault(copy.arrivalNanos(), y));
@@ -171,9 +171,9 @@ final class SequenceChart {
                 y,
                 toX,
                 toY,
-                ink.colour,
+                lineColour.colour,
                 dash,
-                lost ? "" : " marker-end=\"url(#" + ink.name() + ")\""));
+                lost ? "" : " marker-end=\"url(#" + lineColour.name() + ")\""));
         if (lost || copy.fate() == Trace.Fate.DAMAGED) {
             text(toX, toY + 5, "middle", "#d03535", "font-size=\"14\" font-weight=\"bold\"", lost ? "\u00d7" : "!");
         }
@@ -233,13 +233,13 @@ final class SequenceChart {
     }
 
     /** The lanes for the rows: all nodes if they are few, else those that something happens to. */
-    static List<Integer> lanes(List<Integer> all, List<ChartRow> rows, int most) {
-        if (all.size() <= most) {
+    static List<Integer> lanes(List<Integer> all, List<ChartRow> rows, int maxLanes) {
+        if (all.size() <= maxLanes) {
             return all;
         }
         List<Integer> busy = new ArrayList<>();
         for (ChartRow row : rows) {
-            if (row.node != 0 && !busy.contains(row.node) && busy.size() < most) {
+            if (row.node != 0 && !busy.contains(row.node) && busy.size() < maxLanes) {
                 busy.add(row.node);
             }
         }
@@ -248,7 +248,7 @@ final class SequenceChart {
     }
 
     /** The colours. */
-    private enum Ink {
+    private enum LineColour {
         TOKEN("#6a7f99"),
         MESSAGE("#1d7f4e"),
         RECOVERY("#8a6d00"),
@@ -258,11 +258,11 @@ final class SequenceChart {
 
         final String colour;
 
-        Ink(String colour) {
+        LineColour(String colour) {
             this.colour = colour;
         }
 
-        static Ink of(ChartRow row) {
+        static LineColour of(ChartRow row) {
             @Nullable MessageType type = row.type;
             if (type == null) {
                 return OTHER;

@@ -55,7 +55,7 @@ import picocli.CommandLine.Spec;
         exitCodeList = {"0:every property held", "1:a property was violated", "2:wrong use"})
 public final class SimulateCommand implements Callable<Integer> {
     private static final int VIOLATED = 1;
-    private static final int MISUSED = 2;
+    private static final int USAGE_ERROR = 2;
     private static final int MAX_LANES = 8;
     private static final int MAX_SATELLITES = 100;
     private static final double MAX_MINUTES = 100_000;
@@ -119,12 +119,13 @@ public final class SimulateCommand implements Callable<Integer> {
 
     /** The command, as yet without arguments. */
     static CommandLine commandLine() {
-        return new CommandLine(new SimulateCommand()).setParameterExceptionHandler((misuse, arguments) -> {
-            misuse.getCommandLine()
+        return new CommandLine(new SimulateCommand()).setParameterExceptionHandler((usageError, arguments) -> {
+            usageError
+                    .getCommandLine()
                     .getErr()
-                    .println(
-                            "carousel simulate: " + misuse.getMessage() + " (\"./carousel simulate --help\" says how)");
-            return MISUSED;
+                    .println("carousel simulate: " + usageError.getMessage()
+                            + " (\"./carousel simulate --help\" says how)");
+            return USAGE_ERROR;
         });
     }
 
@@ -156,19 +157,19 @@ public final class SimulateCommand implements Callable<Integer> {
             try {
                 scenarioLines = Files.readAllLines(scenario);
             } catch (IOException unreadable) {
-                throw misuse("the scenario " + scenario + " cannot be read");
+                throw usageError("the scenario " + scenario + " cannot be read");
             }
         }
     }
 
-    private void require(boolean holds, String sentence) {
+    private void require(boolean holds, String message) {
         if (!holds) {
-            throw misuse(sentence);
+            throw usageError(message);
         }
     }
 
-    private ParameterException misuse(String sentence) {
-        return new ParameterException(spec.commandLine(), sentence);
+    private ParameterException usageError(String message) {
+        return new ParameterException(spec.commandLine(), message);
     }
 
     private Plan plan(long forSeed) {
@@ -178,7 +179,7 @@ public final class SimulateCommand implements Callable<Integer> {
             try {
                 return PlanReader.read(scenarioLines, nodeCount, durationMillis);
             } catch (PlanFormatException wrong) {
-                throw misuse(scenario + ", " + wrong.getMessage());
+                throw usageError(scenario + ", " + wrong.getMessage());
             }
         }
         long duration = durationMillis > 0 ? durationMillis : 60_000;
@@ -193,7 +194,7 @@ public final class SimulateCommand implements Callable<Integer> {
             Experiment experiment = new Experiment(plan, forSeed, new TotemComponent(plan.start()));
             return satellites == 0 ? experiment : experiment.withSatellites(satellites);
         } catch (IllegalArgumentException badSetting) {
-            throw misuse(String.valueOf(badSetting.getMessage()));
+            throw usageError(String.valueOf(badSetting.getMessage()));
         }
     }
 
@@ -216,11 +217,11 @@ public final class SimulateCommand implements Callable<Integer> {
         if (svg != null) {
             traces.add(recorder);
         }
-        StringWriter told = new StringWriter();
-        Story teller =
-                new Story(new PrintWriter(told), simulation, experiment.hasTeller(), experiment.durationMillis());
+        StringWriter storyText = new StringWriter();
+        StoryWriter storyWriter = new StoryWriter(
+                new PrintWriter(storyText), simulation, experiment.hasNarration(), experiment.durationMillis());
         if (story != null) {
-            traces.add(teller);
+            traces.add(storyWriter);
         }
         Outcome outcome;
         try (PrintWriter writer = log == null
@@ -234,7 +235,7 @@ public final class SimulateCommand implements Callable<Integer> {
             outcome = run(experiment, forSeed);
             eventLog.flush();
         } catch (IOException unwritable) {
-            throw misuse("the log " + log + " cannot be written");
+            throw usageError("the log " + log + " cannot be written");
         }
         PrintWriter out = spec.commandLine().getOut();
         out.println("seed " + forSeed + ", " + simulation.nodes().size() + " nodes: "
@@ -245,11 +246,11 @@ public final class SimulateCommand implements Callable<Integer> {
             draw(svg, outcome, recorder);
         }
         if (story != null) {
-            teller.flush();
-            write(story, "story", told.toString());
+            storyWriter.flush();
+            write(story, "story", storyText.toString());
         }
         if (outcome.violation() != null) {
-            tell(outcome);
+            printViolation(outcome);
             return VIOLATED;
         }
         return 0;
@@ -270,7 +271,7 @@ public final class SimulateCommand implements Callable<Integer> {
         try {
             Files.writeString(file, text);
         } catch (IOException unwritable) {
-            throw misuse("the " + what + " " + file + " cannot be written");
+            throw usageError("the " + what + " " + file + " cannot be written");
         }
     }
 
@@ -285,7 +286,7 @@ public final class SimulateCommand implements Callable<Integer> {
         SwarmRun swarm = new SwarmRun(each -> run(experiment(each), each), firstSeed, count, System.err, interactive);
         List<Outcome> violations = swarm.run(Runtime.getRuntime().availableProcessors());
         double wallSeconds = (System.nanoTime() - begin) / 1e9;
-        violations.forEach(this::tell);
+        violations.forEach(this::printViolation);
         PrintWriter out = spec.commandLine().getOut();
         out.printf(
                 Locale.ROOT,
@@ -301,7 +302,7 @@ public final class SimulateCommand implements Callable<Integer> {
         return violations.isEmpty() ? 0 : VIOLATED;
     }
 
-    private void tell(Outcome outcome) {
+    private void printViolation(Outcome outcome) {
         PrintWriter err = spec.commandLine().getErr();
         Throwable violation = outcome.violation();
         if (violation instanceof AssertionError) {

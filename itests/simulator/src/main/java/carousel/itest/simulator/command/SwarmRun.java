@@ -10,7 +10,7 @@ import java.util.function.LongFunction;
 /** Runs many seeds on several threads. */
 final class SwarmRun {
     /** More violations are counted only. */
-    private static final int MAX_TOLD = 10;
+    private static final int MAX_REPORTED = 10;
 
     private static final long PROGRESS_NANOS = 500_000_000;
 
@@ -71,7 +71,7 @@ final class SwarmRun {
         done++;
         simulatedSeconds += outcome.simulatedSeconds();
         viewChanges += outcome.experiment().simulation().checker.viewChanges();
-        if (outcome.violation() != null && violations.size() < MAX_TOLD) {
+        if (outcome.violation() != null && violations.size() < MAX_REPORTED) {
             violations.add(outcome);
         }
         long now = System.nanoTime();

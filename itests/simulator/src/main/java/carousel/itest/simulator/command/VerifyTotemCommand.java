@@ -38,7 +38,7 @@ public final class VerifyTotemCommand implements Callable<Integer> {
     private static final String SUFFIX = ".pcap.gz";
 
     @Parameters(paramLabel = "DIR", description = "folder of captures")
-    private @Nullable Path folder;
+    private @Nullable Path directory;
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -71,9 +71,9 @@ public final class VerifyTotemCommand implements Callable<Integer> {
     }
 
     private List<Path> captures() {
-        Path from = folder;
+        Path from = directory;
         if (from == null || !Files.isDirectory(from)) {
-            throw misuse("there is no folder " + from);
+            throw usageError("there is no folder " + from);
         }
         List<Path> captures;
         try (Stream<Path> files = Files.list(from)) {
@@ -81,29 +81,29 @@ public final class VerifyTotemCommand implements Callable<Integer> {
                     .sorted()
                     .toList();
         } catch (IOException unreadable) {
-            throw misuse("the folder " + from + " cannot be read: " + unreadable.getMessage());
+            throw usageError("the folder " + from + " cannot be read: " + unreadable.getMessage());
         }
         if (captures.isEmpty()) {
-            throw misuse("the folder " + from + " holds no captures (*" + SUFFIX + ")");
+            throw usageError("the folder " + from + " holds no captures (*" + SUFFIX + ")");
         }
         return captures;
     }
 
     private List<ReplayPlan> plans() {
-        Path from = folder;
+        Path from = directory;
         try {
             return from == null ? List.of() : ReplayPlan.of(from);
         } catch (IOException unreadable) {
-            throw misuse(unreadable.getMessage());
+            throw usageError(unreadable.getMessage());
         }
     }
 
-    private ParameterException misuse(@Nullable String sentence) {
+    private ParameterException usageError(@Nullable String message) {
         CommandSpec command = spec;
         if (command == null) {
             throw new IllegalStateException("not run by the command line");
         }
-        return new ParameterException(command.commandLine(), "carousel verify totem: " + sentence);
+        return new ParameterException(command.commandLine(), "carousel verify totem: " + message);
     }
 
     /** A file that cannot be read counts as one failure. */
@@ -157,7 +157,7 @@ public final class VerifyTotemCommand implements Callable<Integer> {
             replayed++;
         } else {
             failed++;
-            System.err.println(plan.capture() + ", in the place of " + plan.place() + ": " + differences.size()
+            System.err.println(plan.capture() + ", in the place of " + plan.describeNode() + ": " + differences.size()
                     + " differences, the first: " + differences.get(0));
         }
     }

@@ -75,7 +75,7 @@ public sealed interface Action {
             int gone = pick(simulation, node).id();
             for (SimulatedNode each : simulation.nodes()) {
                 if (each.id() != gone) {
-                    each.learnGone(gone);
+                    each.reportGone(gone);
                 }
             }
         }
@@ -248,7 +248,7 @@ public sealed interface Action {
             if (from == ANY && to == ANY) {
                 simulation.network.loss = share;
             } else {
-                simulation.network.lossOnWay(from, to, share);
+                simulation.network.lossOnPath(from, to, share);
             }
         }
 
@@ -310,7 +310,7 @@ public sealed interface Action {
             simulation.network.corruption = share;
             simulation.network.corruptsAnywhere = anywhere;
             if (anywhere && share > 0) {
-                simulation.checker.distrustContents();
+                simulation.checker.assumeCorruption();
             }
         }
 

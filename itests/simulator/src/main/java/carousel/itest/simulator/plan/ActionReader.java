@@ -13,7 +13,7 @@ final class ActionReader {
 
     private ActionReader() {}
 
-    static Action read(Words words) throws PlanFormatException {
+    static Action read(LineScanner words) throws PlanFormatException {
         String verb = words.word("an action");
         Action action = switch (verb) {
             case "start" -> new Action.Start(words.nodeOr("all"), words.takeIf("without-disk"));
@@ -25,7 +25,7 @@ final class ActionReader {
             case "clock" -> new Action.Clock(words.nodeOr("random"), millis(words, -MAX_MILLIS));
             case "send" ->
                 new Action.Send(
-                        words.nodeOr("random"), (int) words.whole("the length of a message", 1, MAX_MESSAGE_BYTES));
+                        words.nodeOr("random"), (int) words.integer("the length of a message", 1, MAX_MESSAGE_BYTES));
             case "partition" -> new Action.Partition(sides(words));
             case "cut" -> cut(words);
             case "heal" -> new Action.Heal();
@@ -42,13 +42,13 @@ final class ActionReader {
         return action;
     }
 
-    private static long millis(Words words, long least) throws PlanFormatException {
-        long millis = words.whole("a time", least, MAX_MILLIS);
+    private static long millis(LineScanner words, long min) throws PlanFormatException {
+        long millis = words.integer("a time", min, MAX_MILLIS);
         words.expect("ms");
         return millis;
     }
 
-    private static List<List<Integer>> sides(Words words) throws PlanFormatException {
+    private static List<List<Integer>> sides(LineScanner words) throws PlanFormatException {
         List<List<Integer>> sides = new ArrayList<>();
         List<Integer> side = new ArrayList<>();
         while (words.hasMore()) {
@@ -66,20 +66,20 @@ final class ActionReader {
         return sides;
     }
 
-    private static Action cut(Words words) throws PlanFormatException {
+    private static Action cut(LineScanner words) throws PlanFormatException {
         int from = words.node();
         words.expect(">");
         return new Action.Cut(from, words.node());
     }
 
-    private static Action loss(Words words) throws PlanFormatException {
+    private static Action loss(LineScanner words) throws PlanFormatException {
         double share = words.share();
         int from = words.takeIf("from") ? words.node() : Action.ANY;
         int to = words.takeIf("to") ? words.node() : Action.ANY;
         return new Action.Loss(share, from, to);
     }
 
-    private static int copies(Words words) throws PlanFormatException {
+    private static int copies(LineScanner words) throws PlanFormatException {
         if (!words.hasMore()) {
             return 1;
         }
@@ -87,10 +87,10 @@ final class ActionReader {
         if (!word.startsWith("x")) {
             throw new PlanFormatException("\"" + word + "\" is no number of copies like x2");
         }
-        return (int) Words.number("the number of copies", word.substring(1), 1, MAX_COPIES);
+        return (int) LineScanner.number("the number of copies", word.substring(1), 1, MAX_COPIES);
     }
 
-    static Action.Delay delay(Words words) throws PlanFormatException {
+    static Action.Delay delay(LineScanner words) throws PlanFormatException {
         String name = words.word("the shape of the delay");
         for (DelayShape shape : DelayShape.values()) {
             if (shape.name().toLowerCase(Locale.ROOT).equals(name)) {

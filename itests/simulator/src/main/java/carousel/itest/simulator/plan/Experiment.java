@@ -21,8 +21,8 @@ public final class Experiment {
     private static final int MAX_START_MILLIS = 500;
     private static final int SETTLE_MILLIS = 1200;
     private static final int STABLE_MILLIS = 3000;
-    private static final int CALM_EVERY = 12;
-    private static final int CALM_CHECK_MILLIS = 7;
+    private static final int REPAIR_EVERY = 12;
+    private static final int RING_CHECK_MILLIS = 7;
     private static final int MAX_BACKLOG = 200;
     /** For the backlog of long messages to be sent. */
     private static final int MAX_DRAIN_MILLIS = 120_000;
@@ -75,7 +75,7 @@ public final class Experiment {
     }
 
     /** Whether the scenario tells what goes on. */
-    public boolean hasTeller() {
+    public boolean hasNarration() {
         return plan.steps().stream().anyMatch(step -> step.action() instanceof Action.Tell);
     }
 
@@ -112,14 +112,14 @@ public final class Experiment {
         traffic = false;
         SimulatedSatellites around = satellites;
         if (around != null) {
-            around.mend();
+            around.stopFaults();
         }
-        mend();
-        if (simulation.checker.isTrusting()) {
+        repairAndConverge();
+        if (simulation.checker.areContentsIntact()) {
             if (around != null) {
                 around.finish();
             }
-            stayTogether();
+            checkStability();
             simulation.check();
         }
     }
@@ -138,14 +138,14 @@ public final class Experiment {
     }
 
     /** E-23. */
-    private void mend() {
+    private void repairAndConverge() {
         apply(new Action.Mend());
         apply(new Action.Start(Action.ANY, false));
         simulation.runUntil(
                 "pauses end",
                 plan.durationMillis() + boundMillis(),
                 () -> simulation.nodes().stream().noneMatch(SimulatedNode::isPaused));
-        if (!simulation.checker.isTrusting()) {
+        if (!simulation.checker.areContentsIntact()) {
             simulation.runMillis(
                     boundMillis()); // a token that was changed unnoticed may have stalled the ring for good
             return;
@@ -158,7 +158,7 @@ public final class Experiment {
     }
 
     /** E-24, under load and with clocks that step. */
-    private void stayTogether() {
+    private void checkStability() {
         simulation.checker.stable(true);
         traffic = true;
         for (SimulatedNode node : simulation.nodes()) {
@@ -220,9 +220,9 @@ public final class Experiment {
             if (simulation.nowMillis() >= faultyMillis) {
                 return;
             }
-            if (random.nextInt(CALM_EVERY) == 0) {
+            if (random.nextInt(REPAIR_EVERY) == 0) {
                 apply(new Action.Mend());
-                awaitCalm(faults, -1);
+                awaitOneRing(faults, -1);
             } else {
                 apply(faults.next());
                 scheduleFault(faults);
@@ -231,10 +231,10 @@ public final class Experiment {
     }
 
     /** E-23 for those that run, while others are dead: then the faults go on. */
-    private void awaitCalm(MixedFaults faults, long sinceMillis) {
+    private void awaitOneRing(MixedFaults faults, long sinceMillis) {
         boolean paused = simulation.nodes().stream().anyMatch(SimulatedNode::isPaused);
         long since = sinceMillis < 0 && !paused ? simulation.nowMillis() : sinceMillis;
-        if (!paused && (simulation.isOneView() || !simulation.checker.isTrusting())) {
+        if (!paused && (simulation.isOneView() || !simulation.checker.areContentsIntact())) {
             scheduleFault(faults);
             return;
         }
@@ -242,9 +242,9 @@ public final class Experiment {
             throw new Violation(simulation.describe("E-23: no one ring of those that run within " + boundMillis()
                     + " ms after the network was mended"));
         }
-        simulation.afterMillis(CALM_CHECK_MILLIS, () -> {
+        simulation.afterMillis(RING_CHECK_MILLIS, () -> {
             if (simulation.nowMillis() < faultyMillis) {
-                awaitCalm(faults, since);
+                awaitOneRing(faults, since);
             }
         });
     }

@@ -62,8 +62,8 @@ final class MixedFaults {
         return random.nextInt(3) == 0 ? VERY_LATE_NANOS : LATE_NANOS;
     }
 
-    private double sometimes(double most) {
-        return random.nextBoolean() ? 0 : Math.round(random.nextDouble() * most * 1000) / 1000.0;
+    private double sometimes(double max) {
+        return random.nextBoolean() ? 0 : Math.round(random.nextDouble() * max * 1000) / 1000.0;
     }
 
     private List<List<Integer>> sides() {

@@ -89,7 +89,7 @@ public record Plan(
     /** A healthy cluster with light traffic. */
     public static Plan quiet(int nodeCount, long durationMillis) {
         // the joins of a large cluster have to be spread: each one heard for the first time is answered by one
-        SettingsWords settings = new SettingsWords();
+        ScenarioSettings settings = new ScenarioSettings();
         settings.sendJoin(nodeCount > LARGE_CLUSTER ? LARGE_CLUSTER_SEND_JOIN_MILLIS : 0);
         List<TotemSettings> nodes = new ArrayList<>();
         for (int id = 1; id <= nodeCount; id++) {

@@ -16,7 +16,7 @@ public final class PlanReader {
     private static final int MAX_MESSAGE_BYTES = 1_000_000;
     private static final long MILLIS = 1000;
 
-    private final SettingsWords settings = new SettingsWords();
+    private final ScenarioSettings settings = new ScenarioSettings();
     private final List<Step> steps = new ArrayList<>();
     private List<Integer> nodes = List.of(1, 2, 3);
     private double seconds = 60;
@@ -43,7 +43,7 @@ public final class PlanReader {
             line = (comment < 0 ? line : line.substring(0, comment)).strip();
             if (!line.isEmpty()) {
                 try {
-                    reader.line(new Words(line));
+                    reader.line(new LineScanner(line));
                 } catch (PlanFormatException wrong) {
                     throw new PlanFormatException(i + 1, wrong);
                 }
@@ -55,7 +55,7 @@ public final class PlanReader {
         return reader.plan(durationMillis > 0 ? durationMillis : (long) (reader.seconds * MILLIS));
     }
 
-    private void line(Words words) throws PlanFormatException {
+    private void line(LineScanner words) throws PlanFormatException {
         String first = words.word("a word");
         switch (first) {
             case "nodes" -> nodes(words);
@@ -78,7 +78,7 @@ public final class PlanReader {
         words.end();
     }
 
-    private void nodes(Words words) throws PlanFormatException {
+    private void nodes(LineScanner words) throws PlanFormatException {
         int count = words.node();
         if (!words.hasMore()) {
             if (count < 1 || count > MAX_NODES) {
@@ -97,7 +97,7 @@ public final class PlanReader {
         nodes = ids;
     }
 
-    private void traffic(Words words) throws PlanFormatException {
+    private void traffic(LineScanner words) throws PlanFormatException {
         if (words.takeIf("none")) {
             messagesPerSecond = 0;
             return;
@@ -106,7 +106,7 @@ public final class PlanReader {
         if (!rate.endsWith("/s")) {
             throw new PlanFormatException("\"" + rate + "\" is no rate like 20/s");
         }
-        messagesPerSecond = Words.number("the rate", rate.substring(0, rate.length() - 2), 0, 100_000);
+        messagesPerSecond = LineScanner.number("the rate", rate.substring(0, rate.length() - 2), 0, 100_000);
         if (words.hasMore()) {
             double[] bytes = words.range("the length of messages", 1, MAX_MESSAGE_BYTES);
             minBytes = (int) bytes[0];
@@ -114,7 +114,7 @@ public final class PlanReader {
         }
     }
 
-    private void every(Words words) throws PlanFormatException {
+    private void every(LineScanner words) throws PlanFormatException {
         double[] gap = words.range("the time between", 0.001, MAX_SECONDS);
         double[] window = {0, MAX_SECONDS};
         if (words.takeIf("between")) {

@@ -12,7 +12,7 @@ import carousel.totem.internal.wire.Mcast;
 import carousel.totem.internal.wire.MessageType;
 import carousel.totem.internal.wire.PackedMessages;
 import carousel.totem.internal.wire.RingIdField;
-import carousel.totem.internal.wire.Verdict;
+import carousel.totem.internal.wire.ValidationResult;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,7 +35,7 @@ class CapturesTest {
         "knet-3node-restart, 419, 262, 28",
         "udpu-3node, 1350, 1350, 101",
     })
-    void everyDatagramReadsAndWritesTheSame(String name, int frames, int datagrams, int messages) throws IOException {
+    void reencodesEveryDatagramUnchanged(String name, int frames, int datagrams, int messages) throws IOException {
         CaptureReader capture = CaptureReader.read(name);
         assertEquals(frames, capture.frames());
         assertEquals(datagrams, capture.datagrams().size());
@@ -44,7 +44,7 @@ class CapturesTest {
         for (byte[] bytes : capture.datagrams()) {
             ByteBuffer datagram = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
             String described = Datagram.describe(datagram, 0, bytes.length);
-            assertEquals(Verdict.ACCEPTED, Datagram.validate(datagram, 0, bytes.length), described);
+            assertEquals(ValidationResult.ACCEPTED, Datagram.validate(datagram, 0, bytes.length), described);
             assertArrayEquals(bytes, Reencoder.reencode(bytes), described);
             if (Header.type(datagram, 0) == MessageType.MCAST) {
                 rings.computeIfAbsent(RingIdField.describe(datagram, Mcast.RING_OFFSET), ring -> new Ring())
@@ -58,7 +58,7 @@ class CapturesTest {
 
     @ParameterizedTest
     @CsvSource({"udpu-bigendian-peer, 928, 928"})
-    void datagramsOfTheOtherByteOrderAreRecognised(String name, int frames, int datagrams) throws IOException {
+    void recognisesOppositeByteOrder(String name, int frames, int datagrams) throws IOException {
         CaptureReader capture = CaptureReader.read(name);
         assertEquals(frames, capture.frames());
         assertEquals(datagrams, capture.datagrams().size());
@@ -66,7 +66,7 @@ class CapturesTest {
         for (byte[] bytes : capture.datagrams()) {
             ByteBuffer datagram = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
             if (bytes[0] == (byte) 0xc0) {
-                assertEquals(Verdict.SWAPPED_BYTE_ORDER, Datagram.validate(datagram, 0, bytes.length));
+                assertEquals(ValidationResult.SWAPPED_BYTE_ORDER, Datagram.validate(datagram, 0, bytes.length));
                 swapped++;
             } else {
                 // the mark in front of the node id holds garbage in some of them, as it may

@@ -37,17 +37,17 @@ class ReplayTest {
 
     @ParameterizedTest
     @MethodSource("places")
-    void aMemberInThePlaceOfADaemonDecidesTheSame(int index) throws IOException {
-        ReplayPlan plan = ReplayPlan.ofTheProject().get(index);
+    void makesTheSameDecisionsAsTheCapturedDaemon(int index) throws IOException {
+        ReplayPlan plan = ReplayPlan.builtIn().get(index);
         ReplayPlan.Replayed replayed = plan.replay(CaptureReader.read(plan.capture()));
         assertEquals(List.of(), replayed.differences(), plan.toString());
         assertEquals(COMPARED.get(index), replayed.compared(), plan.toString());
     }
 
     @Test
-    void everyPlaceOfTheListIsTested() throws IOException {
-        assertEquals(COMPARED.size(), ReplayPlan.ofTheProject().size());
-        assertTrue(ReplayPlan.ofTheProject().stream()
+    void coversEveryBuiltInReplay() throws IOException {
+        assertEquals(COMPARED.size(), ReplayPlan.builtIn().size());
+        assertTrue(ReplayPlan.builtIn().stream()
                         .map(ReplayPlan::capture)
                         .distinct()
                         .count()

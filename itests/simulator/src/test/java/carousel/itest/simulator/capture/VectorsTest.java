@@ -16,7 +16,7 @@ import carousel.totem.internal.wire.Mcast;
 import carousel.totem.internal.wire.MergeDetect;
 import carousel.totem.internal.wire.OrfToken;
 import carousel.totem.internal.wire.RingIdField;
-import carousel.totem.internal.wire.Verdict;
+import carousel.totem.internal.wire.ValidationResult;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -34,21 +34,21 @@ import org.junit.jupiter.api.Test;
 /** The flyweights read the same fields from the vectors as the reference's decoder. */
 class VectorsTest {
     @Test
-    void everyFieldOfEveryDatagram() throws IOException {
+    void decodesEveryFieldOfEveryDatagram() throws IOException {
         int little = 0;
         int big = 0;
         for (Map<String, Object> vector : list(vectors().get("totem"))) {
             Map<String, Object> fields = map(vector.get("fields"));
             byte[] bytes = HexFormat.of().parseHex((String) vector.get("hex"));
             ByteBuffer datagram = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-            Verdict verdict = Datagram.validate(datagram, 0, bytes.length);
+            ValidationResult verdict = Datagram.validate(datagram, 0, bytes.length);
             if ("big".equals(fields.get("endian"))) {
                 big++;
-                assertEquals(Verdict.SWAPPED_BYTE_ORDER, verdict);
+                assertEquals(ValidationResult.SWAPPED_BYTE_ORDER, verdict);
                 continue;
             }
             little++;
-            assertEquals(Verdict.ACCEPTED, verdict);
+            assertEquals(ValidationResult.ACCEPTED, verdict);
             assertEquals(fields, fields(datagram, 0, bytes.length), (String) vector.get("name"));
             assertArrayEquals(bytes, Reencoder.reencode(bytes));
         }
@@ -57,7 +57,7 @@ class VectorsTest {
     }
 
     @Test
-    void everyExecutiveMessageNamesItsGroup() throws IOException {
+    void decodesTheGroupOfEveryExecutiveMessage() throws IOException {
         int seen = 0;
         for (Map<String, Object> vector : list(vectors().get("executive"))) {
             byte[] bytes = HexFormat.of().parseHex((String) vector.get("hex_after_totempg"));

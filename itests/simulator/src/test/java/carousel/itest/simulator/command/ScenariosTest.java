@@ -15,14 +15,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** What docs/scenarios shows is what happens. With {@code -Dscenarios.rewrite=true} the logs there are written anew. */
 class ScenariosTest {
-    private static final Path FOLDER = Path.of("../../docs/scenarios");
+    private static final Path DIRECTORY = Path.of("../../docs/scenarios");
     private static final String SUFFIX = ".scenario";
 
     @TempDir
-    Path folder = Path.of("");
+    Path directory = Path.of("");
 
     static List<String> names() throws IOException {
-        try (Stream<Path> files = Files.list(FOLDER)) {
+        try (Stream<Path> files = Files.list(DIRECTORY)) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith(SUFFIX))
                     .map(name -> name.substring(0, name.length() - SUFFIX.length()))
@@ -33,18 +33,18 @@ class ScenariosTest {
 
     @ParameterizedTest
     @MethodSource("names")
-    void happensAsItsLogTells(String name) throws IOException {
-        Path log = FOLDER.resolve(name + ".log");
-        Path story = Boolean.getBoolean("scenarios.rewrite") ? log : folder.resolve("story");
+    void producesTheDocumentedLog(String name) throws IOException {
+        Path log = DIRECTORY.resolve(name + ".log");
+        Path story = Boolean.getBoolean("scenarios.rewrite") ? log : directory.resolve("story");
         ProgramRun run =
-                ProgramRun.of("--scenario", FOLDER.resolve(name + SUFFIX).toString(), "--story", story.toString());
+                ProgramRun.of("--scenario", DIRECTORY.resolve(name + SUFFIX).toString(), "--story", story.toString());
         assertEquals(0, run.status(), run.toString());
         assertEquals(Files.readString(log), Files.readString(story));
     }
 
     @Test
-    void eachIsInTheTableOfContents() throws IOException {
-        String contents = Files.readString(FOLDER.resolve("README.md"));
+    void listsEveryScenarioInTheReadme() throws IOException {
+        String contents = Files.readString(DIRECTORY.resolve("README.md"));
         for (String name : names()) {
             assertTrue(contents.contains("(" + name + ".log)"), name);
             assertTrue(contents.contains("(" + name + SUFFIX + ")"), name);

@@ -17,14 +17,14 @@ import org.xml.sax.InputSource;
 
 class SimulateCommandTest {
     @TempDir
-    Path folder = Path.of("");
+    Path directory = Path.of("");
 
     private Path scenario(String text) throws IOException {
-        return Files.writeString(folder.resolve("scenario"), text);
+        return Files.writeString(directory.resolve("scenario"), text);
     }
 
     @Test
-    void theSameSeedIsTheSameRun() {
+    void repeatsARunFromItsSeed() {
         String first = ProgramRun.of("--seed", "5", "--minutes", "0.2").out();
         String second = ProgramRun.of("--seed", "5", "--minutes", "0.2").out();
         assertEquals(withoutTime(first), withoutTime(second));
@@ -52,16 +52,16 @@ class SimulateCommandTest {
                     --no-faults --scenario /nonexistent|--no-faults and --scenario exclude each other
                     --foo|Unknown option: '--foo'
                     """)
-    void wrongUseIsASentenceAndStatus2(String arguments, String sentence) {
+    void reportsUsageErrorsWithStatus2(String arguments, String message) {
         ProgramRun run = ProgramRun.of(arguments.split(" ", -1));
         assertEquals(2, run.status());
         assertEquals(
-                "carousel simulate: " + sentence + " (\"./carousel simulate --help\" says how)",
+                "carousel simulate: " + message + " (\"./carousel simulate --help\" says how)",
                 run.err().strip());
     }
 
     @Test
-    void aMistakeInAScenarioIsToldWithItsLine() throws IOException {
+    void reportsScenarioErrorsWithTheLineNumber() throws IOException {
         Path file = scenario("nodes 3\n\n# nothing\nat 5 crahs 3\n");
         ProgramRun run = ProgramRun.of("--scenario", file.toString());
         assertEquals(2, run.status());
@@ -69,7 +69,7 @@ class SimulateCommandTest {
     }
 
     @Test
-    void aSettingOutOfRangeIsASentence() throws IOException {
+    void reportsASettingThatIsOutOfRange() throws IOException {
         Path file = scenario("set token 100\n");
         ProgramRun run = ProgramRun.of("--scenario", file.toString());
         assertEquals(2, run.status());
@@ -77,7 +77,7 @@ class SimulateCommandTest {
     }
 
     @Test
-    void aViolationIsStatus1AndTellsHowToReplay() throws IOException {
+    void reportsAViolationWithStatus1AndAReplayCommand() throws IOException {
         // a ring whose token is given up before it can have come round
         Path file = scenario(
                 "nodes 3\nset token 200\nset consensus 200\ndelay uniform 200..300 ms\nseconds 5\nat 1 heal\n");
@@ -88,9 +88,9 @@ class SimulateCommandTest {
     }
 
     @Test
-    void logAndPictureShowWhatHappened() throws Exception {
-        Path log = folder.resolve("log");
-        Path svg = folder.resolve("svg");
+    void writesTheLogAndTheDiagram() throws Exception {
+        Path log = directory.resolve("log");
+        Path svg = directory.resolve("svg");
         Path file = scenario(
                 "nodes 1 7 65535\nseconds 4\ntraffic 5/s 20..40\nset token 300\nat 1 crash 7\nat 3.9 start 7\nat 0 start all\n");
         ProgramRun run = ProgramRun.of("--scenario", file.toString(), "--log", log.toString(), "--svg", svg.toString());

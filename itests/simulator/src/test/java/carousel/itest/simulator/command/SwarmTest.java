@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class SwarmTest {
     @Test
-    void everySeedKeepsTheProperties() {
+    void propertiesHoldForRandomSeeds() {
         ProgramRun run = ProgramRun.of(
                 "--seeds", System.getProperty("totem.swarm.seeds", "30"),
                 "--first", System.getProperty("totem.swarm.first", "100001"));
@@ -28,7 +28,7 @@ class SwarmTest {
 
     /** With faults of nodes, satellites and the connections between them; CI runs 550 others. */
     @Test
-    void satellitesHearWhatTheirParentsHear() {
+    void satellitesReceiveTheSameMessagesAsTheirParents() {
         ProgramRun run = ProgramRun.of("--satellites", "6", "--seeds", "15", "--minutes", "0.4", "--first", "200001");
         assertEquals(0, run.status(), run.toString());
     }
@@ -44,14 +44,14 @@ class SwarmTest {
 
     @ParameterizedTest
     @MethodSource("regressions")
-    void whatWasMendedStaysMended(String options) {
+    void propertiesHoldForRegressionSeeds(String options) {
         ProgramRun run = ProgramRun.of(options.split(" ", -1));
         assertEquals(0, run.status(), run.toString());
     }
 
     /** Scenario 6. */
     @Test
-    void scenario06_aLargeRingFormsAndHolds() {
+    void scenario06_formsAStableRingOf64Nodes() {
         ProgramRun run = ProgramRun.of("--no-faults", "--nodes", "64", "--minutes", "0.2");
         assertEquals(0, run.status(), run.toString());
         assertTrue(run.out().contains("of 64 members"), run.toString());

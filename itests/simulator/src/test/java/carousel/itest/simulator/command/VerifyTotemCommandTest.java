@@ -27,7 +27,7 @@ class VerifyTotemCommandTest {
     private final PrintStream standardErr = System.err;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeEach
     void redirect() {
@@ -53,13 +53,13 @@ class VerifyTotemCommandTest {
             bytes = in.readAllBytes();
         }
         System.arraycopy(change, 0, bytes, from, change.length);
-        try (OutputStream to = new GZIPOutputStream(Files.newOutputStream(folder.resolve(name)))) {
+        try (OutputStream to = new GZIPOutputStream(Files.newOutputStream(directory.resolve(name)))) {
             to.write(bytes);
         }
     }
 
     @Test
-    void everyDatagramOfTheCapturesComesBack() throws URISyntaxException {
+    void acceptsTheBuiltInCaptures() throws URISyntaxException {
         assertEquals(0, VerifyTotemCommand.run(captures().toString()));
         assertEquals(
                 "places of daemons in which a member decided the same: 12\n7 captures, 15381 datagrams, 0 failed\n",
@@ -68,11 +68,11 @@ class VerifyTotemCommandTest {
     }
 
     @Test
-    void datagramsThatDoNotComeBackFailTheirFile() throws IOException, URISyntaxException {
+    void failsACaptureWithAMalformedDatagram() throws IOException, URISyntaxException {
         int firstDatagram = 24 + 16 + 14 + 20 + 8;
         copy("udpu-3node.pcap.gz", firstDatagram + 3, new byte[] {9});
         copy("knet-3node-restart.pcap.gz", 0, new byte[0]);
-        assertEquals(1, VerifyTotemCommand.run(folder.toString()));
+        assertEquals(1, VerifyTotemCommand.run(directory.toString()));
         assertEquals(
                 "places of daemons in which a member decided the same: 2\n2 captures, 1612 datagrams, 1 failed\n",
                 out.toString(StandardCharsets.UTF_8));
@@ -82,11 +82,11 @@ class VerifyTotemCommandTest {
     }
 
     @Test
-    void filesThatAreNoCapturesFail() throws IOException, URISyntaxException {
+    void failsFilesThatAreNotCaptures() throws IOException, URISyntaxException {
         copy("udpu-3node.pcap.gz", 24 + 8, new byte[] {-1, -1, -1, 127});
-        Files.writeString(folder.resolve("text.pcap.gz"), "no capture");
-        Files.writeString(folder.resolve("ignored.txt"), "no capture");
-        assertEquals(1, VerifyTotemCommand.run(folder.toString()));
+        Files.writeString(directory.resolve("text.pcap.gz"), "no capture");
+        Files.writeString(directory.resolve("ignored.txt"), "no capture");
+        assertEquals(1, VerifyTotemCommand.run(directory.toString()));
         assertEquals(
                 "places of daemons in which a member decided the same: 0\n2 captures, 0 datagrams, 2 failed\n",
                 out.toString(StandardCharsets.UTF_8));
@@ -96,11 +96,11 @@ class VerifyTotemCommandTest {
     }
 
     @Test
-    void aMemberThatDecidesOtherwiseFailsItsPlace() throws IOException, URISyntaxException {
+    void failsAReplayThatDiffersFromTheDaemon() throws IOException, URISyntaxException {
         copy("knet-3node-restart.pcap.gz", 0, new byte[0]);
         String place = "knet-3node-restart node=1 token=2000 start=three messages=17 until=100 missing=";
-        Files.writeString(folder.resolve("replays.txt"), "# two\n" + place + "1\n" + place + "0\n");
-        assertEquals(1, VerifyTotemCommand.run(folder.toString()));
+        Files.writeString(directory.resolve("replays.txt"), "# two\n" + place + "1\n" + place + "0\n");
+        assertEquals(1, VerifyTotemCommand.run(directory.toString()));
         assertTrue(out.toString(StandardCharsets.UTF_8)
                 .startsWith("places of daemons in which a member decided the same: 1\n"));
         assertTrue(
@@ -111,22 +111,22 @@ class VerifyTotemCommandTest {
     }
 
     @Test
-    void aListOfPlacesThatMakesNoSenseIsRefusedWithItsLine() throws IOException, URISyntaxException {
+    void rejectsAnInvalidReplayListWithTheLineNumber() throws IOException, URISyntaxException {
         copy("knet-3node-restart.pcap.gz", 0, new byte[0]);
         for (String bad :
                 new String[] {"x nodes=1", "x node=1 token=ten", "x node=1 token=1000 start=later", "x node=1"}) {
-            Files.writeString(folder.resolve("replays.txt"), "\n" + bad + "\n");
-            assertEquals(2, VerifyTotemCommand.run(folder.toString()), bad);
+            Files.writeString(directory.resolve("replays.txt"), "\n" + bad + "\n");
+            assertEquals(2, VerifyTotemCommand.run(directory.toString()), bad);
         }
         assertTrue(err.toString(StandardCharsets.UTF_8).contains("replays.txt:2: token= is missing"));
     }
 
     @Test
-    void wrongUseIsSaidInASentence() {
+    void reportsUsageErrors() {
         assertEquals(2, VerifyTotemCommand.run());
-        assertEquals(2, VerifyTotemCommand.run(folder.resolve("absent").toString()));
-        assertTrue(err.toString(StandardCharsets.UTF_8).contains("there is no folder " + folder.resolve("absent")));
-        assertEquals(2, VerifyTotemCommand.run(folder.toString()));
+        assertEquals(2, VerifyTotemCommand.run(directory.resolve("absent").toString()));
+        assertTrue(err.toString(StandardCharsets.UTF_8).contains("there is no folder " + directory.resolve("absent")));
+        assertEquals(2, VerifyTotemCommand.run(directory.toString()));
         assertTrue(err.toString(StandardCharsets.UTF_8).contains("holds no captures (*.pcap.gz)"));
         assertEquals("", out.toString(StandardCharsets.UTF_8));
     }

@@ -38,16 +38,16 @@ final class MutantLoader extends URLClassLoader {
     }
 
     /** Compiles a mistake in the protocol into the folder. */
-    static MutantLoader ofTotem(Mutation mutation, Path folder) throws IOException {
-        return of(mutation, TotemComponent.class, "bundles/totem", folder);
+    static MutantLoader ofTotem(Mutation mutation, Path directory) throws IOException {
+        return of(mutation, TotemComponent.class, "bundles/totem", directory);
     }
 
     /** Compiles a mistake in the counting of votes into the folder. */
-    static MutantLoader ofQuorum(Mutation mutation, Path folder) throws IOException {
-        return of(mutation, QuorumComponent.class, "services/quorum", folder);
+    static MutantLoader ofQuorum(Mutation mutation, Path directory) throws IOException {
+        return of(mutation, QuorumComponent.class, "services/quorum", directory);
     }
 
-    private static MutantLoader of(Mutation mutation, Class<?> component, String module, Path folder)
+    private static MutantLoader of(Mutation mutation, Class<?> component, String module, Path directory)
             throws IOException {
         String source = Files.readString(Path.of(
                 "../..",
@@ -58,8 +58,8 @@ final class MutantLoader extends URLClassLoader {
         for (Mutation.Edit edit : mutation.edits()) {
             source = replace(source, edit);
         }
-        compile(mutation.file(), source, folder);
-        return new MutantLoader(component, folder);
+        compile(mutation.file(), source, directory);
+        return new MutantLoader(component, directory);
     }
 
     private static String replace(String source, Mutation.Edit edit) {
@@ -79,7 +79,7 @@ final class MutantLoader extends URLClassLoader {
         return changed;
     }
 
-    private static void compile(String name, String source, Path folder) {
+    private static void compile(String name, String source, Path directory) {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         JavaFileObject file =
                 new SimpleJavaFileObject(URI.create("string:///" + name + ".java"), JavaFileObject.Kind.SOURCE) {
@@ -90,7 +90,12 @@ final class MutantLoader extends URLClassLoader {
                 };
         StringWriter messages = new StringWriter();
         List<String> options = List.of(
-                "-d", folder.toString(), "-proc:none", "-nowarn", "-classpath", System.getProperty("java.class.path"));
+                "-d",
+                directory.toString(),
+                "-proc:none",
+                "-nowarn",
+                "-classpath",
+                System.getProperty("java.class.path"));
         if (!compiler.getTask(messages, null, null, options, null, List.of(file))
                 .call()) {
             throw new AssertionError("the changed source does not compile: " + messages);

@@ -21,7 +21,7 @@ class MutationTest {
     private static final int MILLIS = 20_000;
 
     @TempDir
-    Path folder = Path.of("");
+    Path directory = Path.of("");
 
     static List<Mutation> mistakes() {
         return Mistakes.ALL;
@@ -38,16 +38,16 @@ class MutationTest {
 
     @ParameterizedTest
     @MethodSource("mistakes")
-    void isFound(Mutation mistake) throws IOException, ReflectiveOperationException {
-        try (MutantLoader mutant = MutantLoader.ofTotem(mistake, folder)) {
+    void detectsTotemBug(Mutation mistake) throws IOException, ReflectiveOperationException {
+        try (MutantLoader mutant = MutantLoader.ofTotem(mistake, directory)) {
             find(mistake, seed -> run(mutant, seed));
         }
     }
 
     @ParameterizedTest
     @MethodSource("voteMistakes")
-    void isFoundByTheVotes(Mutation mistake) throws IOException, ReflectiveOperationException {
-        try (MutantLoader mutant = MutantLoader.ofQuorum(mistake, folder)) {
+    void detectsQuorumBug(Mutation mistake) throws IOException, ReflectiveOperationException {
+        try (MutantLoader mutant = MutantLoader.ofQuorum(mistake, directory)) {
             find(mistake, seed -> {
                 Plan plan = Plan.mixed(seed, 0, MILLIS);
                 return run(new Experiment(plan, seed, new TotemComponent(plan.start()), mutant::counter));
@@ -69,9 +69,9 @@ class MutationTest {
 
     /** The way of loading is not what the checker finds. */
     @Test
-    void theUnchangedProtocolPasses() throws IOException, ReflectiveOperationException {
+    void passesWithoutAMutation() throws IOException, ReflectiveOperationException {
         Mutation nothing = Mutation.of("nothing", "SequenceNumber", "final class", "final class");
-        try (MutantLoader mutant = MutantLoader.ofTotem(nothing, folder)) {
+        try (MutantLoader mutant = MutantLoader.ofTotem(nothing, directory)) {
             for (long seed = 1; seed <= 10; seed++) {
                 Throwable violation = run(mutant, seed);
                 assertFalse(violation != null, () -> "seed violates: " + violation);

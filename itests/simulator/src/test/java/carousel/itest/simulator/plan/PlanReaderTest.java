@@ -36,13 +36,13 @@ class PlanReaderTest {
                 "corrupt 0.1% anywhere",
                 "tell the ring has been idle, so far"
             })
-    void anActionIsReadAsItIsWritten(String text) throws PlanFormatException {
+    void printsEachActionAsItWasParsed(String text) throws PlanFormatException {
         Plan plan = PlanReader.read(List.of("at 1 " + text), 0, 0);
         assertEquals(text, plan.steps().get(0).action().toString());
     }
 
     @Test
-    void everythingElse() throws PlanFormatException {
+    void parsesSettingsTrafficAndSchedules() throws PlanFormatException {
         Plan plan = PlanReader.read(
                 List.of(
                         "  nodes 9 4294967295 # two",
@@ -99,9 +99,9 @@ class PlanReaderTest {
                     traffic 5|line 1: "5" is no rate like 20/s
                     at 5 crash 4|"crash 4": there is no node 4
                     """)
-    void mistakesAreNamed(String line, String sentence) {
+    void reportsSyntaxErrors(String line, String message) {
         String text = line.equals("at 5 partition 1") ? "at 5 partition 1 |" : line;
         PlanFormatException wrong = assertThrows(PlanFormatException.class, () -> PlanReader.read(List.of(text), 0, 0));
-        assertEquals(sentence, wrong.getMessage());
+        assertEquals(message, wrong.getMessage());
     }
 }

@@ -17,7 +17,7 @@ class ExcludedNodeTest extends Scenario {
         startTraffic(10, 50);
         simulation.runMillis(500);
         boolean[] losing = {true};
-        simulation.network.lose(
+        simulation.network.addFilter(
                 (from, to, datagram) -> losing[0] && to == 2 && type(datagram) == MessageType.COMMIT_TOKEN);
         node(3).crash();
         int[] failedInJoins = {-1};
@@ -28,7 +28,7 @@ class ExcludedNodeTest extends Scenario {
                 joins[0]++;
             }
         });
-        simulation.runUntil("node 3 is excluded", 2 * CRASH_BOUND, () -> failedInJoins[0] == 1);
+        simulation.runUntil("node 3 is excluded", 2 * CRASH_BOUND_MILLIS, () -> failedInJoins[0] == 1);
         int before = joins[0];
         long ring = node(2).ring().sequence();
         for (int i = 0; i < 10; i++) {
@@ -40,9 +40,9 @@ class ExcludedNodeTest extends Scenario {
         assertTrue(
                 joins[0] - before <= 11, "G-7: " + (joins[0] - before) + " joins of node 2, more than its timer sends");
         losing[0] = false;
-        awaitRing(CRASH_BOUND, 1, 2);
+        awaitRing(CRASH_BOUND_MILLIS, 1, 2);
         node(3).start();
-        awaitRing(CRASH_BOUND, 1, 2, 3);
+        awaitRing(CRASH_BOUND_MILLIS, 1, 2, 3);
         finish();
     }
 

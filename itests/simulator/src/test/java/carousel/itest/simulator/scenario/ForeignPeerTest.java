@@ -36,7 +36,7 @@ class ForeignPeerTest extends Scenario {
     }
 
     @Test
-    void scenario61_aMemberOfTheOtherByteOrderIsRecognisedAndDropped() throws IOException {
+    void scenario61_dropsDatagramsWithOppositeByteOrder() throws IOException {
         int swapped = 0;
         for (byte[] bytes : CaptureReader.read("udpu-bigendian-peer").datagrams()) {
             if (bytes[0] == (byte) 0xc0) {
@@ -58,7 +58,7 @@ class ForeignPeerTest extends Scenario {
     }
 
     @Test
-    void scenario64_whatNamesAnotherSenderThanTheNetworkKnowsIsDropped() {
+    void scenario64_dropsDatagramsWithAForgedSender() {
         RingId foreign = new RingId(9, 500);
         ByteBuffer merge = datagram(MergeDetect.LENGTH);
         MergeDetect.put(merge, 0, 9, foreign);
@@ -92,7 +92,7 @@ class ForeignPeerTest extends Scenario {
     }
 
     @Test
-    void scenario64_aLeaveNamesNobodyInItsHeader() {
+    void scenario64_acceptsALeaveWithoutASenderInItsHeader() {
         ByteBuffer leave = datagram(Join.length(2, 1));
         Join.put(leave, 0, Join.LEAVE_NODE_ID, 3, node(3).ring().sequence(), 2, 1);
         leave.putInt(Join.procList(0), 1).putInt(Join.procList(0) + Join.ENTRY_LENGTH, 2);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class FormingTest extends Scenario {
     @Test
-    void scenario01And02_oneNodeAloneFormsItsRing() {
+    void scenario01And02_singleNodeFormsARing() {
         simulation.add(settings(1)).start();
         simulation.runUntilOneRing(200);
         assertEquals(new RingId(1, 5), node(1).ring());
@@ -79,7 +79,7 @@ class FormingTest extends Scenario {
     }
 
     @Test
-    void scenario30_aLeaveNeedsNoConsensusWait() {
+    void scenario30_leaveSkipsTheConsensusTimeout() {
         cluster(3);
         startTraffic(10, 50);
         simulation.runMillis(500);
@@ -108,21 +108,21 @@ class FormingTest extends Scenario {
         simulation.network.partition(1, 2);
         node(2).leave();
         simulation.network.heal();
-        simulation.runMillis(TOKEN / 2);
+        simulation.runMillis(TOKEN_MILLIS / 2);
         assertEquals(List.of(1, 2, 3), node(1).members());
-        awaitRing(CRASH_BOUND, 1, 3);
+        awaitRing(CRASH_BOUND_MILLIS, 1, 3);
         finish();
     }
 
     @Test
-    void scenario38_aQuickRestartIsLeftAndJoinedInOneStep() {
+    void scenario38_quickRestartCausesOneRingChange() {
         cluster(3);
         startTraffic(10, 50);
         simulation.runMillis(500);
         long before = views(node(1).log());
         node(3).crash();
         node(3).start();
-        awaitRing(CRASH_BOUND, 1, 2, 3);
+        awaitRing(CRASH_BOUND_MILLIS, 1, 2, 3);
         finish();
         assertViews(before + 1, 1, 2);
         assertEquals(
@@ -139,16 +139,16 @@ class FormingTest extends Scenario {
         for (int i = 0; i < 5; i++) { // the ring's sequence must be above what a first boot announces
             node(2).crash();
             node(2).start();
-            simulation.runUntilOneRing(2 * CRASH_BOUND);
+            simulation.runUntilOneRing(2 * CRASH_BOUND_MILLIS);
         }
         simulation.runMillis(1000);
         long before = node(1).ring().sequence();
         node(3).crash();
         node(3).loseStore();
         node(3).start();
-        simulation.network.lose((from, to, datagram) ->
+        simulation.network.addFilter((from, to, datagram) ->
                 from == 3 && (type(datagram) == MessageType.MCAST || type(datagram) == MessageType.MERGE_DETECT));
-        simulation.runMillis(TOKEN / 2);
+        simulation.runMillis(TOKEN_MILLIS / 2);
         assertEquals(RingState.OPERATIONAL, node(1).status().state());
         assertEquals(before, node(1).ring().sequence());
         finish();

@@ -16,7 +16,7 @@ import carousel.totem.internal.wire.Mcast;
 import carousel.totem.internal.wire.MergeDetect;
 import carousel.totem.internal.wire.MessageType;
 import carousel.totem.internal.wire.OrfToken;
-import carousel.totem.internal.wire.Verdict;
+import carousel.totem.internal.wire.ValidationResult;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -44,7 +44,7 @@ class HostileInputTest extends Scenario {
         return datagram;
     }
 
-    private void assertDropped(ByteBuffer datagram, Verdict verdict) {
+    private void assertDropped(ByteBuffer datagram, ValidationResult verdict) {
         assertEquals(verdict, Datagram.validate(datagram, 0, datagram.limit()));
         long before = node(1).status().datagramsDropped();
         node(1).inject(datagram);
@@ -52,74 +52,74 @@ class HostileInputTest extends Scenario {
     }
 
     private void assertNothingChanges(ByteBuffer datagram) {
-        assertEquals(Verdict.ACCEPTED, Datagram.validate(datagram, 0, datagram.limit()));
+        assertEquals(ValidationResult.ACCEPTED, Datagram.validate(datagram, 0, datagram.limit()));
         node(1).inject(datagram);
         assertEquals(RingState.OPERATIONAL, node(1).status().state());
     }
 
     private void assertUndisturbed() {
         startTraffic(10, 50);
-        simulation.runMillis(2 * TOKEN);
+        simulation.runMillis(2 * TOKEN_MILLIS);
         assertViews(viewsBefore, 1, 2, 3);
         finish();
     }
 
     @Test
-    void scenario53_whatIsNotTotemIsDropped() {
-        assertDropped(datagram(0), Verdict.TOO_SHORT);
-        assertDropped(datagram(3), Verdict.TOO_SHORT);
-        assertDropped(datagram(12), Verdict.TOO_SHORT);
+    void scenario53_dropsDatagramsThatAreNotTotem() {
+        assertDropped(datagram(0), ValidationResult.TOO_SHORT);
+        assertDropped(datagram(3), ValidationResult.TOO_SHORT);
+        assertDropped(datagram(12), ValidationResult.TOO_SHORT);
         for (int magic : new int[] {0, 0xFFFF, 0xFEFE, 1}) {
             ByteBuffer wrongMagic = header(29, MessageType.MERGE_DETECT);
             wrongMagic.putShort(0, (short) magic);
-            assertDropped(wrongMagic, Verdict.BAD_MAGIC);
+            assertDropped(wrongMagic, ValidationResult.BAD_MAGIC);
         }
         ByteBuffer swapped = header(29, MessageType.MERGE_DETECT);
         swapped.putShort(0, Short.reverseBytes(Header.MAGIC));
-        assertDropped(swapped, Verdict.SWAPPED_BYTE_ORDER);
+        assertDropped(swapped, ValidationResult.SWAPPED_BYTE_ORDER);
         for (byte version : new byte[] {2, 4, -1}) {
             ByteBuffer wrongVersion = header(29, MessageType.MERGE_DETECT);
             wrongVersion.put(Header.VERSION_OFFSET, version);
-            assertDropped(wrongVersion, Verdict.BAD_VERSION);
+            assertDropped(wrongVersion, ValidationResult.BAD_VERSION);
         }
         for (byte type : new byte[] {6, 9, -1}) {
             ByteBuffer wrongType = header(29, MessageType.MERGE_DETECT);
             wrongType.put(Header.TYPE_OFFSET, type);
-            assertDropped(wrongType, Verdict.BAD_TYPE);
+            assertDropped(wrongType, ValidationResult.BAD_TYPE);
         }
         assertUndisturbed();
     }
 
     @Test
-    void scenario54_tooShortForTypeOrLists() {
-        assertDropped(header(56, MessageType.ORF_TOKEN), Verdict.TRUNCATED);
-        assertDropped(header(44, MessageType.MCAST), Verdict.TRUNCATED);
-        assertDropped(header(28, MessageType.MERGE_DETECT), Verdict.TRUNCATED);
-        assertDropped(header(32, MessageType.JOIN), Verdict.TRUNCATED);
-        assertDropped(header(40, MessageType.COMMIT_TOKEN), Verdict.TRUNCATED);
-        assertDropped(header(24, MessageType.HOLD_CANCEL), Verdict.TRUNCATED);
+    void scenario54_dropsTruncatedDatagrams() {
+        assertDropped(header(56, MessageType.ORF_TOKEN), ValidationResult.TRUNCATED);
+        assertDropped(header(44, MessageType.MCAST), ValidationResult.TRUNCATED);
+        assertDropped(header(28, MessageType.MERGE_DETECT), ValidationResult.TRUNCATED);
+        assertDropped(header(32, MessageType.JOIN), ValidationResult.TRUNCATED);
+        assertDropped(header(40, MessageType.COMMIT_TOKEN), ValidationResult.TRUNCATED);
+        assertDropped(header(24, MessageType.HOLD_CANCEL), ValidationResult.TRUNCATED);
         ByteBuffer token = header(57 + 15, MessageType.ORF_TOKEN);
         OrfToken.rtrEntries(token, 0, 1);
-        assertDropped(token, Verdict.TRUNCATED);
+        assertDropped(token, ValidationResult.TRUNCATED);
         ByteBuffer join = header(33 + 8, MessageType.JOIN);
         Join.put(join, 0, 2, 2, 1, 2, 1);
-        assertDropped(join, Verdict.TRUNCATED);
+        assertDropped(join, ValidationResult.TRUNCATED);
         for (int[] counts : new int[][] {{385, 0}, {0, 385}, {-1, 1}, {Integer.MIN_VALUE, Integer.MIN_VALUE}}) {
             Join.put(join, 0, 2, 2, 1, counts[0], counts[1]);
-            assertDropped(join, Verdict.TOO_MANY_ENTRIES);
+            assertDropped(join, ValidationResult.TOO_MANY_ENTRIES);
         }
         ByteBuffer commit = header(41 + 27, MessageType.COMMIT_TOKEN);
         CommitToken.put(commit, 0, 2, 1, new RingId(1, 100), 1, 1);
-        assertDropped(commit, Verdict.TRUNCATED);
+        assertDropped(commit, ValidationResult.TRUNCATED);
         for (int entries : new int[] {385, -1, Integer.MIN_VALUE, 0x0924924A}) {
             CommitToken.put(commit, 0, 2, 1, new RingId(1, 100), 1, entries);
-            assertDropped(commit, Verdict.TOO_MANY_ENTRIES);
+            assertDropped(commit, ValidationResult.TOO_MANY_ENTRIES);
         }
         assertUndisturbed();
     }
 
     @Test
-    void N2_whatIsForAnotherNodeIsDropped() {
+    void N2_dropsDatagramsForAnotherNode() {
         ByteBuffer forAnother = header(29, MessageType.MERGE_DETECT);
         Header.target(forAnother, 0, 2);
         long before = node(1).status().datagramsDropped();
@@ -129,26 +129,26 @@ class HostileInputTest extends Scenario {
     }
 
     @Test
-    void scenario55_tokens() {
+    void scenario55_ignoresInvalidTokens() {
         ByteBuffer token = datagram(OrfToken.length(31));
         RingId ring = node(1).ring();
         OrfToken.putFirst(token, 0, 3, 0, 0, ring);
         OrfToken.rtrEntries(token, 0, 31);
-        assertDropped(token, Verdict.TOO_MANY_ENTRIES);
+        assertDropped(token, ValidationResult.TOO_MANY_ENTRIES);
         OrfToken.rtrEntries(token, 0, -1);
-        assertDropped(token, Verdict.TOO_MANY_ENTRIES);
+        assertDropped(token, ValidationResult.TOO_MANY_ENTRIES);
         OrfToken.rtrEntries(token, 0, 0);
         long accepted = node(1).status().tokensReceived();
         assertNothingChanges(token); // an old token_seq
         OrfToken.putFirst(token, 0, 3, 0, 1_000_000, new RingId(2, ring.sequence()));
         assertNothingChanges(token); // a foreign ring
         assertEquals(accepted, node(1).status().tokensReceived());
-        assertDropped(header(1501, MessageType.ORF_TOKEN), Verdict.TOO_LONG);
+        assertDropped(header(1501, MessageType.ORF_TOKEN), ValidationResult.TOO_LONG);
         assertUndisturbed();
     }
 
     @Test
-    void scenario56_aMessageFarAhead() {
+    void scenario56_ignoresAMessageFarAhead() {
         ByteBuffer message = datagram(Mcast.LENGTH + 20);
         for (int ahead : new int[] {1 << 20, 16_384 + 100, -1, Integer.MIN_VALUE}) {
             Mcast.put(message, 0, Header.PLAIN, 2, (int) node(1).status().highDelivered() + ahead, 0, node(1).ring());
@@ -160,7 +160,7 @@ class HostileInputTest extends Scenario {
     }
 
     @Test
-    void scenario57_joinsThatAreIgnored() {
+    void scenario57_ignoresStaleOrInvalidJoins() {
         ByteBuffer join = datagram(Join.length(3, 1));
         Join.put(join, 0, 2, 2, node(1).ring().sequence(), 3, 1); // names this node as failed
         join.putInt(33, 1).putInt(37, 2).putInt(41, 3).putInt(45, 1);
@@ -174,7 +174,7 @@ class HostileInputTest extends Scenario {
     }
 
     @Test
-    void scenario58_mergeDetectAndHoldCancel() {
+    void scenario58_ignoresHarmlessMergeDetectAndHoldCancel() {
         ByteBuffer merge = datagram(MergeDetect.LENGTH);
         MergeDetect.put(merge, 0, 2, node(1).ring());
         assertNothingChanges(merge);
@@ -187,7 +187,7 @@ class HostileInputTest extends Scenario {
     }
 
     @Test
-    void scenario59_aSilentStrangerCostsAConsensusRound() {
+    void scenario59_silentForeignNodeCostsOneConsensusRound() {
         long sequence = node(1).ring().sequence();
         ByteBuffer merge = datagram(MergeDetect.LENGTH);
         MergeDetect.put(merge, 0, 9, new RingId(9, 5));
@@ -195,18 +195,18 @@ class HostileInputTest extends Scenario {
         assertEquals(RingState.GATHER, node(1).status().state());
         simulation.runUntil(
                 "the ring is back",
-                CONSENSUS + 300,
+                CONSENSUS_MILLIS + 300,
                 () -> node(1).ring().sequence() == sequence + 4
                         && node(3).ring().sequence() == sequence + 4);
         finish();
     }
 
     @Test
-    void scenario60_everyByteOfACaptureFlippedOnce() throws IOException {
+    void scenario60_survivesBitFlipsInCapturedDatagrams() throws IOException {
         for (int id = 2; id <= 3; id++) {
             node(id).crash();
         }
-        simulation.checker.distrustContents(); // what is still well-formed is taken for a peer's word
+        simulation.checker.assumeCorruption(); // what is still well-formed is taken for a peer's word
         int fed = 0;
         for (String name : new String[] {"knet-3node-restart", "knet-3node-failrecv"}) {
             for (byte[] bytes : CaptureReader.read(name).datagrams()) {
@@ -225,7 +225,7 @@ class HostileInputTest extends Scenario {
     }
 
     @Test
-    void scenario63_commitTokensThatMakeNoSense() {
+    void scenario63_dropsInconsistentCommitTokens() {
         ByteBuffer commit = datagram(CommitToken.length(3));
         RingId ring = new RingId(1, node(1).ring().sequence() + 4);
         int[][] bad = {
@@ -240,10 +240,10 @@ class HostileInputTest extends Scenario {
             for (int i = 0; i < 3; i++) {
                 CommitToken.addr(commit, 0, i, what[i]);
             }
-            assertDropped(commit, Verdict.INCONSISTENT);
+            assertDropped(commit, ValidationResult.INCONSISTENT);
         }
         CommitToken.put(commit, 0, 2, 1, ring, 0, 0);
-        assertDropped(commit, Verdict.INCONSISTENT);
+        assertDropped(commit, ValidationResult.INCONSISTENT);
 
         ByteBuffer merge = datagram(MergeDetect.LENGTH);
         MergeDetect.put(merge, 0, 9, new RingId(9, 5));

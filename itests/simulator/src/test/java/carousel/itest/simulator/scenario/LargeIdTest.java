@@ -19,7 +19,7 @@ class LargeIdTest extends Scenario {
         for (int id : new int[] {HIGHEST, 5, HIGH}) {
             simulation.add(with(settings(id), 2500, 1500)).start();
         }
-        simulation.runUntilOneRing(5 * CRASH_BOUND);
+        simulation.runUntilOneRing(5 * CRASH_BOUND_MILLIS);
         assertEquals(List.of(5, HIGH, HIGHEST), node(HIGH).members());
         assertEquals(5, node(HIGH).ring().representative());
         Map<Integer, Integer> next = new LinkedHashMap<>();
@@ -33,10 +33,10 @@ class LargeIdTest extends Scenario {
         assertEquals(Map.of(5, HIGH, HIGH, HIGHEST, HIGHEST, 5), next, "the token goes up and wraps");
 
         node(5).crash();
-        awaitRing(CRASH_BOUND, HIGH, HIGHEST);
+        awaitRing(CRASH_BOUND_MILLIS, HIGH, HIGHEST);
         assertEquals(HIGH, node(HIGHEST).ring().representative());
         node(5).start();
-        awaitRing(CRASH_BOUND, 5, HIGH, HIGHEST);
+        awaitRing(CRASH_BOUND_MILLIS, 5, HIGH, HIGHEST);
         assertEquals("5", Integer.toHexString(node(HIGH).ring().representative()));
         finish();
     }

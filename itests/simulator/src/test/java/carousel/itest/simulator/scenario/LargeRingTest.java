@@ -24,14 +24,14 @@ class LargeRingTest extends Scenario {
     @ValueSource(ints = {32, 64})
     void scenario06_manyNodesFormOneRing(int count) {
         Set<Integer> commitLengths = new HashSet<>();
-        int[] mostRequests = new int[1];
+        int[] maxRequests = new int[1];
         simulation.observe((from, datagram) -> {
             if (type(datagram) == MessageType.COMMIT_TOKEN) {
                 int entries = CommitToken.addrEntries(datagram, 0);
                 assertEquals(41 + 28 * entries, datagram.remaining());
                 commitLengths.add(entries);
             } else if (type(datagram) == MessageType.ORF_TOKEN) {
-                mostRequests[0] = Math.max(mostRequests[0], OrfToken.rtrEntries(datagram, 0));
+                maxRequests[0] = Math.max(maxRequests[0], OrfToken.rtrEntries(datagram, 0));
             }
         });
         for (int id = 1; id <= count; id++) {
@@ -44,14 +44,14 @@ class LargeRingTest extends Scenario {
         assertTrue(commitLengths.contains(count), commitLengths.toString());
 
         long before = views(node(1).log());
-        simulation.network.lose(
+        simulation.network.addFilter(
                 (from, to, datagram) -> type(datagram) == MessageType.MCAST && simulation.random.nextInt(20) == 0);
         for (int id = 1; id <= count; id++) {
             node(id).send(1000);
         }
         simulation.runMillis(5000);
         assertViews(before, 1, count);
-        assertTrue(mostRequests[0] > 0 && mostRequests[0] <= 30, "up to " + mostRequests[0] + " requests");
+        assertTrue(maxRequests[0] > 0 && maxRequests[0] <= 30, "up to " + maxRequests[0] + " requests");
         finish();
         assertEquals(count, deliveries(node(count).log()));
     }

@@ -23,16 +23,16 @@ class LoadTest extends Scenario {
         startTraffic(1, 60_000); // far more than 50 packets per rotation of 60 ms
         simulation.runMillis(4000);
         assertViews(before, 1, 2, 3);
-        assertTrue(simulation.nodes().stream().allMatch(node -> node.refusals() > 0), "nobody was refused");
-        long least = simulation.nodes().stream()
+        assertTrue(simulation.nodes().stream().allMatch(node -> node.rejectedSends() > 0), "nobody was refused");
+        long min = simulation.nodes().stream()
                 .mapToLong(node -> node.status().messagesSent())
                 .min()
                 .orElseThrow();
-        long most = simulation.nodes().stream()
+        long max = simulation.nodes().stream()
                 .mapToLong(node -> node.status().messagesSent())
                 .max()
                 .orElseThrow();
-        assertTrue(least * 3 > most * 2, "shares from " + least + " to " + most);
+        assertTrue(min * 3 > max * 2, "shares from " + min + " to " + max);
         assertTrue(highestFcc[0] <= 50 + 3 * 17, "fcc " + highestFcc[0]);
         finish();
     }
@@ -58,7 +58,7 @@ class LoadTest extends Scenario {
     }
 
     @Test
-    void h3_afterAMessageTheTokenTurnsForAWhileBeforeItIsHeld() {
+    void h3_tokenKeepsRotatingAfterAMessageBeforeItIsHeld() {
         cluster(3);
         simulation.runMillis(2000);
         long tokens = simulation.wire.tokensSent();

@@ -18,7 +18,7 @@ class LossTest extends Scenario {
         cluster(3);
         startTraffic(5, 50);
         long before = views(node(1).log());
-        simulation.network.lose((from, to, datagram) -> to == 3 && simulation.random.nextDouble() < loss);
+        simulation.network.addFilter((from, to, datagram) -> to == 3 && simulation.random.nextDouble() < loss);
         simulation.runMillis(3000);
         if (loss < 0.1) {
             assertViews(before, 1, 2);
@@ -31,7 +31,7 @@ class LossTest extends Scenario {
     }
 
     @Test
-    void scenario11_lossOfMulticastsOnlyNamesTheMemberThatIsBehind() {
+    void scenario11_tokenNamesTheMemberThatMissesMulticasts() {
         cluster(3);
         startTraffic(5, 50);
         int[] named = new int[1];
@@ -40,7 +40,7 @@ class LossTest extends Scenario {
                 named[0]++;
             }
         });
-        simulation.network.lose((from, to, datagram) ->
+        simulation.network.addFilter((from, to, datagram) ->
                 to == 3 && type(datagram) == MessageType.MCAST && simulation.random.nextInt(4) == 0);
         simulation.runMillis(2000);
         finish();
@@ -48,7 +48,7 @@ class LossTest extends Scenario {
     }
 
     @Test
-    void scenario12_everythingArrivesFourTimes() {
+    void scenario12_ignoresDuplicates() {
         cluster(3);
         long before = views(node(1).log());
         simulation.network.duplication = 1;
@@ -57,9 +57,9 @@ class LossTest extends Scenario {
         simulation.runMillis(2000);
         assertViews(before, 1, 2, 3);
         node(3).crash(); // also joins and commit tokens come four times
-        awaitRing(2 * CRASH_BOUND, 1, 2);
+        awaitRing(2 * CRASH_BOUND_MILLIS, 1, 2);
         node(3).start();
-        awaitRing(2 * CRASH_BOUND, 1, 2, 3);
+        awaitRing(2 * CRASH_BOUND_MILLIS, 1, 2, 3);
         finish();
     }
 
@@ -77,7 +77,7 @@ class LossTest extends Scenario {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void scenario14_oneLostTokenIsSentAgain(int sender) {
+    void scenario14_retransmitsALostToken(int sender) {
         cluster(3);
         startTraffic(5, 50);
         simulation.runMillis(200);
@@ -93,7 +93,7 @@ class LossTest extends Scenario {
     }
 
     @Test
-    void scenario15_fourLostCopiesAreNotTheEnd() {
+    void scenario15_survivesFourLostTokens() {
         cluster(3);
         startTraffic(5, 50);
         simulation.runMillis(200);
@@ -105,13 +105,13 @@ class LossTest extends Scenario {
     }
 
     @Test
-    void scenario16_fiveLostCopiesMakeANewRingOfTheSameMembers() {
+    void scenario16_formsANewRingAfterFiveLostTokens() {
         cluster(3);
         startTraffic(5, 50);
         simulation.runMillis(200);
         long before = views(node(1).log());
         loseTokens(2, 5);
-        simulation.runMillis(2 * CRASH_BOUND);
+        simulation.runMillis(2 * CRASH_BOUND_MILLIS);
         finish();
         assertViews(before + 1, 1, 2, 3);
         assertEquals(
@@ -122,7 +122,7 @@ class LossTest extends Scenario {
 
     private void loseTokens(int sender, int copies) {
         int[] left = {copies};
-        simulation.network.lose(
+        simulation.network.addFilter(
                 (from, to, datagram) -> from == sender && type(datagram) == MessageType.ORF_TOKEN && left[0]-- > 0);
     }
 
@@ -130,7 +130,7 @@ class LossTest extends Scenario {
     void scenario17_aLostHoldCancelDelaysByTheHoldTimeOnly() {
         cluster(3);
         simulation.runMillis(1000);
-        simulation.network.lose((from, to, datagram) -> type(datagram) == MessageType.HOLD_CANCEL);
+        simulation.network.addFilter((from, to, datagram) -> type(datagram) == MessageType.HOLD_CANCEL);
         node(2).send(50);
         simulation.runUntil("delivery", settings(1).holdMillis() + 20, () -> deliveries(node(3).log()) == 1);
         finish();
@@ -145,7 +145,7 @@ class LossTest extends Scenario {
                 longest[0] = Math.max(longest[0], datagram.remaining());
             }
         });
-        simulation.network.lose(losing(MessageType.MCAST, 3));
+        simulation.network.addFilter(losing(MessageType.MCAST, 3));
         startTraffic(3, 50);
         simulation.runUntil(
                 "100 messages",
@@ -159,18 +159,18 @@ class LossTest extends Scenario {
     }
 
     @Test
-    void scenario20_whoReceivesNoMulticastsNamesItselfFailed() {
+    void scenario20_nodeThatReceivesNoMulticastsDeclaresItselfFailed() {
         for (int id = 1; id <= 3; id++) {
             simulation.add(with(settings(id), 20, 65_536)).start();
         }
         simulation.runUntilOneRing(5000);
         simulation.runMillis(500);
-        simulation.network.lose(losing(MessageType.MCAST, 3));
+        simulation.network.addFilter(losing(MessageType.MCAST, 3));
         node(1).send(50);
         awaitRing(1000, 1, 2);
         simulation.runUntil("alone", 1000, () -> node(3).members().equals(List.of(3)));
         simulation.network.clearFilters();
-        awaitRing(2 * CRASH_BOUND, 1, 2, 3);
+        awaitRing(2 * CRASH_BOUND_MILLIS, 1, 2, 3);
         finish();
         assertEquals(0, node(1).status().tokenLosses());
     }

@@ -23,7 +23,7 @@ class LostMemberTest extends Scenario {
         startTraffic(10, 50);
         simulation.runMillis(500);
         node(3).crash();
-        awaitRing(CRASH_BOUND, 1, 2);
+        awaitRing(CRASH_BOUND_MILLIS, 1, 2);
         assertEquals(
                 List.of(3),
                 last(node(1).log(), ConfigurationChange.Kind.TRANSITIONAL).left());
@@ -36,7 +36,7 @@ class LostMemberTest extends Scenario {
         startTraffic(10, 50);
         simulation.runMillis(500);
         node(1).crash();
-        awaitRing(CRASH_BOUND, 2, 3);
+        awaitRing(CRASH_BOUND_MILLIS, 2, 3);
         assertEquals(2, node(3).ring().representative());
         finish();
     }
@@ -48,10 +48,10 @@ class LostMemberTest extends Scenario {
         startTraffic(10, 50);
         simulation.runMillis(500);
         node(4).crash();
-        simulation.runUntil("gather", 2 * TOKEN, () -> node(3).status().state() == RingState.GATHER);
+        simulation.runUntil("gather", 2 * TOKEN_MILLIS, () -> node(3).status().state() == RingState.GATHER);
         simulation.runMillis(millisInGather);
         node(3).crash();
-        awaitRing(3 * CRASH_BOUND, 1, 2);
+        awaitRing(3 * CRASH_BOUND_MILLIS, 1, 2);
         finish();
     }
 
@@ -69,9 +69,9 @@ class LostMemberTest extends Scenario {
             }
         });
         node(4).crash();
-        simulation.runUntil("commit", 2 * CRASH_BOUND, () -> killed[0]);
+        simulation.runUntil("commit", 2 * CRASH_BOUND_MILLIS, () -> killed[0]);
         long dead = node(1).storedSequence();
-        awaitRing(3 * CRASH_BOUND, 1, 2);
+        awaitRing(3 * CRASH_BOUND_MILLIS, 1, 2);
         finish();
         assertTrue(node(1).ring().sequence() > dead);
     }
@@ -84,7 +84,7 @@ class LostMemberTest extends Scenario {
         startTraffic(3, 50);
         simulation.runMillis(300);
         boolean[] losing = {true};
-        simulation.network.lose((from, to, datagram) -> losing[0]
+        simulation.network.addFilter((from, to, datagram) -> losing[0]
                 && type(datagram) == MessageType.MCAST
                 && (from == 5 || to == 2)
                 && simulation.random.nextInt(3) == 0);
@@ -101,10 +101,10 @@ class LostMemberTest extends Scenario {
             }
         });
         node(5).crash();
-        simulation.runUntil("gather", 2 * TOKEN, () -> node(1).status().state() == RingState.GATHER);
+        simulation.runUntil("gather", 2 * TOKEN_MILLIS, () -> node(1).status().state() == RingState.GATHER);
         losing[0] = false;
-        simulation.runUntil("recovery", 3 * CRASH_BOUND, () -> killed[0]);
-        awaitRing(3 * CRASH_BOUND, 1, 2, 4);
+        simulation.runUntil("recovery", 3 * CRASH_BOUND_MILLIS, () -> killed[0]);
+        awaitRing(3 * CRASH_BOUND_MILLIS, 1, 2, 4);
         finish();
         assertTrue(simulation.wire.encapsulatedSent() > 0, "nothing was recovered");
     }
@@ -120,7 +120,7 @@ class LostMemberTest extends Scenario {
         List<Integer> survivors = new ArrayList<>(List.of(1, 2, 3, 4));
         node(5).crash();
         List<Integer> installed = new ArrayList<>();
-        simulation.runUntil("some have installed, some have not", 2 * CRASH_BOUND, () -> {
+        simulation.runUntil("some have installed, some have not", 2 * CRASH_BOUND_MILLIS, () -> {
             installed.clear();
             survivors.stream().filter(id -> lastRegular(id) > old).forEach(installed::add);
             return installed.size() == installedBefore;
@@ -135,7 +135,8 @@ class LostMemberTest extends Scenario {
         node(victim).crash();
         survivors.remove(victim);
         awaitRing(
-                3 * CRASH_BOUND, survivors.stream().mapToInt(Integer::intValue).toArray());
+                3 * CRASH_BOUND_MILLIS,
+                survivors.stream().mapToInt(Integer::intValue).toArray());
         finish();
     }
 
@@ -149,24 +150,24 @@ class LostMemberTest extends Scenario {
         cluster(4);
         long before = views(node(1).log());
         node(4).crash();
-        simulation.runUntil("installation", 2 * CRASH_BOUND, () -> views(node(1).log()) > before);
+        simulation.runUntil("installation", 2 * CRASH_BOUND_MILLIS, () -> views(node(1).log()) > before);
         simulation.runMillis(millisAfterInstallation / 3);
         node(3).crash();
-        awaitRing(2 * CRASH_BOUND, 1, 2);
+        awaitRing(2 * CRASH_BOUND_MILLIS, 1, 2);
         finish();
     }
 
     @ParameterizedTest
     @ValueSource(longs = {400, 900, 1500, 3000})
-    void scenario29_aPausedMemberComesBack(long millis) {
+    void scenario29_pausedMemberRejoins(long millis) {
         cluster(3);
         startTraffic(10, 50);
         simulation.runMillis(300);
         long before = views(node(1).log());
         node(2).pauseMillis(millis);
-        simulation.runMillis(millis + 2 * CRASH_BOUND);
+        simulation.runMillis(millis + 2 * CRASH_BOUND_MILLIS);
         finish();
-        if (millis < TOKEN / 2) {
+        if (millis < TOKEN_MILLIS / 2) {
             assertViews(before, 1, 2, 3);
         }
     }

@@ -13,16 +13,16 @@ import org.junit.jupiter.api.Test;
 
 class LostRequestTest extends Scenario {
     @Test
-    void scenario19_aMessageThatNobodyHoldsIsAskedForUntilTheRingEnds() {
+    void scenario19_requestsALostMessageUntilTheRingChanges() {
         for (int id = 1; id <= 3; id++) {
             simulation.add(with(settings(id), 100, 65_536)).start();
         }
-        simulation.runUntilOneRing(5 * CRASH_BOUND);
+        simulation.runUntilOneRing(5 * CRASH_BOUND_MILLIS);
         startTraffic(10, 50);
         simulation.runMillis(300);
         long before = views(node(1).log());
         RingId ring = node(1).ring();
-        simulation.checker.distrustContents(); // the number that the forged token speaks of has no message
+        simulation.checker.assumeCorruption(); // the number that the forged token speaks of has no message
         int hole = makeHole();
         int[] visits = new int[1];
         int[] requested = new int[1];
@@ -42,7 +42,7 @@ class LostRequestTest extends Scenario {
     /** A token that says one message more than there are, in place of the next one that node 2 should get. Returns its number. */
     private int makeHole() {
         int[] hole = {-1};
-        simulation.network.lose((from, to, datagram) -> {
+        simulation.network.addFilter((from, to, datagram) -> {
             if (hole[0] >= 0 || to != 2 || type(datagram) != MessageType.ORF_TOKEN) {
                 return false;
             }

@@ -30,21 +30,21 @@ class MemberTest extends Scenario {
 
     @Test
     void scenario40_aStoreThatCannotBeReadStopsTheMember() {
-        FragileStore store = new FragileStore();
+        FailingStore store = new FailingStore();
         store.broken = true;
         assertInstanceOf(IOException.class, failure(store));
     }
 
     @Test
     void scenario40_aStoreThatCannotBeWrittenStopsTheMemberBeforeItCommits() {
-        FragileStore store = new FragileStore();
+        FailingStore store = new FailingStore();
         List<MessageType> sent = new ArrayList<>();
         simulation.observe((from, datagram) -> sent.add(type(datagram)));
         ScriptedNode node = new ScriptedNode(simulation, store);
         store.broken = false;
         node.totem.start();
         store.broken = true;
-        simulation.runMillis(10 * TOKEN);
+        simulation.runMillis(10 * TOKEN_MILLIS);
         assertInstanceOf(IOException.class, node.failure);
         assertFalse(sent.contains(MessageType.COMMIT_TOKEN));
     }
@@ -52,20 +52,20 @@ class MemberTest extends Scenario {
     private Throwable failure(RingStore store) {
         ScriptedNode node = new ScriptedNode(simulation, store);
         node.totem.start();
-        simulation.runMillis(10 * TOKEN);
+        simulation.runMillis(10 * TOKEN_MILLIS);
         assertNotNull(node.failure);
         return node.failure;
     }
 
     @Test
     void aListenerThatThrowsStopsTheMemberOnce() {
-        ScriptedNode node = new ScriptedNode(simulation, new FragileStore());
+        ScriptedNode node = new ScriptedNode(simulation, new FailingStore());
         RuntimeException broken = new IllegalStateException("listener");
         node.onChange = change -> {
             throw broken;
         };
         node.totem.start();
-        simulation.runMillis(5 * TOKEN);
+        simulation.runMillis(5 * TOKEN_MILLIS);
         assertSame(broken, node.failure);
         assertFalse(node.totem.multicast(MessageGroup.EXECUTIVE, EMPTY, EMPTY));
     }
@@ -75,7 +75,7 @@ class MemberTest extends Scenario {
     @EnumSource(value = Callback.class)
     void closeAndLeaveFromWithinACallback(Callback when) {
         for (boolean leaves : new boolean[] {true, false}) {
-            ScriptedNode node = new ScriptedNode(simulation, new FragileStore());
+            ScriptedNode node = new ScriptedNode(simulation, new FailingStore());
             node.onAny = callback -> {
                 if (callback == when) {
                     if (leaves) {
@@ -86,15 +86,15 @@ class MemberTest extends Scenario {
                 }
             };
             node.totem.start();
-            simulation.runMillis(5 * TOKEN);
+            simulation.runMillis(5 * TOKEN_MILLIS);
             assertEquals(null, node.failure);
             assertEquals(when, node.lastCallback, "nothing comes after the end");
         }
     }
 
     @Test
-    void messagesAreRefusedAndAskedForAgain() {
-        ScriptedNode node = new ScriptedNode(simulation, new FragileStore());
+    void rejectsMessagesWhenFullAndSignalsFreeSpace() {
+        ScriptedNode node = new ScriptedNode(simulation, new FailingStore());
         ByteBuffer big = ByteBuffer.allocate(1_000_000);
         int taken = 0;
         while (node.totem.multicast(MessageGroup.EXECUTIVE, EMPTY, big)) {
@@ -108,7 +108,7 @@ class MemberTest extends Scenario {
             assertTrue(taken < 10, "no end");
         }
         assertEquals(4, taken);
-        simulation.runMillis(5 * TOKEN);
+        simulation.runMillis(5 * TOKEN_MILLIS);
         assertEquals(4, node.delivered);
         assertEquals(1, node.available);
         assertThrows(
@@ -118,7 +118,7 @@ class MemberTest extends Scenario {
     }
 
     @Test
-    void theLongestMessageIsDelivered() {
+    void deliversAMessageOfMaximumSize() {
         cluster(2);
         node(2).send(Totem.MAX_MESSAGE_BYTES);
         finish();
@@ -127,14 +127,14 @@ class MemberTest extends Scenario {
 
     @Test
     void statusBeforeTheFirstRing() {
-        RingStatus status = new ScriptedNode(simulation, new FragileStore()).totem.status();
+        RingStatus status = new ScriptedNode(simulation, new FailingStore()).totem.status();
         assertEquals(RingId.NONE, status.ring());
         assertEquals(List.of(), status.members());
     }
 
     /** A livelock found by seed 42 of the first swarm. */
     @Test
-    void j3d_aStrangersJoinThatTeachesNothingIsNotAnswered() {
+    void j3d_ignoresAForeignJoinWithoutNewInformation() {
         cluster(1);
         int[] joins = new int[1];
         simulation.observe((from, datagram) -> {
@@ -150,10 +150,10 @@ class MemberTest extends Scenario {
         }
         assertEquals(RingState.GATHER, node(1).status().state());
         assertEquals(1, joins[0]);
-        simulation.runUntilOneRing(CONSENSUS + 100);
+        simulation.runUntilOneRing(CONSENSUS_MILLIS + 100);
     }
 
-    private static final class FragileStore implements RingStore {
+    private static final class FailingStore implements RingStore {
         boolean broken;
         private long sequence;
 

@@ -15,8 +15,8 @@ class PartitionTest extends Scenario {
     void scenario31_aSplitHealsWhenTheRingsAreIdle() {
         cluster(5);
         simulation.network.partition(1, 4, 5);
-        awaitRing(CRASH_BOUND, 1, 2, 3);
-        awaitRing(CRASH_BOUND, 4, 5);
+        awaitRing(CRASH_BOUND_MILLIS, 1, 2, 3);
+        awaitRing(CRASH_BOUND_MILLIS, 4, 5);
         node(1).send(50);
         node(5).send(50);
         simulation.runMillis(2000);
@@ -38,7 +38,7 @@ class PartitionTest extends Scenario {
         cluster(5);
         startTraffic(5, 50);
         simulation.network.partition(1, 4, 5);
-        simulation.runMillis(2 * CRASH_BOUND);
+        simulation.runMillis(2 * CRASH_BOUND_MILLIS);
         simulation.network.heal();
         awaitRing(2000, 1, 2, 3, 4, 5);
         finish();
@@ -50,36 +50,36 @@ class PartitionTest extends Scenario {
         cluster(5);
         startTraffic(5, 50);
         simulation.network.partition(1, 4, 5);
-        simulation.runMillis(2 * CRASH_BOUND);
+        simulation.runMillis(2 * CRASH_BOUND_MILLIS);
         long before = views(node(3).log());
         simulation.network.heal();
         simulation.runUntil(
                 "merge in " + when,
-                2 * CRASH_BOUND,
+                2 * CRASH_BOUND_MILLIS,
                 () -> node(3).status().state() == when
                         && (when != RingState.OPERATIONAL || views(node(3).log()) > before));
         simulation.network.partition(1, 3, 5);
-        simulation.runMillis(2 * CRASH_BOUND);
+        simulation.runMillis(2 * CRASH_BOUND_MILLIS);
         finish();
     }
 
     @Test
-    void scenario34_oneDirectionOnly() {
+    void scenario34_survivesAOneWayCut() {
         cluster(3);
         startTraffic(10, 50);
         simulation.network.cut(3, 1);
         simulation.network.cut(3, 2);
-        simulation.runMillis(10 * TOKEN);
+        simulation.runMillis(10 * TOKEN_MILLIS);
         finish();
     }
 
     @Test
-    void scenario35_notEverybodyHearsEverybody() {
+    void scenario35_survivesAPartialPartition() {
         cluster(3);
         startTraffic(10, 50);
         simulation.network.cut(1, 3);
         simulation.network.cut(3, 1);
-        simulation.runMillis(20 * TOKEN);
+        simulation.runMillis(20 * TOKEN_MILLIS);
         finish();
     }
 

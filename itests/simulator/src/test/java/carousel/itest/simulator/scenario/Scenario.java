@@ -19,10 +19,10 @@ import java.util.Objects;
 
 /** What the scenarios of the checklist have in common: a simulated cluster with traffic. */
 class Scenario {
-    static final long TOKEN = 1000;
-    static final long CONSENSUS = 1200;
+    static final long TOKEN_MILLIS = 1000;
+    static final long CONSENSUS_MILLIS = 1200;
     /** A crash costs the token time-out, one round of gathering, and a little. */
-    static final long CRASH_BOUND = TOKEN + CONSENSUS + 4 * 50 + 100;
+    static final long CRASH_BOUND_MILLIS = TOKEN_MILLIS + CONSENSUS_MILLIS + 4 * 50 + 100;
 
     private static final int MAX_BACKLOG = 50;
 
@@ -38,7 +38,7 @@ class Scenario {
     }
 
     static TotemSettings settings(int nodeId) {
-        return TotemSettings.defaults(nodeId, TOKEN);
+        return TotemSettings.defaults(nodeId, TOKEN_MILLIS);
     }
 
     static TotemSettings with(TotemSettings d, int failReceiveConst, int netMtuBytes) {
@@ -69,7 +69,7 @@ class Scenario {
         for (int id = 1; id <= count; id++) {
             simulation.add(settings(id)).start();
         }
-        simulation.runUntilOneRing(5 * CRASH_BOUND);
+        simulation.runUntilOneRing(5 * CRASH_BOUND_MILLIS);
     }
 
     SimulatedNode node(int id) {
@@ -97,14 +97,14 @@ class Scenario {
     void finish() {
         traffic = false;
         simulation.network.clearFaults();
-        simulation.runUntilOneRing(10 * CRASH_BOUND);
+        simulation.runUntilOneRing(10 * CRASH_BOUND_MILLIS);
         simulation.runMillis(500);
         simulation.check();
     }
 
-    void awaitRing(long atMostMillis, int... members) {
+    void awaitRing(long timeoutMillis, int... members) {
         List<Integer> expected = Arrays.stream(members).boxed().toList();
-        simulation.runUntil("ring " + expected, atMostMillis, () -> {
+        simulation.runUntil("ring " + expected, timeoutMillis, () -> {
             for (int id : members) {
                 if (!node(id).members().equals(expected) || !node(id).isSynchronised()) {
                     return false;

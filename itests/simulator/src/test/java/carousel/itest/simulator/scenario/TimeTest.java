@@ -28,26 +28,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TimeTest extends Scenario {
     /** A ring cannot notice that the wall clock was set when it has no way to read it. */
     @Test
-    void scenario67_onlyTheMonotonicTimeOfTheLoopCounts() throws IOException, URISyntaxException {
+    void scenario67_readsNoClockExceptTheEventLoop() throws IOException, URISyntaxException {
         List<String> clocks =
                 List.of("currentTimeMillis", "nanoTime()", "java/time/", "java/util/Date", "java/util/Timer");
-        Path place = Path.of(Objects.requireNonNull(
+        Path location = Path.of(Objects.requireNonNull(
                         TotemComponent.class.getProtectionDomain().getCodeSource())
                 .getLocation()
                 .toURI());
         int[] read = new int[1];
-        if (Files.isDirectory(place)) {
-            readClasses(place, clocks, read);
+        if (Files.isDirectory(location)) {
+            readClasses(location, clocks, read);
         } else {
-            try (FileSystem jar = FileSystems.newFileSystem(place)) {
+            try (FileSystem jar = FileSystems.newFileSystem(location)) {
                 readClasses(jar.getPath("/"), clocks, read);
             }
         }
         assertTrue(read[0] > 30, "only " + read[0] + " classes were read");
     }
 
-    private static void readClasses(Path folder, List<String> clocks, int[] read) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static void readClasses(Path directory, List<String> clocks, int[] read) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             files.filter(file -> file.toString().endsWith(".class")).forEach(file -> {
                 read[0]++;
                 try {
@@ -65,14 +65,14 @@ class TimeTest extends Scenario {
 
     @ParameterizedTest
     @CsvSource({"100, 1", "500, 1", "1000, 1", "2000, 1", "100, 3", "500, 3", "1000, 3", "2000, 3"})
-    void scenario68_aPauseCostsNothingBelowTheTokenTimeout(long millis, int paused) {
+    void scenario68_pauseBelowTheTokenTimeoutKeepsTheRing(long millis, int paused) {
         cluster(3);
         startTraffic(10, 50);
         simulation.runMillis(500);
         long before = views(node(1).log());
         node(paused).pauseMillis(millis);
-        simulation.runMillis(millis + 3 * CRASH_BOUND);
-        if (millis < TOKEN) {
+        simulation.runMillis(millis + 3 * CRASH_BOUND_MILLIS);
+        if (millis < TOKEN_MILLIS) {
             assertViews(before, 1, 2, 3);
         } else {
             assertTrue(views(node(2).log()) <= before + 3, simulation.describe("too many views"));
@@ -82,13 +82,13 @@ class TimeTest extends Scenario {
 
     @ParameterizedTest
     @ValueSource(longs = {100, 500})
-    void scenario68_allPausedAtOnceGoOn(long millis) {
+    void scenario68_pausingAllNodesKeepsTheRing(long millis) {
         cluster(3);
         startTraffic(10, 50);
         simulation.runMillis(500);
         long before = views(node(1).log());
         simulation.nodes().forEach(node -> node.pauseMillis(millis));
-        simulation.runMillis(millis + 2 * CRASH_BOUND);
+        simulation.runMillis(millis + 2 * CRASH_BOUND_MILLIS);
         assertViews(before, 1, 2, 3);
         finish();
     }
@@ -128,7 +128,7 @@ class TimeTest extends Scenario {
     /** A provider that is swapped is a network that is away for a while, for one node or for its peers too. */
     @ParameterizedTest
     @CsvSource({"50, 0", "400, 0", "800, 0", "1500, 1", "2000, 1"})
-    void scenario70_aTransportThatIsAwayForAWhileLosesNoMessage(long millis, int newRings) {
+    void scenario70_transportOutageLosesNoMessage(long millis, int newRings) {
         cluster(3);
         startTraffic(5, 200);
         simulation.runMillis(500);
@@ -136,7 +136,7 @@ class TimeTest extends Scenario {
         simulation.network.partition(1, 2);
         simulation.runMillis(millis);
         simulation.network.heal();
-        simulation.runMillis(2 * CRASH_BOUND);
+        simulation.runMillis(2 * CRASH_BOUND_MILLIS);
         for (int id = 1; id <= 3; id++) {
             long views = views(node(id).log());
             assertEquals(before + newRings, views, simulation.describe("views of node " + id));

@@ -24,27 +24,27 @@ class VotesTest extends Scenario {
     }
 
     @Test
-    void majorityGoesOnAndTheOthersDoNot() {
+    void onlyTheMajorityIsQuorate() {
         simulation.countVotes(new VoteFile(() -> VoteFile.votes(new TreeMap<>(VOTES), null, false, false)));
         cluster(3);
         assertEquals(List.of(1, 2, 3), quorate());
         simulation.network.partition(1, 3);
-        awaitRing(CRASH_BOUND, 3);
-        awaitRing(CRASH_BOUND, 1, 2);
+        awaitRing(CRASH_BOUND_MILLIS, 3);
+        awaitRing(CRASH_BOUND_MILLIS, 1, 2);
         assertEquals(List.of(1, 2), quorate());
         simulation.network.heal();
-        awaitRing(CRASH_BOUND, 1, 2, 3);
+        awaitRing(CRASH_BOUND_MILLIS, 1, 2, 3);
         assertEquals(List.of(1, 2, 3), quorate());
         finish();
     }
 
     /** Nothing checks that a cluster with {@code two_node} has two nodes. */
     @Test
-    void twoPartsThatBothGoOnAreFound() {
+    void detectsTwoQuoratePartitions() {
         simulation.countVotes(new VoteFile(() -> VoteFile.votes(new TreeMap<>(VOTES), null, true, true)));
         cluster(3);
         simulation.network.partition(1, 3);
-        Violation violation = assertThrows(Violation.class, () -> simulation.runMillis(CRASH_BOUND));
+        Violation violation = assertThrows(Violation.class, () -> simulation.runMillis(CRASH_BOUND_MILLIS));
         assertTrue(String.valueOf(violation.getMessage()).startsWith("V-1: rings 1."), violation::toString);
     }
 }

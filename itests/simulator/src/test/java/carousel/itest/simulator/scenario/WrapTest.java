@@ -20,13 +20,13 @@ class WrapTest {
         Scenario scenario = new Scenario(new TotemComponent(start));
         scenario.cluster(3);
         long before = Scenario.views(scenario.node(1).log());
-        scenario.simulation.network.lose((from, to, datagram) ->
+        scenario.simulation.network.addFilter((from, to, datagram) ->
                 to == 2 && Scenario.type(datagram) == MessageType.MCAST && scenario.simulation.random.nextInt(20) == 0);
         scenario.startTraffic(2, 50);
         scenario.simulation.runMillis(1500);
         scenario.assertViews(before, 1, 2, 3);
         scenario.node(3).crash(); // with old messages to recover on both sides of the wrap
-        scenario.awaitRing(2 * Scenario.CRASH_BOUND, 1, 2);
+        scenario.awaitRing(2 * Scenario.CRASH_BOUND_MILLIS, 1, 2);
         scenario.finish();
         long delivered = scenario.node(1).status().messagesDelivered();
         assertTrue(delivered > 300, "only " + delivered);

@@ -97,7 +97,7 @@ final class CpgScript extends Script implements Cpg {
     }
 
     @Override
-    public AutoCloseable follow(Executor executor, RingListener listener) {
+    public AutoCloseable trackRing(Executor executor, RingListener listener) {
         follower = listener;
         return () -> follower = null;
     }

@@ -6,8 +6,8 @@ import carousel.api.maglev.DataPlane;
 import carousel.api.maglev.LookupTable;
 import carousel.api.maglev.Verdict;
 import carousel.api.maglev.VirtualAddress.FlowKey;
-import carousel.service.maglev.internal.packet.AddressLiteral;
-import carousel.service.maglev.internal.packet.MadePacket;
+import carousel.service.maglev.internal.packet.SyntheticPacket;
+import carousel.service.maglev.internal.packet.ip.AddressLiteral;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -68,7 +68,7 @@ final class FlowCase implements VectorCase {
                 List.of(VectorState.service(destination, protocol, port, flowKey)),
                 List.of(backend("a-others", "10.77.0.11"), backend(HIT, "10.77.0.12")),
                 new LookupTable(slots)));
-        return plane.trace(MadePacket.of(
+        return plane.trace(SyntheticPacket.of(
                 AddressLiteral.parse(one.path("src").asText()),
                 one.path("sport").asInt(),
                 destination,

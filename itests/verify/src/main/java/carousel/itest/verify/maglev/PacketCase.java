@@ -6,7 +6,7 @@ import carousel.api.maglev.DataPlane;
 import carousel.api.maglev.Verdict;
 import carousel.api.maglev.VirtualAddress;
 import carousel.api.maglev.VirtualAddress.FlowKey;
-import carousel.service.maglev.internal.packet.AddressLiteral;
+import carousel.service.maglev.internal.packet.ip.AddressLiteral;
 import carousel.service.maglev.internal.table.MaglevTable;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import carousel.api.maglev.Pool;
 import carousel.api.maglev.VirtualAddress;
 import carousel.api.maglev.VirtualAddress.Echo;
 import carousel.api.maglev.VirtualAddress.FlowKey;
-import carousel.service.maglev.internal.packet.AddressLiteral;
+import carousel.service.maglev.internal.packet.ip.AddressLiteral;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;

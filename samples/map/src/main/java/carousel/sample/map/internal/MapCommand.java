@@ -15,7 +15,7 @@ import org.osgi.service.component.annotations.Reference;
         service = MapCommand.class,
         property = {"osgi.command.scope=carousel", "osgi.command.function=map"})
 public final class MapCommand {
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
 
     private static final String USAGE = """
             carousel:map                 all keys and values
@@ -32,8 +32,8 @@ public final class MapCommand {
 
     /** Runs the command and returns its output. */
     public String map(String[] arguments) throws InterruptedException {
-        String what = arguments.length == 0 ? "list" : arguments[0];
-        return switch (what + " " + arguments.length) {
+        String subcommand = arguments.length == 0 ? "list" : arguments[0];
+        return switch (subcommand + " " + arguments.length) {
             case "list 0", "list 1" ->
                 map.snapshot().entrySet().stream()
                         .map(entry -> entry.getKey() + " = " + entry.getValue())
@@ -41,22 +41,22 @@ public final class MapCommand {
             case "get 2" ->
                 map.get(arguments[1])
                         .orElseThrow(() -> new IllegalArgumentException("There is no key \"" + arguments[1] + "\"."));
-            case "put 3" -> done(map.put(arguments[1], arguments[2]));
-            case "remove 2" -> done(map.remove(arguments[1]));
+            case "put 3" -> await(map.put(arguments[1], arguments[2]));
+            case "remove 2" -> await(map.remove(arguments[1]));
             case "--help 1", "-h 1" -> USAGE;
             default -> throw new IllegalArgumentException("That is not understood.\n" + USAGE);
         };
     }
 
-    private static String done(CompletableFuture<Void> change) throws InterruptedException {
+    private static String await(CompletableFuture<Void> change) throws InterruptedException {
         try {
-            change.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            change.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             return "done";
         } catch (ExecutionException e) {
             throw new IllegalStateException(e.getCause().getMessage(), e.getCause());
         } catch (TimeoutException e) {
             throw new IllegalStateException(
-                    "The ring did not take the change within " + PATIENCE_SECONDS + " s; it may still do.", e);
+                    "The ring did not take the change within " + TIMEOUT_SECONDS + " s; it may still do.", e);
         }
     }
 }

@@ -54,17 +54,17 @@ final class MapMessages {
     private MapMessages() {}
 
     /** A request to set or remove a key. */
-    record Wish(long request, String key, Optional<String> value) {}
+    record ChangeRequest(long number, String key, Optional<String> value) {}
 
     /** One part of a node's state. */
     record StatePart(RingId ring, int part, int parts, long count, byte[] digest, SortedMap<String, Change> changes) {}
 
-    static ByteBuffer encode(Wish wish) {
-        byte[] key = bytes(wish.key());
-        byte[] value = wish.value().map(MapMessages::bytes).orElse(new byte[0]);
+    static ByteBuffer encode(ChangeRequest request) {
+        byte[] key = bytes(request.key());
+        byte[] value = request.value().map(MapMessages::bytes).orElse(new byte[0]);
         ByteBuffer message = message(CHANGE, RequestHeader.LENGTH + Long.BYTES + 2 * Integer.BYTES + key.length + value.length)
-                .putLong(wish.request());
-        putTexts(message, key, value, wish.value().isPresent());
+                .putLong(request.number());
+        putStrings(message, key, value, request.value().isPresent());
         return message.flip();
     }
 
@@ -111,7 +111,7 @@ final class MapMessages {
                 .put(part.digest());
         part.changes().forEach((key, change) -> {
             message.putLong(change.number()).putInt(change.writer());
-            putTexts(
+            putStrings(
                     message,
                     bytes(key),
                     bytes(change.value().orElse("")),
@@ -128,7 +128,7 @@ final class MapMessages {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static void putTexts(ByteBuffer message, byte[] key, byte[] value, boolean present) {
+    private static void putStrings(ByteBuffer message, byte[] key, byte[] value, boolean present) {
         message.putInt(key.length).put(key).putInt(present ? value.length : REMOVED);
         if (present) {
             message.put(value);
@@ -136,11 +136,11 @@ final class MapMessages {
     }
 
     /** Decodes a change request. Returns empty if it is malformed, because any node in the ring can send anything. */
-    static Optional<Wish> decodeWish(ByteBuffer message) {
+    static Optional<ChangeRequest> decodeRequest(ByteBuffer message) {
         try {
             ByteBuffer bytes = body(message);
-            Wish wish = new Wish(bytes.getLong(), key(bytes), value(bytes));
-            return bytes.hasRemaining() ? Optional.empty() : Optional.of(wish);
+            ChangeRequest request = new ChangeRequest(bytes.getLong(), key(bytes), value(bytes));
+            return bytes.hasRemaining() ? Optional.empty() : Optional.of(request);
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -165,8 +165,8 @@ final class MapMessages {
                 String key = key(bytes);
                 changes.put(key, new Change(number, writer, value(bytes)));
             }
-            boolean wrong = bytes.hasRemaining() || parts < 1 || parts > MAX_PARTS || part < 0 || part >= parts;
-            return wrong ? Optional.empty() : Optional.of(new StatePart(ring, part, parts, count, digest, changes));
+            boolean malformed = bytes.hasRemaining() || parts < 1 || parts > MAX_PARTS || part < 0 || part >= parts;
+            return malformed ? Optional.empty() : Optional.of(new StatePart(ring, part, parts, count, digest, changes));
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             return Optional.empty();
         }

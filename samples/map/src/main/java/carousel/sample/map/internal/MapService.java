@@ -4,7 +4,7 @@ import carousel.api.service.ClusterService;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
 import carousel.sample.map.ReplicatedMap;
-import carousel.sample.map.internal.MapMessages.Wish;
+import carousel.sample.map.internal.MapMessages.ChangeRequest;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -31,10 +31,10 @@ import org.osgi.service.component.annotations.Component;
 @Capability(namespace = ClusterService.NAMESPACE, attribute = "name=map")
 public final class MapService implements ClusterService, ReplicatedMap {
     private static final int FUNCTIONS = 2;
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final ByteBuffer NO_PAYLOAD = ByteBuffer.allocate(0);
 
     /** A request that was delivered during the state exchange and is applied after it. */
-    private record Held(int senderNodeId, Wish wish) {}
+    private record DeferredRequest(int senderNodeId, ChangeRequest submit) {}
 
     /** Changed on the event loop and read from any thread. Guarded by this. */
     private MapState state = new MapState();
@@ -47,8 +47,8 @@ public final class MapService implements ClusterService, ReplicatedMap {
     /** This node's pending requests, by request number. */
     private final Map<Long, CompletableFuture<Void>> waiting = new HashMap<>();
 
-    private final Deque<Wish> unsent = new ArrayDeque<>();
-    private final List<Held> held = new ArrayList<>();
+    private final Deque<ChangeRequest> unsent = new ArrayDeque<>();
+    private final List<DeferredRequest> deferred = new ArrayList<>();
 
     /** Null unless a synchronisation is in progress. */
     private StateExchange exchange;
@@ -95,13 +95,13 @@ public final class MapService implements ClusterService, ReplicatedMap {
     public CompletableFuture<Void> put(String key, String value) {
         checkKey(key);
         checkLength("value", value, MAX_VALUE_BYTES);
-        return wish(key, Optional.of(value));
+        return submit(key, Optional.of(value));
     }
 
     @Override
     public CompletableFuture<Void> remove(String key) {
         checkKey(key);
-        return wish(key, Optional.empty());
+        return submit(key, Optional.empty());
     }
 
     private static void checkKey(String key) {
@@ -129,7 +129,7 @@ public final class MapService implements ClusterService, ReplicatedMap {
         return state.values();
     }
 
-    private CompletableFuture<Void> wish(String key, Optional<String> value) {
+    private CompletableFuture<Void> submit(String key, Optional<String> value) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         ServiceContext node = context;
         try {
@@ -151,33 +151,33 @@ public final class MapService implements ClusterService, ReplicatedMap {
         } else {
             long request = ++lastRequest;
             waiting.put(request, done);
-            unsent.add(new Wish(request, key, value));
+            unsent.add(new ChangeRequest(request, key, value));
             sendWaiting();
         }
     }
 
     private void sendWaiting() {
         ServiceContext node = context;
-        while (node != null && !unsent.isEmpty() && node.multicast(MapMessages.encode(unsent.peek()), NOTHING)) {
+        while (node != null && !unsent.isEmpty() && node.multicast(MapMessages.encode(unsent.peek()), NO_PAYLOAD)) {
             unsent.remove();
         }
     }
 
     /** Fails a request asynchronously, because the future's callbacks could block the event loop. */
-    private static void fail(CompletableFuture<Void> wish, String why) {
+    private static void fail(CompletableFuture<Void> wish, String reason) {
         wish.completeAsync(() -> {
-            throw new IllegalStateException(why);
+            throw new IllegalStateException(reason);
         });
     }
 
     @Override
     public void deliver(int function, int senderNodeId, ByteBuffer message) {
         if (function == MapMessages.CHANGE) {
-            MapMessages.decodeWish(message).ifPresent(wish -> {
+            MapMessages.decodeRequest(message).ifPresent(wish -> {
                 if (exchange == null) {
-                    grant(senderNodeId, wish);
+                    apply(senderNodeId, wish);
                 } else {
-                    held.add(new Held(senderNodeId, wish));
+                    deferred.add(new DeferredRequest(senderNodeId, wish));
                 }
             });
         } else if (function == MapMessages.STATE && exchange != null) {
@@ -185,15 +185,15 @@ public final class MapService implements ClusterService, ReplicatedMap {
         }
     }
 
-    private void grant(int senderNodeId, Wish wish) {
-        boolean granted;
+    private void apply(int senderNodeId, ChangeRequest wish) {
+        boolean applied;
         synchronized (this) {
-            granted = state.change(wish.key(), wish.value(), senderNodeId);
+            applied = state.change(wish.key(), wish.value(), senderNodeId);
         }
         ServiceContext node = context;
         CompletableFuture<Void> own =
-                node != null && senderNodeId == node.nodeId() ? waiting.remove(wish.request()) : null;
-        if (own != null && granted) {
+                node != null && senderNodeId == node.nodeId() ? waiting.remove(wish.number()) : null;
+        if (own != null && applied) {
             own.completeAsync(() -> null);
         } else if (own != null) {
             fail(own, "The map is full: it has " + MAX_KEYS + " keys.");
@@ -208,7 +208,7 @@ public final class MapService implements ClusterService, ReplicatedMap {
     @Override
     public boolean syncProcess() {
         ServiceContext node = context;
-        return exchange == null || node == null || exchange.send(part -> node.multicast(part, NOTHING));
+        return exchange == null || node == null || exchange.send(part -> node.multicast(part, NO_PAYLOAD));
     }
 
     @Override
@@ -229,9 +229,9 @@ public final class MapService implements ClusterService, ReplicatedMap {
     @Override
     public void syncAbort() {
         exchange = null;
-        List<Held> granted = List.copyOf(held);
-        held.clear();
-        granted.forEach(one -> grant(one.senderNodeId(), one.wish()));
+        List<DeferredRequest> applied = List.copyOf(deferred);
+        deferred.clear();
+        applied.forEach(one -> apply(one.senderNodeId(), one.submit()));
     }
 
     @Override

@@ -42,7 +42,7 @@ final class MapState {
             return false;
         }
         set(key, new Change(++count, writer, value));
-        forgetOldRemovals();
+        pruneTombstones();
         return true;
     }
 
@@ -52,7 +52,7 @@ final class MapState {
         keys -= before != null && before.value().isPresent() ? 1 : 0;
     }
 
-    private void forgetOldRemovals() {
+    private void pruneTombstones() {
         while (changes.size() - keys > ReplicatedMap.MAX_KEYS) {
             changes.entrySet().stream()
                     .filter(entry -> entry.getValue().value().isEmpty())
@@ -79,7 +79,7 @@ final class MapState {
      * Discards old tombstones after the last merge. Doing so earlier would make the result depend on the merge order.
      */
     void merged() {
-        forgetOldRemovals();
+        pruneTombstones();
     }
 
     Optional<String> get(String key) {

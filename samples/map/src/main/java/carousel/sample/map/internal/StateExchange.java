@@ -21,15 +21,15 @@ final class StateExchange {
     private final ByteBuffer ownDigest;
 
     /** The parts received so far of an incomplete state. */
-    private static final class Arrival {
+    private static final class PartialState {
         final TreeMap<String, Change> changes = new TreeMap<>();
         int parts;
     }
 
-    private final Map<Integer, Arrival> arriving = new HashMap<>();
+    private final Map<Integer, PartialState> partialStates = new HashMap<>();
 
     /** The complete states, by digest. */
-    private final Map<ByteBuffer, MapState> arrived = new HashMap<>();
+    private final Map<ByteBuffer, MapState> completeStates = new HashMap<>();
 
     /** Null until this member's first turn. */
     private Deque<ByteBuffer> unsent;
@@ -49,7 +49,7 @@ final class StateExchange {
     boolean send(Predicate<ByteBuffer> sender) {
         if (unsent == null) {
             unsent = new ArrayDeque<>();
-            if (!arrived.containsKey(ownDigest)) {
+            if (!completeStates.containsKey(ownDigest)) {
                 unsent.addAll(MapMessages.encode(own, ring));
             }
         }
@@ -64,16 +64,16 @@ final class StateExchange {
         if (!part.ring().equals(ring)) {
             return;
         }
-        Arrival arrival = arriving.computeIfAbsent(senderNodeId, id -> new Arrival());
-        if (part.part() != arrival.parts) {
+        PartialState partial = partialStates.computeIfAbsent(senderNodeId, id -> new PartialState());
+        if (part.part() != partial.parts) {
             return;
         }
-        arrival.parts++;
-        arrival.changes.putAll(part.changes());
-        if (arrival.parts == part.parts()) {
-            MapState state = new MapState(arrival.changes, part.count());
+        partial.parts++;
+        partial.changes.putAll(part.changes());
+        if (partial.parts == part.parts()) {
+            MapState state = new MapState(partial.changes, part.count());
             if (Arrays.equals(state.digest(), part.digest())) {
-                arrived.put(ByteBuffer.wrap(part.digest()), state);
+                completeStates.put(ByteBuffer.wrap(part.digest()), state);
             }
         }
     }
@@ -81,7 +81,7 @@ final class StateExchange {
     /** Returns the merged state, which is the same on all members. */
     MapState merged() {
         MapState merged = own.copy();
-        arrived.values().forEach(merged::merge);
+        completeStates.values().forEach(merged::merge);
         merged.merged();
         return merged;
     }

@@ -29,7 +29,7 @@ class MapServiceTest {
         change.get(10, TimeUnit.SECONDS);
     }
 
-    private static String refusal(CompletableFuture<Void> change) {
+    private static String failureMessage(CompletableFuture<Void> change) {
         ExecutionException e = assertThrows(ExecutionException.class, () -> change.get(10, TimeUnit.SECONDS));
         return assertInstanceOf(IllegalStateException.class, e.getCause()).getMessage();
     }
@@ -41,7 +41,7 @@ class MapServiceTest {
     }
 
     @Test
-    void changeIsMadeOnAllNodesAndItsWriterIsTold() throws Exception {
+    void appliesChangeOnAllNodesAndCompletesFuture() throws Exception {
         ring.form(1, 2, 3);
         CompletableFuture<Void> put = map(1).put("a", "1");
         assertFalse(put.isDone(), "not before it has come back in the order");
@@ -56,7 +56,7 @@ class MapServiceTest {
     }
 
     @Test
-    void lastOfTwoInTheOrderWinsEverywhere() {
+    void lastDeliveredChangeWinsOnAllNodes() {
         ring.form(1, 2, 3);
         var unused = map(2).put("a", "two");
         unused = map(1).put("a", "one");
@@ -65,7 +65,7 @@ class MapServiceTest {
     }
 
     @Test
-    void changeThatIsWishedWithoutARingIsMadeWhenThereIsOne() throws Exception {
+    void queuesChangeUntilRingForms() throws Exception {
         CompletableFuture<Void> put = map(1).put("a", "1");
         ring.form(1, 2, 3);
         await(put);
@@ -73,15 +73,15 @@ class MapServiceTest {
     }
 
     @Test
-    void changesWaitWhileTheRingTakesNone() throws Exception {
+    void queuesChangesWhileSendQueueIsFull() throws Exception {
         ring.form(1, 2, 3);
-        ring.node(1).room = 1;
+        ring.node(1).capacity = 1;
         CompletableFuture<Void> first = map(1).put("a", "1");
         CompletableFuture<Void> second = map(1).put("a", "2");
         ring.deliver(1, 2, 3);
         await(first);
         assertFalse(second.isDone());
-        ring.node(1).room = 10;
+        ring.node(1).capacity = 10;
         ring.node(1).service.sendQueueAvailable();
         ring.deliver(1, 2, 3);
         await(second);
@@ -89,7 +89,7 @@ class MapServiceTest {
     }
 
     @Test
-    void nodeThatComesGetsWhatTheOthersHave() {
+    void joiningNodeReceivesState() {
         ring.form(1, 2);
         for (int i = 0; i < 500; i++) {
             var unused = map(1).put("key" + i, "v".repeat(i * 3) + i);
@@ -105,7 +105,7 @@ class MapServiceTest {
     }
 
     @Test
-    void stateThatSeveralHaveIsSentOnce() {
+    void sendsIdenticalStateOnlyOnce() {
         ring.form(1, 2, 3);
         var unused = map(1).put("a", "v".repeat(8000));
         ring.deliver(1, 2, 3);
@@ -117,14 +117,14 @@ class MapServiceTest {
     }
 
     @Test
-    void stateGoesOnWhereTheRingTookNoMore() {
+    void resumesStateTransferAfterBackpressure() {
         ring.form(1);
         for (int i = 0; i < 100; i++) {
             var unused = map(1).put("key" + i, "v".repeat(5000));
         }
         ring.deliver(1);
         ring.begin(1, 2, 3);
-        ring.node(1).room = 2;
+        ring.node(1).capacity = 2;
         ring.process(1, 2, 3);
         ring.activate(1, 2, 3);
         assertEquals(100, map(3).snapshot().size());
@@ -132,7 +132,7 @@ class MapServiceTest {
     }
 
     @Test
-    void partsThatMeetHaveTheNewestOfEachKey() {
+    void mergeKeepsNewestChangeOfEachKey() {
         ring.form(1, 2, 3);
         var unused = map(1).put("both", "before");
         unused = map(1).put("removed", "before");
@@ -154,7 +154,7 @@ class MapServiceTest {
     }
 
     @Test
-    void betweenEqualChangesThatOfTheHigherNodeWins() {
+    void higherNodeIdWinsTie() {
         ring.form(1, 2, 3);
         ring.form(1, 2);
         ring.form(3);
@@ -167,7 +167,7 @@ class MapServiceTest {
     }
 
     @Test
-    void removedKeyDoesNotComeBackWithWhoMissedItsRemoval() {
+    void mergeDoesNotRestoreRemovedKey() {
         ring.form(1, 2, 3);
         var unused = map(1).put("a", "1");
         ring.deliver(1, 2, 3);
@@ -180,13 +180,13 @@ class MapServiceTest {
 
     /** The ring changes again before the end: what was gathered is void, and what was held is not lost. */
     @Test
-    void synchronisationThatIsBrokenOffLeavesNothingBehind() {
+    void abortedSynchronisationDiscardsPartialState() {
         ring.form(1, 2);
         var unused = map(1).put("a", "1");
         ring.deliver(1, 2);
         ring.begin(1, 2, 3);
         ring.process(1, 2, 3);
-        ring.inject(2, MapMessages.CHANGE, bytes(new MapMessages.Wish(77, "late", Optional.of("x"))));
+        ring.inject(2, MapMessages.CHANGE, bytes(new MapMessages.ChangeRequest(77, "late", Optional.of("x"))));
         ring.abort(1, 2, 3);
         assertEquals(Optional.empty(), map(3).get("a"));
         ring.form(1, 2, 3);
@@ -194,20 +194,20 @@ class MapServiceTest {
     }
 
     @Test
-    void changeThatComesWithinASynchronisationIsMadeBehindIt() {
+    void defersChangesDeliveredDuringSynchronisation() {
         ring.form(1, 2);
         var unused = map(1).put("a", "1");
         ring.deliver(1, 2);
         ring.begin(1, 2, 3);
-        ring.inject(2, MapMessages.CHANGE, bytes(new MapMessages.Wish(77, "a", Optional.of("later"))));
+        ring.inject(2, MapMessages.CHANGE, bytes(new MapMessages.ChangeRequest(77, "a", Optional.of("later"))));
         ring.process(1, 2, 3);
         assertEquals(Optional.of("1"), map(1).get("a"));
         ring.activate(1, 2, 3);
         assertAll(Map.of("a", "later"));
     }
 
-    private static byte[] bytes(MapMessages.Wish wish) {
-        ByteBuffer message = MapMessages.encode(wish);
+    private static byte[] bytes(MapMessages.ChangeRequest request) {
+        ByteBuffer message = MapMessages.encode(request);
         byte[] bytes = new byte[message.remaining()];
         message.get(bytes);
         return bytes;
@@ -215,15 +215,15 @@ class MapServiceTest {
 
     /** Rings part and meet by chance, with changes everywhere: whenever all are together, all have the same. */
     @Test
-    void allConvergeWhateverHappened() {
+    void convergesAfterRandomPartitions() {
         Random random = new Random(11);
-        Integer[][][] worlds = {{{1, 2, 3}}, {{1, 2}, {3}}, {{1}, {2, 3}}, {{1, 3}, {2}}, {{1}, {2}, {3}}};
+        Integer[][][] layouts = {{{1, 2, 3}}, {{1, 2}, {3}}, {{1}, {2, 3}}, {{1, 3}, {2}}, {{1}, {2}, {3}}};
         for (int round = 0; round < 300; round++) {
-            Integer[][] world = worlds[random.nextInt(worlds.length)];
+            Integer[][] layout = layouts[random.nextInt(layouts.length)];
             if (random.nextInt(10) == 0) {
                 ring.restart(1 + random.nextInt(3));
             }
-            for (Integer[] part : world) {
+            for (Integer[] part : layout) {
                 ring.form(part);
                 for (int i = random.nextInt(10); i > 0; i--) {
                     ReplicatedMap writer = map(part[random.nextInt(part.length)]);
@@ -243,7 +243,7 @@ class MapServiceTest {
     }
 
     @Test
-    void limitsAreKeptAndNamed() throws Exception {
+    void enforcesSizeLimits() throws Exception {
         ring.form(1, 2, 3);
         assertThrows(IllegalArgumentException.class, () -> map(1).put("", "1"));
         assertThrows(IllegalArgumentException.class, () -> map(1).put("é".repeat(128), "1"));
@@ -254,7 +254,7 @@ class MapServiceTest {
         ring.deliver(1, 2, 3);
         CompletableFuture<Void> tooMany = map(2).put("another", "v");
         ring.deliver(1, 2, 3);
-        assertTrue(refusal(tooMany).contains("1000 keys"));
+        assertTrue(failureMessage(tooMany).contains("1000 keys"));
         CompletableFuture<Void> changed = map(2).put("key7", "w");
         CompletableFuture<Void> removed = map(2).remove("key8");
         CompletableFuture<Void> fits = map(2).put("another", "v");
@@ -273,29 +273,29 @@ class MapServiceTest {
     }
 
     @Test
-    void tooManyChangesDoNotWait() {
+    void rejectsChangesBeyondPendingLimit() {
         for (int i = 0; i < ReplicatedMap.MAX_WAITING; i++) {
             var unused = map(1).put("a", "1");
         }
-        assertTrue(refusal(map(1).put("a", "1")).contains("wait"));
+        assertTrue(failureMessage(map(1).put("a", "1")).contains("wait"));
     }
 
     @Test
-    void whoWaitsIsToldWhenTheNodeStops() {
+    void failsPendingChangesWhenNodeStops() {
         CompletableFuture<Void> put = map(1).put("a", "1");
         ring.node(1).service.detach();
-        assertTrue(refusal(put).contains("stops"));
-        assertTrue(refusal(map(1).put("a", "1")).contains("does not run"));
+        assertTrue(failureMessage(put).contains("stops"));
+        assertTrue(failureMessage(map(1).put("a", "1")).contains("does not run"));
     }
 
     @Test
-    void noiseIsPassedOver() {
+    void ignoresMalformedMessages() {
         ring.form(1, 2, 3);
         Random random = new Random(5);
         for (int i = 0; i < 20_000; i++) {
             byte[] noise = i % 2 == 0
                     ? new byte[random.nextInt(200)]
-                    : bytes(new MapMessages.Wish(i, "k" + i, Optional.of("v")));
+                    : bytes(new MapMessages.ChangeRequest(i, "k" + i, Optional.of("v")));
             if (i % 2 == 0) {
                 random.nextBytes(noise);
             } else {

@@ -28,7 +28,7 @@ final class TestRing {
         private boolean processing;
 
         /** Messages that the ring still takes. */
-        int room = Integer.MAX_VALUE;
+        int capacity = Integer.MAX_VALUE;
 
         long sentBytes;
 
@@ -54,10 +54,10 @@ final class TestRing {
 
         @Override
         public boolean multicast(ByteBuffer header, ByteBuffer payload) {
-            if (!synchronised && !processing || room == 0) {
+            if (!synchronised && !processing || capacity == 0) {
                 return false;
             }
-            room--;
+            capacity--;
             sentBytes += header.remaining();
             ByteBuffer copy = ByteBuffer.allocate(header.remaining())
                     .put(header.duplicate())
@@ -150,7 +150,7 @@ final class TestRing {
             node.processing = true;
             while (!node.service.syncProcess()) {
                 deliver(members);
-                node.room = 1; // at the next visit of the token
+                node.capacity = 1; // at the next visit of the token
             }
             node.processing = false;
             deliver(members);
@@ -164,7 +164,7 @@ final class TestRing {
         for (int id : members) {
             Node node = nodes.get(id);
             node.synchronised = true;
-            node.room = Integer.MAX_VALUE;
+            node.capacity = Integer.MAX_VALUE;
             node.service.synchronised();
         }
         deliver(members);

@@ -26,9 +26,9 @@ final class Ledger {
     enum Outcome {
         APPLIED,
         /** The withdrawal exceeds the balance. It leaves the balance unchanged but counts as processed. */
-        REFUSED,
+        REJECTED,
         /** The operation is not the origin's next one: it is a duplicate, or an earlier one is missing. */
-        OUT_OF_TURN
+        OUT_OF_SEQUENCE
     }
 
     /** The ledger in the form that members exchange. */
@@ -45,25 +45,25 @@ final class Ledger {
     Outcome apply(Operation operation) {
         Share share = shares.getOrDefault(operation.origin(), Share.NONE);
         if (operation.sequence() != share.sequence() + 1) {
-            return Outcome.OUT_OF_TURN;
+            return Outcome.OUT_OF_SEQUENCE;
         }
         long pennies = operation.pennies();
-        boolean refused = pennies < 0 && balance < -pennies;
+        boolean rejected = pennies < 0 && balance < -pennies;
         shares.put(
                 operation.origin(),
                 new Share(
                         operation.sequence(),
                         share.deposited() + (pennies > 0 ? pennies : 0),
-                        share.withdrawn() + (pennies < 0 && !refused ? -pennies : 0)));
+                        share.withdrawn() + (pennies < 0 && !rejected ? -pennies : 0)));
         operations++;
-        balance += refused ? 0 : pennies;
+        balance += rejected ? 0 : pennies;
         mix(operation.origin());
         mix(operation.sequence());
         mix(balance);
         if (operations % CHECKPOINT_EVERY == 0) {
             checkpoint();
         }
-        return refused ? Outcome.REFUSED : Outcome.APPLIED;
+        return rejected ? Outcome.REJECTED : Outcome.APPLIED;
     }
 
     /** Replaces this ledger with the merge of all members' snapshots, including its own. The order does not matter. */

@@ -42,12 +42,12 @@ import org.slf4j.LoggerFactory;
         })
 public final class SavingsCommands {
     private static final String GROUP = "savings";
-    private static final long PATIENCE_SECONDS = 30;
-    private static final int MOST_PENNIES = 100;
-    private static final int MOST_PER_SECOND = 1_000;
+    private static final long TIMEOUT_SECONDS = 30;
+    private static final int MAX_PENNIES = 100;
+    private static final int MAX_PER_SECOND = 1_000;
 
     /** The limit on pending operations. All are resent after a merge, so they must fit into the session's queue. */
-    private static final int MOST_OPEN = 200;
+    private static final int MAX_PENDING = 200;
 
     private static final Logger LOGGER = LoggerFactory.getLogger(SavingsCommands.class);
 
@@ -64,15 +64,15 @@ public final class SavingsCommands {
     /** Guarded by this. */
     private int customersPerSecond;
 
-    private final AtomicLong refused = new AtomicLong();
-    private final AtomicLong open = new AtomicLong();
+    private final AtomicLong rejected = new AtomicLong();
+    private final AtomicLong pending = new AtomicLong();
 
     @Activate
     public SavingsCommands(@Reference Cpg cpg) {
         CountDownLatch joined = new CountDownLatch(1);
         CpgSession[] holder = new CpgSession[1];
         member = new SavingsMember(ThreadLocalRandom.current().nextLong(), bytes -> send(holder[0], bytes));
-        session = cpg.join(JoinRequest.of(GROUP).withCurrentRing(), new Opened(member, joined));
+        session = cpg.join(JoinRequest.of(GROUP).withCurrentRing(), new DeferredListener(member, joined));
         holder[0] = session;
         joined.countDown();
     }
@@ -87,7 +87,7 @@ public final class SavingsCommands {
     }
 
     /** Delays the first membership change, which can arrive before the constructor has stored the session. */
-    private record Opened(SavingsMember member, CountDownLatch joined) implements GroupListener {
+    private record DeferredListener(SavingsMember member, CountDownLatch joined) implements GroupListener {
         @Override
         public void delivered(GroupMember sender, ByteBuffer message) {
             member.delivered(sender, message);
@@ -117,19 +117,19 @@ public final class SavingsCommands {
 
     /** Deposits an amount and waits for the result, for up to 30 seconds. */
     public String deposit(long pennies) throws ExecutionException, InterruptedException, TimeoutException {
-        return told(member.deposit(positive(pennies)));
+        return awaitResult(member.deposit(positive(pennies)));
     }
 
     /** Withdraws an amount and waits for the result, for up to 30 seconds. */
     public String withdraw(long pennies) throws ExecutionException, InterruptedException, TimeoutException {
-        return told(member.withdraw(positive(pennies)));
+        return awaitResult(member.withdraw(positive(pennies)));
     }
 
-    private String told(CompletableFuture<Boolean> order)
+    private String awaitResult(CompletableFuture<Boolean> order)
             throws ExecutionException, InterruptedException, TimeoutException {
-        boolean done = order.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        boolean done = order.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         if (!done) {
-            refused.incrementAndGet();
+            rejected.incrementAndGet();
         }
         return (done ? "done, balance " : "refused, not enough on the account: balance ") + member.balance();
     }
@@ -148,8 +148,8 @@ public final class SavingsCommands {
 
     /** Simulates customers that make random deposits and withdrawals at the given rate. A rate of 0 stops them. */
     public synchronized void customers(int perSecond) {
-        if (perSecond < 0 || perSecond > MOST_PER_SECOND) {
-            throw new IllegalArgumentException(perSecond + " a second, expected 0 to " + MOST_PER_SECOND);
+        if (perSecond < 0 || perSecond > MAX_PER_SECOND) {
+            throw new IllegalArgumentException(perSecond + " a second, expected 0 to " + MAX_PER_SECOND);
         }
         arrivals.cancel(false);
         customersPerSecond = perSecond;
@@ -161,17 +161,17 @@ public final class SavingsCommands {
     }
 
     private void serve() {
-        if (open.get() >= MOST_OPEN) {
+        if (pending.get() >= MAX_PENDING) {
             return; // Skip this customer to bound memory use.
         }
-        open.incrementAndGet();
-        int pennies = ThreadLocalRandom.current().nextInt(1, MOST_PENNIES);
+        pending.incrementAndGet();
+        int pennies = ThreadLocalRandom.current().nextInt(1, MAX_PENNIES);
         CompletableFuture<Boolean> order =
                 ThreadLocalRandom.current().nextBoolean() ? member.deposit(pennies) : member.withdraw(pennies);
         CompletableFuture<Void> counted = order.thenAccept(done -> {
-            open.decrementAndGet();
+            pending.decrementAndGet();
             if (!done) {
-                refused.incrementAndGet();
+                rejected.incrementAndGet();
             }
         });
         assert counted != null;
@@ -179,6 +179,6 @@ public final class SavingsCommands {
 
     /** Returns the status as one line of {@code name=value} pairs. */
     public synchronized String status() {
-        return "customers=" + customersPerSecond + " refused=" + refused.get() + " " + member.status();
+        return "customers=" + customersPerSecond + " refused=" + rejected.get() + " " + member.status();
     }
 }

@@ -44,7 +44,7 @@ final class SavingsMember implements GroupListener {
     /** An operation of this member that has not been applied yet. */
     private record Pending(Operation operation, CompletableFuture<Boolean> done) {}
 
-    private record Answer(CompletableFuture<Boolean> done, boolean applied) {}
+    private record Result(CompletableFuture<Boolean> done, boolean applied) {}
 
     /**
      * Creates a member that becomes active when its join is delivered.
@@ -83,27 +83,27 @@ final class SavingsMember implements GroupListener {
     @Override
     public void delivered(GroupMember sender, ByteBuffer bytes) {
         SavingsMessage message = SavingsMessage.decode(bytes);
-        List<Answer> answers = new ArrayList<>();
+        List<Result> results = new ArrayList<>();
         synchronized (this) {
             if (message instanceof SavingsMessage.Order order && synchronised) {
-                carryOut(order.operation(), answers);
+                apply(order.operation(), results);
             } else if (message instanceof SavingsMessage.State state && !synchronised && state.view() == view()) {
                 states.put(sender, state.snapshot());
                 mergeWhenComplete();
             }
         }
-        answers.forEach(answer -> answer.done().complete(answer.applied()));
+        results.forEach(result -> result.done().complete(result.applied()));
     }
 
-    private void carryOut(Operation operation, List<Answer> answers) {
+    private void apply(Operation operation, List<Result> results) {
         Ledger.Outcome outcome = ledger.apply(operation);
         Pending first = pending.peekFirst();
         if (operation.origin() == origin
-                && outcome != Ledger.Outcome.OUT_OF_TURN
+                && outcome != Ledger.Outcome.OUT_OF_SEQUENCE
                 && first != null
                 && first.operation().sequence() == operation.sequence()) {
             pending.removeFirst();
-            answers.add(new Answer(first.done(), outcome == Ledger.Outcome.APPLIED));
+            results.add(new Result(first.done(), outcome == Ledger.Outcome.APPLIED));
         }
     }
 
@@ -115,12 +115,12 @@ final class SavingsMember implements GroupListener {
         }
         synchronised = false;
         states.clear();
-        if (!isOfTheRing(change)) {
-            tell();
+        if (!isCausedByRingChange(change)) {
+            sendLedger();
         } // Otherwise ringChanged follows and sends the ledger.
     }
 
-    private static boolean isOfTheRing(GroupChange change) {
+    private static boolean isCausedByRingChange(GroupChange change) {
         return Stream.concat(change.joined().stream(), change.left().stream())
                 .map(GroupChange.Changed::reason)
                 .anyMatch(reason -> reason == GroupChange.Reason.NODEUP || reason == GroupChange.Reason.NODEDOWN);
@@ -131,12 +131,12 @@ final class SavingsMember implements GroupListener {
         ring = newRing;
         if (!synchronised) {
             states.clear();
-            tell();
+            sendLedger();
         }
     }
 
     /** Sends the ledger if the ring is known. A member learns its ring shortly after it has joined. */
-    private void tell() {
+    private void sendLedger() {
         if (!ring.equals(RingId.NONE)) {
             group.accept(new SavingsMessage.State(view(), ledger.snapshot()).encode());
         }

@@ -36,7 +36,7 @@ class SavingsMemberTest {
             members.add(new SavingsMember(100 + i, outgoing::addLast));
             parts.add(Set.of());
         }
-        divide(Set.of(0, 1, 2));
+        partition(Set.of(0, 1, 2));
     }
 
     private static GroupMember name(int node) {
@@ -45,7 +45,7 @@ class SavingsMemberTest {
 
     /** Each member first hears who left, then who came, as sync tells it. */
     @SafeVarargs
-    private void divide(Set<Integer>... divided) {
+    private void partition(Set<Integer>... divided) {
         for (Set<Integer> part : divided) {
             if (part.stream().allMatch(node -> parts.get(node).equals(part))) {
                 continue; // nothing changes there
@@ -121,7 +121,7 @@ class SavingsMemberTest {
     }
 
     @Test
-    void failedWithdrawalIsToldOnlyToItsOrigin() {
+    void reportsRejectedWithdrawalOnlyToItsOrigin() {
         deliverAll();
         CompletableFuture<Boolean> deposit = members.get(0).deposit(100);
         CompletableFuture<Boolean> first = members.get(1).withdraw(70);
@@ -135,19 +135,19 @@ class SavingsMemberTest {
     }
 
     @Test
-    void halvesThatBothWorkedAreMergedToOneDefinedResult() {
+    void mergesPartitionsDeterministically() {
         deliverAll();
         CompletableFuture<Boolean> before = members.get(0).deposit(100);
         deliverAll();
         assertTrue(before.join());
-        divide(Set.of(0, 1), Set.of(2));
+        partition(Set.of(0, 1), Set.of(2));
         deliverAll();
         assertTrue(withdrawn(0, 80));
         CompletableFuture<Boolean> alone = members.get(2).deposit(5);
         assertTrue(withdrawn(2, 90));
         assertTrue(alone.join());
         assertNotEquals(members.get(0).balance(), members.get(2).balance());
-        divide(Set.of(0, 1, 2));
+        partition(Set.of(0, 1, 2));
         deliverAll();
         assertEqualLedgers();
         assertEquals(100 - 80 + 5 - 90, members.get(1).balance(), "both halves paid out");
@@ -160,21 +160,21 @@ class SavingsMemberTest {
     }
 
     @Test
-    void ordersGivenWhileTheRingIsCutAndHealedAreEachDoneOnce() {
+    void appliesEachOperationOnceAcrossPartitions() {
         for (long seed = 0; seed < 300; seed++) {
             SavingsMemberTest run = new SavingsMemberTest();
-            run.stormOf(new Random(seed));
+            run.runRandomScenario(new Random(seed));
         }
     }
 
-    private void stormOf(Random random) {
+    private void runRandomScenario(Random random) {
         List<CompletableFuture<Boolean>> orders = new ArrayList<>();
         long expected = 0;
         for (int step = 0; step < 200; step++) {
             int node = random.nextInt(NODES);
             switch (random.nextInt(12)) {
-                case 0 -> divide(Set.of(0, 1, 2));
-                case 1 -> divide(Set.of(node), Set.of((node + 1) % NODES, (node + 2) % NODES));
+                case 0 -> partition(Set.of(0, 1, 2));
+                case 1 -> partition(Set.of(node), Set.of((node + 1) % NODES, (node + 2) % NODES));
                 case 2, 3, 4 -> {
                     int pennies = random.nextInt(1, 100);
                     expected += pennies;
@@ -187,7 +187,7 @@ class SavingsMemberTest {
                 }
             }
         }
-        divide(Set.of(0, 1, 2));
+        partition(Set.of(0, 1, 2));
         deliverAll();
         assertTrue(orders.stream().allMatch(CompletableFuture::isDone));
         assertEqualLedgers();
@@ -195,7 +195,7 @@ class SavingsMemberTest {
     }
 
     @Test
-    void bytesOfStrangersAreLeftAlone() {
+    void ignoresMalformedMessages() {
         deliverAll();
         for (int length = 0; length < 40; length++) {
             members.get(0).delivered(name(1), ByteBuffer.allocate(length));

@@ -19,7 +19,7 @@ final class Chunk implements Runnable {
     private final ByteBuffer packet = bytes.duplicate();
 
     /** The offset at which the complete packets and probes end. */
-    private int wholeBytes;
+    private int completeBytes;
 
     private boolean packets;
     private int next;
@@ -44,16 +44,16 @@ final class Chunk implements Runnable {
     int findPackets() throws IOException {
         int probes = 0;
         int end = bytes.position();
-        while (end - wholeBytes >= Wire.LENGTH_BYTES) {
-            int length = bytes.getInt(wholeBytes);
+        while (end - completeBytes >= Wire.LENGTH_BYTES) {
+            int length = bytes.getInt(completeBytes);
             if (length < 0 || length > Wire.MAX_PACKET_BYTES) {
                 throw new IOException("a packet of " + Integer.toUnsignedString(length) + " bytes, expected 1 to "
                         + Wire.MAX_PACKET_BYTES);
             }
-            if (end - wholeBytes - Wire.LENGTH_BYTES < length) {
+            if (end - completeBytes - Wire.LENGTH_BYTES < length) {
                 break;
             }
-            wholeBytes += Wire.LENGTH_BYTES + length;
+            completeBytes += Wire.LENGTH_BYTES + length;
             packets |= length > 0;
             probes += length == 0 ? 1 : 0;
         }
@@ -65,14 +65,14 @@ final class Chunk implements Runnable {
     }
 
     void dropProbes() {
-        bytes.limit(bytes.position()).position(wholeBytes);
+        bytes.limit(bytes.position()).position(completeBytes);
         bytes.compact();
-        wholeBytes = 0;
+        completeBytes = 0;
     }
 
     /** Copies the incomplete packet at the end of this chunk. */
-    void copyRestTo(ByteBuffer target) {
-        target.put(bytes.limit(bytes.position()).position(wholeBytes));
+    void copyRemainderTo(ByteBuffer target) {
+        target.put(bytes.limit(bytes.position()).position(completeBytes));
         bytes.limit(BYTES);
     }
 
@@ -86,7 +86,7 @@ final class Chunk implements Runnable {
     @Override
     public void run() {
         try {
-            while (next < wholeBytes && !endpoint.isClosed()) {
+            while (next < completeBytes && !endpoint.isClosed()) {
                 int start = next + Wire.LENGTH_BYTES;
                 int length = bytes.getInt(next);
                 next = start + length;
@@ -96,18 +96,18 @@ final class Chunk implements Runnable {
                 }
             }
         } finally {
-            if (next < wholeBytes && !endpoint.isClosed()) {
+            if (next < completeBytes && !endpoint.isClosed()) {
                 // The listener threw, which the loop logs. Reschedule to deliver the other packets.
                 endpoint.onLoop(this);
             } else {
-                pool.giveBack(this);
+                pool.release(this);
             }
         }
     }
 
     void reset() {
         bytes.clear();
-        wholeBytes = 0;
+        completeBytes = 0;
         packets = false;
     }
 }

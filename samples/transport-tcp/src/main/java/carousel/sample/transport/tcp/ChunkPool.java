@@ -14,9 +14,9 @@ final class ChunkPool {
     private final BlockingQueue<Chunk> free = new ArrayBlockingQueue<>(MAX_CHUNKS);
 
     /** Holds an incomplete packet while no chunk is free. */
-    private final ByteBuffer rest = ByteBuffer.allocate(Chunk.BYTES).limit(0);
+    private final ByteBuffer remainder = ByteBuffer.allocate(Chunk.BYTES).limit(0);
 
-    private int made;
+    private int allocated;
 
     /** Whether the connection is waiting for a free chunk. */
     private volatile boolean waiting;
@@ -28,32 +28,32 @@ final class ChunkPool {
     /** Returns an empty chunk, or null if the event loop holds all of them. */
     Chunk take() {
         Chunk chunk = free.poll();
-        if (chunk == null && made < MAX_CHUNKS) {
-            made++;
+        if (chunk == null && allocated < MAX_CHUNKS) {
+            allocated++;
             return new Chunk(endpoint, this);
         }
         return chunk;
     }
 
-    void keepRest(Chunk full) {
-        rest.clear();
-        full.copyRestTo(rest);
-        rest.flip();
+    void saveRemainder(Chunk full) {
+        remainder.clear();
+        full.copyRemainderTo(remainder);
+        remainder.flip();
         waiting = true;
     }
 
-    /** Returns a chunk like {@link #take}, prefilled with the bytes that {@link #keepRest} saved. */
-    Chunk takeWithRest() {
+    /** Returns a chunk like {@link #take}, prefilled with the bytes that {@link #saveRemainder} saved. */
+    Chunk takeWithRemainder() {
         Chunk chunk = take();
         if (chunk != null) {
-            chunk.bytes().put(rest);
+            chunk.bytes().put(remainder);
             waiting = false;
         }
         return chunk;
     }
 
     /** Returns a chunk to the pool. Called on the event loop. */
-    void giveBack(Chunk chunk) {
+    void release(Chunk chunk) {
         chunk.reset();
         free.add(chunk);
         if (waiting) {

@@ -11,12 +11,12 @@ import java.util.concurrent.TimeUnit;
 /** A connection accepted from a peer. It receives packets and responds to probes. */
 final class IncomingConnection implements NetworkThread.Connection {
     /** The idle timeout. A live peer sends a probe several times per second. */
-    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final TcpEndpoint endpoint;
     private final SocketChannel channel;
     private final ChunkPool chunks;
-    private final ByteBuffer answers = ByteBuffer.allocate(16);
+    private final ByteBuffer responses = ByteBuffer.allocate(16);
     private SelectionKey key;
 
     /** Null while the event loop holds all chunks. */
@@ -25,7 +25,7 @@ final class IncomingConnection implements NetworkThread.Connection {
     /** Null until the greeting has arrived. */
     private InetSocketAddress source;
 
-    private long heardNanos = System.nanoTime();
+    private long lastReceivedNanos = System.nanoTime();
 
     IncomingConnection(TcpEndpoint endpoint, SocketChannel channel) {
         this.endpoint = endpoint;
@@ -46,11 +46,11 @@ final class IncomingConnection implements NetworkThread.Connection {
         }
         int count = channel.read(chunk.bytes());
         if (count < 0) {
-            end();
+            shutDown();
             return;
         }
-        heardNanos = System.nanoTime();
-        if (source == null && !greeted()) {
+        lastReceivedNanos = System.nanoTime();
+        if (source == null && !readGreeting()) {
             return;
         }
         int probes = chunk.findPackets();
@@ -59,10 +59,10 @@ final class IncomingConnection implements NetworkThread.Connection {
         } else {
             chunk.dropProbes();
         }
-        answer(probes);
+        respond(probes);
     }
 
-    private boolean greeted() throws IOException {
+    private boolean readGreeting() throws IOException {
         ByteBuffer bytes = chunk.bytes();
         if (bytes.position() < Wire.GREETING_BYTES) {
             return false;
@@ -76,7 +76,7 @@ final class IncomingConnection implements NetworkThread.Connection {
         source = new InetSocketAddress(((InetSocketAddress) channel.getRemoteAddress()).getAddress(), port);
         for (NetworkThread.Connection other : List.copyOf(endpoint.network().connections())) {
             if (other != this && other instanceof IncomingConnection older && source.equals(older.source)) {
-                older.end(); // The new connection replaces the peer's earlier one.
+                older.shutDown(); // The new connection replaces the peer's earlier one.
             }
         }
         return true;
@@ -90,9 +90,9 @@ final class IncomingConnection implements NetworkThread.Connection {
             // Stop reading, so that TCP flow control slows the peer. flush() resumes when a chunk is free.
             chunk = null;
             key.interestOps(0);
-            chunks.keepRest(full);
+            chunks.saveRemainder(full);
         } else {
-            full.copyRestTo(next.bytes());
+            full.copyRemainderTo(next.bytes());
             chunk = next;
         }
         full.deliver(source);
@@ -101,7 +101,7 @@ final class IncomingConnection implements NetworkThread.Connection {
     @Override
     public void flush() {
         if (chunk == null) {
-            chunk = chunks.takeWithRest();
+            chunk = chunks.takeWithRemainder();
             if (chunk != null) {
                 key.interestOps(SelectionKey.OP_READ);
             }
@@ -109,26 +109,26 @@ final class IncomingConnection implements NetworkThread.Connection {
     }
 
     /** Responds to probes. Responses that do not fit into the socket are dropped, because a real peer reads them. */
-    private void answer(int probes) throws IOException {
+    private void respond(int probes) throws IOException {
         if (probes > 0) {
-            channel.write(answers.clear().limit(Math.min(probes, answers.capacity())));
+            channel.write(responses.clear().limit(Math.min(probes, responses.capacity())));
         }
     }
 
     @Override
     public void tick(long nowNanos) throws IOException {
-        if (chunk != null && nowNanos - heardNanos > SILENCE_NANOS) {
+        if (chunk != null && nowNanos - lastReceivedNanos > IDLE_TIMEOUT_NANOS) {
             throw new IOException("nothing was heard");
         }
     }
 
     @Override
     public void failed(IOException reason) {
-        end();
+        shutDown();
     }
 
     @Override
-    public void end() {
+    public void shutDown() {
         endpoint.network().remove(this);
         try {
             channel.close();

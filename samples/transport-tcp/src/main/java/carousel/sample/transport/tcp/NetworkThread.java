@@ -36,7 +36,7 @@ final class NetworkThread {
         void tick(long nowNanos) throws IOException;
 
         /** Writes what the socket accepts without blocking, and closes it. */
-        void end();
+        void shutDown();
     }
 
     private final TcpEndpoint endpoint;
@@ -45,7 +45,7 @@ final class NetworkThread {
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean awake = new AtomicBoolean();
     private final List<Connection> connections = new ArrayList<>();
-    private volatile boolean ended;
+    private volatile boolean stopped;
 
     NetworkThread(TcpEndpoint endpoint) throws IOException {
         this.endpoint = endpoint;
@@ -87,13 +87,13 @@ final class NetworkThread {
 
     /** Stops the thread after the tasks that were submitted earlier. */
     void end() {
-        execute(() -> ended = true);
+        execute(() -> stopped = true);
     }
 
     private void run() {
         try {
             long nextTick = System.nanoTime();
-            while (!ended) {
+            while (!stopped) {
                 selector.select(this::ready, TICK_MILLIS);
                 awake.set(false); // Reset before checking, so that later work wakes the thread again.
                 runTasks();
@@ -108,7 +108,7 @@ final class NetworkThread {
             throw new IllegalStateException("The selector of transport tcp failed.", e);
         } finally {
             end(server); // Close the server first, so that peers that reconnect immediately are refused.
-            List.copyOf(connections).forEach(Connection::end);
+            List.copyOf(connections).forEach(Connection::shutDown);
             close();
         }
     }
@@ -199,7 +199,7 @@ final class NetworkThread {
     }
 
     private void close() {
-        ended = true;
+        stopped = true;
         try {
             server.close();
             selector.close();

@@ -14,19 +14,19 @@ import java.util.concurrent.TimeUnit;
  * and reconnects if the peer does not respond.
  */
 final class OutgoingConnection implements NetworkThread.Connection {
-    private static final long CONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(2000);
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
-    private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
+    private static final long CONNECT_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(2000);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long PROBE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+    private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
 
     /** A connection that lasted this long is reopened without delay when it breaks. */
-    private static final long PROVEN_NANOS = TimeUnit.MILLISECONDS.toNanos(1000);
+    private static final long STABLE_NANOS = TimeUnit.MILLISECONDS.toNanos(1000);
 
     private enum State {
-        PAUSE,
+        BACKOFF,
         CONNECTING,
         CONNECTED,
-        ENDED
+        CLOSED
     }
 
     private final TcpEndpoint endpoint;
@@ -36,13 +36,13 @@ final class OutgoingConnection implements NetworkThread.Connection {
     /** The greeting or a probe. It is sent before the queue, and is filled only between packets. */
     private final ByteBuffer control = ByteBuffer.allocate(Wire.GREETING_BYTES).limit(0);
 
-    private final ByteBuffer answers = ByteBuffer.allocate(64);
+    private final ByteBuffer responses = ByteBuffer.allocate(64);
 
-    private State state = State.PAUSE;
+    private State state = State.BACKOFF;
     private SocketChannel channel;
     private SelectionKey key;
 
-    /** The time at which the current state began or, for {@link State#PAUSE}, at which it ends. */
+    /** The time at which the current state began or, for {@link State#BACKOFF}, at which it ends. */
     private long stateNanos;
 
     private boolean probing;
@@ -111,15 +111,15 @@ final class OutgoingConnection implements NetworkThread.Connection {
             return;
         }
         if (ready.isReadable()) {
-            readAnswers();
+            readResponses();
         }
         if (ready.isWritable()) {
             flush();
         }
     }
 
-    private void readAnswers() throws IOException {
-        int count = channel.read(answers.clear());
+    private void readResponses() throws IOException {
+        int count = channel.read(responses.clear());
         if (count < 0) {
             throw new IOException("the peer closed the connection");
         }
@@ -148,19 +148,19 @@ final class OutgoingConnection implements NetworkThread.Connection {
     @Override
     public void tick(long nowNanos) throws IOException {
         switch (state) {
-            case PAUSE -> {
+            case BACKOFF -> {
                 if (nowNanos - stateNanos >= 0) {
                     connect();
                 }
             }
             case CONNECTING -> {
-                if (nowNanos - stateNanos > CONNECT_NANOS) {
+                if (nowNanos - stateNanos > CONNECT_TIMEOUT_NANOS) {
                     throw new IOException(
-                            "no connection within " + TimeUnit.NANOSECONDS.toMillis(CONNECT_NANOS) + " ms");
+                            "no connection within " + TimeUnit.NANOSECONDS.toMillis(CONNECT_TIMEOUT_NANOS) + " ms");
                 }
             }
             case CONNECTED -> probe(nowNanos);
-            case ENDED -> {}
+            case CLOSED -> {}
         }
     }
 
@@ -170,9 +170,9 @@ final class OutgoingConnection implements NetworkThread.Connection {
         }
         if (isSilent(nowNanos)) {
             throw new IOException(
-                    "the peer gave no sign of life for " + TimeUnit.NANOSECONDS.toMillis(SILENCE_NANOS) + " ms");
+                    "the peer gave no sign of life for " + TimeUnit.NANOSECONDS.toMillis(RESPONSE_TIMEOUT_NANOS) + " ms");
         }
-        if (!blocked && !probing && !control.hasRemaining() && nowNanos - probeNanos >= PROBE_NANOS) {
+        if (!blocked && !probing && !control.hasRemaining() && nowNanos - probeNanos >= PROBE_INTERVAL_NANOS) {
             control.clear().putInt(0).flip();
             probing = true;
             probeNanos = nowNanos;
@@ -182,21 +182,21 @@ final class OutgoingConnection implements NetworkThread.Connection {
 
     @Override
     public void failed(IOException reason) {
-        if (state == State.ENDED) {
+        if (state == State.CLOSED) {
             return;
         }
         long now = System.nanoTime();
         // If an established connection breaks, only the next attempt shows whether the peer itself is gone.
-        boolean isToldByTheNext = state == State.CONNECTED && !isSilent(now);
-        boolean isProven = now - stateNanos > PROVEN_NANOS;
+        boolean deferReport = state == State.CONNECTED && !isSilent(now);
+        boolean wasStable = now - stateNanos > STABLE_NANOS;
         close();
-        if (isToldByTheNext && isProven) {
+        if (deferReport && wasStable) {
             connect();
             return;
         }
-        state = State.PAUSE;
-        stateNanos = now + PAUSE_NANOS;
-        if (up && !isToldByTheNext) {
+        state = State.BACKOFF;
+        stateNanos = now + RETRY_DELAY_NANOS;
+        if (up && !deferReport) {
             up = false;
             if (reason instanceof ConnectException) {
                 endpoint.refused(link, String.valueOf(reason.getMessage()));
@@ -207,7 +207,7 @@ final class OutgoingConnection implements NetworkThread.Connection {
     }
 
     private boolean isSilent(long nowNanos) {
-        return nowNanos - aliveNanos > SILENCE_NANOS;
+        return nowNanos - aliveNanos > RESPONSE_TIMEOUT_NANOS;
     }
 
     /** Closes the socket and discards the queued packets. */
@@ -226,16 +226,16 @@ final class OutgoingConnection implements NetworkThread.Connection {
     }
 
     @Override
-    public void end() {
+    public void shutDown() {
         if (state == State.CONNECTED) {
             try {
-                readAnswers(); // Closing a socket with unread input would discard its unsent output.
+                readResponses(); // Closing a socket with unread input would discard its unsent output.
                 flush();
             } catch (IOException e) {
                 // The connection is already broken.
             }
         }
-        state = State.ENDED;
+        state = State.CLOSED;
         up = false;
         close();
         endpoint.network().remove(this);

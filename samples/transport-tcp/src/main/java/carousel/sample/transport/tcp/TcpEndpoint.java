@@ -86,7 +86,7 @@ final class TcpEndpoint implements TransportEndpoint {
 
     void remove(OutgoingConnection connection) {
         links.removeIf(link -> link.connection() == connection);
-        network.execute(connection::end);
+        network.execute(connection::shutDown);
     }
 
     void wakeUp() {
@@ -95,23 +95,23 @@ final class TcpEndpoint implements TransportEndpoint {
 
     /** Reports an oversized packet. The listener is called after the failed send has returned, never during it. */
     void tooLong(TcpLink link, int packetSizeBytes) {
-        tell(link, () -> listener.packetTooLong(link, packetSizeBytes, 0));
+        notifyListener(link, () -> listener.packetTooLong(link, packetSizeBytes, 0));
     }
 
     /** Reports an unreachable peer. Called on the network thread. */
     void unreachable(TcpLink link, String reason) {
-        tell(link, () -> listener.unreachable(link, reason));
+        notifyListener(link, () -> listener.unreachable(link, reason));
     }
 
     /** Reports that the peer's host refused the connection. Called on the network thread. */
     void refused(TcpLink link, String reason) {
-        tell(link, () -> listener.refused(link, reason));
+        notifyListener(link, () -> listener.portClosed(link, reason));
     }
 
-    private void tell(TcpLink link, Runnable news) {
+    private void notifyListener(TcpLink link, Runnable callback) {
         onLoop(() -> {
             if (!closed && !link.isClosed()) {
-                news.run();
+                callback.run();
             }
         });
     }

@@ -14,10 +14,10 @@ import java.util.concurrent.TimeUnit;
 final class RecordingListener implements TransportListener {
     record Packet(byte[] bytes, InetSocketAddress source) {}
 
-    record News(String what, TransportLink link, String reason) {}
+    record Report(String kind, TransportLink link, String reason) {}
 
     final BlockingQueue<Packet> packets = new LinkedBlockingQueue<>();
-    final BlockingQueue<News> news = new LinkedBlockingQueue<>();
+    final BlockingQueue<Report> reports = new LinkedBlockingQueue<>();
     volatile Runnable whenReceived = () -> {};
 
     @Override
@@ -30,25 +30,25 @@ final class RecordingListener implements TransportListener {
 
     @Override
     public void packetTooLong(TransportLink link, int packetSizeBytes, int pathMtuBytes) {
-        news.add(new News("too long", link, packetSizeBytes + " " + pathMtuBytes));
+        reports.add(new Report("too long", link, packetSizeBytes + " " + pathMtuBytes));
     }
 
     @Override
     public void unreachable(TransportLink link, String reason) {
-        news.add(new News("unreachable", link, reason));
+        reports.add(new Report("unreachable", link, reason));
     }
 
     @Override
-    public void refused(TransportLink link, String reason) {
-        news.add(new News("refused", link, reason));
+    public void portClosed(TransportLink link, String reason) {
+        reports.add(new Report("refused", link, reason));
     }
 
     Packet takePacket() throws InterruptedException {
         return take(packets);
     }
 
-    News takeNews() throws InterruptedException {
-        return take(news);
+    Report takeReport() throws InterruptedException {
+        return take(reports);
     }
 
     private static <T> T take(BlockingQueue<T> queue) throws InterruptedException {

@@ -81,14 +81,14 @@ class TcpTransportTest {
     }
 
     @Test
-    void isTheTransportTcp() {
+    void reportsNameAndOverhead() {
         assertEquals("tcp", transport.name());
         assertEquals(24, transport.overheadBytes());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "::1"})
-    void aPacketArrivesWithTheAddressThatItsSenderListensAt(String address) throws Exception {
+    void reportsSendersListeningAddressAsSource(String address) throws Exception {
         assumeTrue(exists(address), () -> "this machine has no address " + address);
         TransportEndpoint here = open(address, sent);
         TransportEndpoint there = open(address, received);
@@ -107,16 +107,16 @@ class TcpTransportTest {
     }
 
     @Test
-    void aPacketThatIsTooLongIsReported() throws Exception {
+    void reportsOversizedPacket() throws Exception {
         TransportEndpoint here = open("127.0.0.1", sent);
         TransportEndpoint there = open("127.0.0.1", received);
         TransportLink link = connect(here, there.localAddress());
         send(link, new byte[65_536], 65_536);
-        assertEquals(new RecordingListener.News("too long", link, "65536 0"), sent.takeNews());
+        assertEquals(new RecordingListener.Report("too long", link, "65536 0"), sent.takeReport());
     }
 
     @Test
-    void bothDirectionsHaveConnectionsOfTheirOwn() throws Exception {
+    void usesOneConnectionPerDirection() throws Exception {
         TransportEndpoint here = open("127.0.0.1", sent);
         TransportEndpoint there = open("127.0.0.1", received);
         TransportLink one = connect(here, there.localAddress());
@@ -131,7 +131,7 @@ class TcpTransportTest {
 
     /** What finds no room is lost and counted, memory stays bounded, and nothing that arrives is damaged or out of order. */
     @Test
-    void aLoopThatIsBehindMakesTheSenderLoseWholePackets() throws Exception {
+    void dropsWholePacketsWhenReceiverIsSlow() throws Exception {
         TransportEndpoint here = open("127.0.0.1", sent);
         TestLoop slow = new TestLoop();
         try {
@@ -168,7 +168,7 @@ class TcpTransportTest {
     }
 
     @Test
-    void aPeerThatEndsIsReportedAsRefusedAndFoundAgainWhenItIsBack() throws Exception {
+    void reportsClosedPeerAsRefusedAndReconnects() throws Exception {
         TransportEndpoint here = open("127.0.0.1", sent);
         TransportEndpoint there = open("127.0.0.1", received);
         InetSocketAddress address = there.localAddress();
@@ -177,9 +177,9 @@ class TcpTransportTest {
             there.close();
             return null;
         });
-        RecordingListener.News news = sent.takeNews();
-        assertEquals("refused", news.what());
-        assertEquals(link, news.link());
+        RecordingListener.Report report = sent.takeReport();
+        assertEquals("refused", report.kind());
+        assertEquals(link, report.link());
         assertFalse(loop.run(link::isConnected));
         openWhenFree(address);
         await(link::isConnected);
@@ -202,29 +202,29 @@ class TcpTransportTest {
 
     /** A process that was stopped, or a cable that was pulled: TCP itself would not notice for minutes. */
     @Test
-    void aPeerThatFallsSilentIsReported() throws Exception {
+    void reportsSilentPeerAsUnreachable() throws Exception {
         TransportEndpoint here = open("127.0.0.1", sent);
         try (ServerSocket mute = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
             TransportLink link = connect(here, (InetSocketAddress) mute.getLocalSocketAddress());
-            RecordingListener.News news = sent.takeNews();
-            assertEquals("unreachable", news.what());
-            assertEquals(link, news.link());
-            assertTrue(news.reason().contains("no sign of life"), news.reason());
+            RecordingListener.Report report = sent.takeReport();
+            assertEquals("unreachable", report.kind());
+            assertEquals(link, report.link());
+            assertTrue(report.reason().contains("no sign of life"), report.reason());
         }
     }
 
     @Test
-    void anIdleConnectionStaysUp() throws Exception {
+    void keepsIdleConnectionUp() throws Exception {
         TransportEndpoint here = open("127.0.0.1", sent);
         TransportEndpoint there = open("127.0.0.1", received);
         TransportLink link = connect(here, there.localAddress());
-        assertNull(sent.news.poll(2_500, TimeUnit.MILLISECONDS));
+        assertNull(sent.reports.poll(2_500, TimeUnit.MILLISECONDS));
         assertTrue(loop.run(link::isConnected));
     }
 
     /** A file with addresses of two kinds: that link stays down, the others do not care. */
     @Test
-    void anAddressThatCannotBeReachedFromTheLocalOneHarmsNoOtherLink() throws Exception {
+    void addressFamilyMismatchDoesNotAffectOtherLinks() throws Exception {
         assumeTrue(exists("::1"), "this machine has no address ::1");
         TransportEndpoint here = open("127.0.0.1", sent);
         TransportEndpoint there = open("127.0.0.1", received);
@@ -236,18 +236,18 @@ class TcpTransportTest {
     }
 
     @Test
-    void strangersAreCutOffAndDisturbNobody() throws Exception {
+    void disconnectsInvalidClientsWithoutAffectingLinks() throws Exception {
         TransportEndpoint here = open("127.0.0.1", sent);
         TransportEndpoint there = open("127.0.0.1", received);
         TransportLink link = connect(here, there.localAddress());
         byte[] tooLong =
                 ByteBuffer.allocate(12).put(Wire.greeting(1)).putInt(65_536).array();
-        for (byte[] words : new byte[][] {"GET / HTTP/1.1\r\n\r\n".getBytes(), tooLong}) {
-            try (Socket stranger = new Socket(
+        for (byte[] bytes : new byte[][] {"GET / HTTP/1.1\r\n\r\n".getBytes(), tooLong}) {
+            try (Socket client = new Socket(
                     there.localAddress().getAddress(), there.localAddress().getPort())) {
-                stranger.getOutputStream().write(words);
-                InputStream answer = stranger.getInputStream();
-                assertTrue(ended(answer), "it is cut off");
+                client.getOutputStream().write(bytes);
+                InputStream response = client.getInputStream();
+                assertTrue(ended(response), "it is cut off");
             }
         }
         send(link, new byte[] {1}, 1);
@@ -264,7 +264,7 @@ class TcpTransportTest {
     }
 
     @Test
-    void whatWasSentBeforeClosingStillGoesOutAndNothingAfter() throws Exception {
+    void flushesOnCloseAndSendsNothingAfterwards() throws Exception {
         TransportEndpoint here = open("127.0.0.1", sent);
         TransportEndpoint there = open("127.0.0.1", received);
         TransportLink link = connect(here, there.localAddress());
@@ -282,7 +282,7 @@ class TcpTransportTest {
     }
 
     @Test
-    void aListenerMayCloseTheEndpointThatReads() throws Exception {
+    void listenerCanCloseEndpointDuringDelivery() throws Exception {
         TransportEndpoint here = open("127.0.0.1", sent);
         TransportEndpoint there = open("127.0.0.1", received);
         received.whenReceived = there::close;
@@ -293,7 +293,7 @@ class TcpTransportTest {
     }
 
     @Test
-    void anAddressThatCannotBeBoundIsNamed() throws Exception {
+    void bindErrorNamesAddress() throws Exception {
         TransportEndpoint first = open("127.0.0.1", sent);
         IOException refused = assertThrows(IOException.class, () -> open(first.localAddress(), received));
         assertTrue(
@@ -306,7 +306,7 @@ class TcpTransportTest {
     }
 
     @Test
-    void endpointsCloseWithTheBundle() throws Exception {
+    void closesEndpointsOnDeactivation() throws Exception {
         InetSocketAddress address = open("127.0.0.1", sent).localAddress();
         transport.deactivate();
         assertEquals(address, openWhenFree(address).localAddress());

@@ -24,19 +24,19 @@ final class Ballot {
 
     private final Executor executor;
     private final ShutdownMode mode;
-    private final long patienceMillis;
-    private final Map<ShutdownListener, CompletableFuture<Boolean>> answers = new ConcurrentHashMap<>();
+    private final long timeoutMillis;
+    private final Map<ShutdownListener, CompletableFuture<Boolean>> votes = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> result = new CompletableFuture<>();
 
     /** Completes when the vote ends, and fails on timeout. */
-    private final CompletableFuture<Void> over = new CompletableFuture<>();
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
     private volatile boolean open;
 
-    Ballot(Executor executor, ShutdownMode mode, long patienceMillis) {
+    Ballot(Executor executor, ShutdownMode mode, long timeoutMillis) {
         this.executor = executor;
         this.mode = mode;
-        this.patienceMillis = patienceMillis;
+        this.timeoutMillis = timeoutMillis;
     }
 
     /**
@@ -44,9 +44,9 @@ final class Ballot {
      * pending.
      */
     void open() {
-        var unused = over.orTimeout(patienceMillis, TimeUnit.MILLISECONDS)
+        var unused = finished.orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
                 .whenCompleteAsync((none, failure) -> close(failure), executor);
-        unused = result.whenComplete((none, failure) -> over.complete(null));
+        unused = result.whenComplete((none, failure) -> finished.complete(null));
         open = true;
         count();
     }
@@ -56,81 +56,81 @@ final class Ballot {
         return result;
     }
 
-    boolean isOver() {
-        return over.isDone();
+    boolean isFinished() {
+        return finished.isDone();
     }
 
-    void ask(ShutdownListener listener) {
-        CompletableFuture<Boolean> answer = new CompletableFuture<>();
-        if (!isOver() && answers.putIfAbsent(listener, answer) == null) {
-            executor.execute(() -> ask(listener, answer));
-            var unused = answer.whenComplete((agreed, failure) -> count());
-            var unusedToo = over.whenComplete((none, failure) -> executor.execute(() -> answer.cancel(false)));
+    void requestVote(ShutdownListener listener) {
+        CompletableFuture<Boolean> vote = new CompletableFuture<>();
+        if (!isFinished() && votes.putIfAbsent(listener, vote) == null) {
+            executor.execute(() -> requestVote(listener, vote));
+            var unused = vote.whenComplete((agreed, failure) -> count());
+            var unusedToo = finished.whenComplete((none, failure) -> executor.execute(() -> vote.cancel(false)));
         }
     }
 
-    private void ask(ShutdownListener listener, CompletableFuture<Boolean> answer) {
+    private void requestVote(ShutdownListener listener, CompletableFuture<Boolean> vote) {
         try {
-            CompletionStage<Boolean> asked = listener.shutdownRequested(mode);
-            asked.whenComplete((agreed, failure) -> {
+            CompletionStage<Boolean> response = listener.shutdownRequested(mode);
+            response.whenComplete((agreed, failure) -> {
                 if (failure == null && agreed != null) {
-                    answer.complete(agreed);
+                    vote.complete(agreed);
                 } else {
-                    failed(answer, failure);
+                    failed(vote, failure);
                 }
             });
-            var unused = answer.whenComplete(
-                    (agreed, failure) -> asked.toCompletableFuture().cancel(false));
+            var unused = vote.whenComplete(
+                    (agreed, failure) -> response.toCompletableFuture().cancel(false));
         } catch (RuntimeException | LinkageError e) {
-            failed(answer, e);
+            failed(vote, e);
         }
     }
 
     /** Counts a failed listener as agreeing, like a client that crashed. */
-    private static void failed(CompletableFuture<Boolean> answer, @Nullable Throwable failure) {
-        if (answer.complete(true)) {
+    private static void failed(CompletableFuture<Boolean> vote, @Nullable Throwable failure) {
+        if (vote.complete(true)) {
             LOG.error("A shutdown listener failed; that counts as yes", failure);
         }
     }
 
     /** Removes a listener from the vote, whether or not it has responded. */
     void withdraw(ShutdownListener listener) {
-        CompletableFuture<Boolean> answer = answers.remove(listener);
-        if (answer != null) {
-            answer.complete(true); // cancels the listener's pending response
+        CompletableFuture<Boolean> vote = votes.remove(listener);
+        if (vote != null) {
+            vote.complete(true); // cancels the listener's pending response
             count();
         }
     }
 
     private void count() {
-        if (open && answers.values().stream().allMatch(CompletableFuture::isDone)) {
-            over.complete(null);
+        if (open && votes.values().stream().allMatch(CompletableFuture::isDone)) {
+            finished.complete(null);
         }
     }
 
     private void close(@Nullable Throwable failure) {
-        boolean late = failure instanceof TimeoutException;
-        boolean agreed = !late && answers.values().stream().allMatch(Ballot::isYes);
+        boolean timedOut = failure instanceof TimeoutException;
+        boolean agreed = !timedOut && votes.values().stream().allMatch(Ballot::isYes);
         if (agreed || mode == ShutdownMode.REGARDLESS) {
             result.complete(null);
         } else {
-            result.completeExceptionally(refusal(late ? failure : null));
+            result.completeExceptionally(rejection(timedOut ? failure : null));
         }
     }
 
-    private static boolean isYes(CompletableFuture<Boolean> answer) {
-        return answer.isDone() && !answer.isCancelled() && answer.join();
+    private static boolean isYes(CompletableFuture<Boolean> vote) {
+        return vote.isDone() && !vote.isCancelled() && vote.join();
     }
 
-    private CorosyncException refusal(@Nullable Throwable timeout) {
-        CorosyncException refusal = new CorosyncException(
+    private CorosyncException rejection(@Nullable Throwable timeout) {
+        CorosyncException rejection = new CorosyncException(
                 CorosyncStatus.BUSY,
                 timeout == null
                         ? "A shutdown listener said no."
-                        : "A shutdown listener did not answer within " + patienceMillis + " ms.");
+                        : "A shutdown listener did not answer within " + timeoutMillis + " ms.");
         if (timeout != null) {
-            refusal.initCause(timeout);
+            rejection.initCause(timeout);
         }
-        return refusal;
+        return rejection;
     }
 }

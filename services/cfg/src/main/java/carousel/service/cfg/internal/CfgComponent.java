@@ -176,19 +176,19 @@ public final class CfgComponent implements Cfg {
 
             @Override
             public void leave() {
-                vote.askNoMore(listener);
+                vote.excludeFromFutureVotes(listener);
             }
         };
     }
 
     @Override
     public CompletableFuture<Void> tryShutdown(ShutdownMode mode) {
-        CompletableFuture<Void> asked = vote.ask(mode);
+        CompletableFuture<Void> voteResult = vote.start(mode);
         CompletableFuture<Void> done =
-                asked.thenCompose(allowed -> service.<Void>request((ring, result) -> service.shutDown(result)));
+                voteResult.thenCompose(allowed -> service.<Void>request((ring, result) -> service.shutDown(result)));
         var unused = done.whenComplete((none, failure) -> {
             if (done.isCancelled()) {
-                asked.cancel(false);
+                voteResult.cancel(false);
             }
         });
         return done;

@@ -28,14 +28,14 @@ import org.slf4j.LoggerFactory;
 final class CfgService implements ClusterService {
     private static final int FUNCTIONS = 5;
     private static final Logger LOG = LoggerFactory.getLogger("CFG");
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
-    private static final int MOST_WAITING = 64;
-    private static final int KILLED = 255;
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
+    private static final int MAX_QUEUED = 64;
+    private static final int KILLED_EXIT_STATUS = 255;
 
     private final LoopCalls calls;
 
     /** Messages that the ring has not accepted yet. This field and those below are confined to the loop. */
-    private final Queue<ByteBuffer> waiting = new ArrayDeque<>();
+    private final Queue<ByteBuffer> sendQueue = new ArrayDeque<>();
 
     /** The results of local reload requests that have not completed yet. */
     private final Queue<CompletableFuture<ReloadResult>> reloads = new ArrayDeque<>();
@@ -50,7 +50,7 @@ final class CfgService implements ClusterService {
     private @Nullable Reload current;
 
     private final CryptoPhases cryptoPhases =
-            new CryptoPhases(phase -> say(CfgMessages.cryptoReconfig(phase)), this::reloadNext);
+            new CryptoPhases(phase -> send(CfgMessages.cryptoReconfig(phase)), this::reloadNext);
 
     private final ReloadKeys keys;
 
@@ -69,7 +69,7 @@ final class CfgService implements ClusterService {
     // ---- requests, on the loop
 
     void reload(ServiceContext ring, CompletableFuture<ReloadResult> result) {
-        if (say(CfgMessages.reload(ring.nodeId()), result)) {
+        if (send(CfgMessages.reload(ring.nodeId()), result)) {
             reloads.add(result);
         }
     }
@@ -101,38 +101,38 @@ final class CfgService implements ClusterService {
                     result,
                     CorosyncStatus.NOT_EXIST,
                     "Node " + Integer.toUnsignedString(nodeId) + " is not in the ring.");
-        } else if (say(CfgMessages.killNode(nodeId, reason), result)) {
+        } else if (send(CfgMessages.killNode(nodeId, reason), result)) {
             calls.done(result);
         }
     }
 
     void shutDown(CompletableFuture<@Nullable Void> result) {
-        if (say(CfgMessages.shutdown(), result)) {
+        if (send(CfgMessages.shutdown(), result)) {
             calls.done(result);
         }
     }
 
-    private boolean say(ByteBuffer message, CompletableFuture<?> result) {
-        if (waiting.size() >= MOST_WAITING) {
-            calls.fail(result, CorosyncStatus.TRY_AGAIN, MOST_WAITING + " requests wait for the ring already.");
+    private boolean send(ByteBuffer message, CompletableFuture<?> result) {
+        if (sendQueue.size() >= MAX_QUEUED) {
+            calls.fail(result, CorosyncStatus.TRY_AGAIN, MAX_QUEUED + " requests wait for the ring already.");
             return false;
         }
-        say(message);
+        send(message);
         return true;
     }
 
-    private void say(ByteBuffer message) {
-        waiting.add(message);
-        sendWaiting();
+    private void send(ByteBuffer message) {
+        sendQueue.add(message);
+        sendQueued();
     }
 
-    private void sendWaiting() {
+    private void sendQueued() {
         ServiceContext ring = calls.context();
         while (ring != null
-                && !waiting.isEmpty()
+                && !sendQueue.isEmpty()
                 && ring.isSynchronised()
-                && ring.multicast(waiting.element(), NOTHING)) {
-            waiting.remove();
+                && ring.multicast(sendQueue.element(), EMPTY)) {
+            sendQueue.remove();
         }
     }
 
@@ -170,7 +170,7 @@ final class CfgService implements ClusterService {
     @Override
     public void detach() {
         calls.detach();
-        waiting.clear();
+        sendQueue.clear();
         cryptoPhases.detach();
         pending.clear();
         current = null;
@@ -204,7 +204,7 @@ final class CfgService implements ClusterService {
                     "Killed by node {} : {}",
                     Integer.toUnsignedString(sender),
                     printable(CfgMessages.reason(message)));
-            ring.control().exit(KILLED);
+            ring.control().exit(KILLED_EXIT_STATUS);
         }
     }
 
@@ -269,13 +269,13 @@ final class CfgService implements ClusterService {
         try {
             result = applied(change.join());
         } catch (CompletionException e) {
-            result = refused(reload, e.getCause());
+            result = rejected(reload, e.getCause());
         }
         current = null;
         keys.end(result);
-        CompletableFuture<ReloadResult> asked = reload.sender() == ring.nodeId() ? reloads.poll() : null;
-        if (asked != null) {
-            calls.complete(asked, result);
+        CompletableFuture<ReloadResult> localRequest = reload.sender() == ring.nodeId() ? reloads.poll() : null;
+        if (localRequest != null) {
+            calls.complete(localRequest, result);
         }
     }
 
@@ -288,15 +288,15 @@ final class CfgService implements ClusterService {
         return ReloadReport.of(change);
     }
 
-    private ReloadResult refused(Reload reload, @Nullable Throwable cause) {
+    private ReloadResult rejected(Reload reload, @Nullable Throwable cause) {
         if (cryptoPhases.withdraw()) {
             reload.forgetKey();
         }
-        List<ConfigurationProblem> problems = cause instanceof ConfigurationException refusal
-                ? refusal.problems()
+        List<ConfigurationProblem> problems = cause instanceof ConfigurationException invalid
+                ? invalid.problems()
                 : List.of(new ConfigurationProblem("", 0, String.valueOf(cause), ""));
         problems.forEach(problem -> LOG.error("Unable to reload config file: {}", problem));
-        return ReloadReport.refused(problems);
+        return ReloadReport.rejected(problems);
     }
 
     @Override
@@ -322,11 +322,11 @@ final class CfgService implements ClusterService {
 
     @Override
     public void synchronised() {
-        sendWaiting();
+        sendQueued();
     }
 
     @Override
     public void sendQueueAvailable() {
-        sendWaiting();
+        sendQueued();
     }
 }

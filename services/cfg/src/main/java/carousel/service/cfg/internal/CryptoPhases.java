@@ -25,7 +25,7 @@ final class CryptoPhases {
     /**
      * How long to wait for other members, in token timeouts. A node that is silent for that long is no longer a member.
      */
-    private static final int PATIENCE_TOKENS = 2;
+    private static final int TIMEOUT_TOKENS = 2;
 
     private enum Stage {
         /** No key change is in progress on this node. */
@@ -38,34 +38,34 @@ final class CryptoPhases {
         ACTIVE
     }
 
-    private final IntConsumer say;
-    private final Runnable idle;
+    private final IntConsumer sendPhase;
+    private final Runnable onIdle;
     private final Set<Integer> members = new HashSet<>();
     private final Set<Integer> activated = new HashSet<>();
     private final Set<Integer> cleaned = new HashSet<>();
     private Stage stage = Stage.NONE;
     private @Nullable ServiceContext ring;
-    private @Nullable LoopTimer patience;
+    private @Nullable LoopTimer timeout;
 
     /**
      * Creates the coordinator.
      *
-     * @param say multicasts a phase to all members
-     * @param idle called when a change has finished on all members, as far as this node knows
+     * @param sendPhase multicasts a phase to all members
+     * @param onIdle called when a change has finished on all members, as far as this node knows
      */
-    CryptoPhases(IntConsumer say, Runnable idle) {
-        this.say = say;
-        this.idle = idle;
+    CryptoPhases(IntConsumer sendPhase, Runnable onIdle) {
+        this.sendPhase = sendPhase;
+        this.onIdle = onIdle;
     }
 
     void attach(ServiceContext newRing) {
         ring = newRing;
-        patience = newRing.loop().newTimer(this::patienceIsOver);
+        timeout = newRing.loop().newTimer(this::timedOut);
     }
 
     void detach() {
         stopWaiting();
-        patience = null;
+        timeout = null;
         ring = null;
         stage = Stage.NONE;
         activated.clear();
@@ -83,7 +83,7 @@ final class CryptoPhases {
     void begin() {
         if (stage == Stage.NONE || stage == Stage.EXPECTED) {
             stage = Stage.PREPARED;
-            say.accept(CfgMessages.ACTIVATE);
+            sendPhase.accept(CfgMessages.ACTIVATE);
         }
     }
 
@@ -140,15 +140,15 @@ final class CryptoPhases {
     }
 
     private void waitForOthers() {
-        if (ring != null && patience != null && stage != Stage.NONE) {
+        if (ring != null && timeout != null && stage != Stage.NONE) {
             long tokenMillis = ring.control().configuration().totem().tokenMillis();
-            patience.start(TimeUnit.MILLISECONDS.toNanos(PATIENCE_TOKENS * tokenMillis));
+            timeout.start(TimeUnit.MILLISECONDS.toNanos(TIMEOUT_TOKENS * tokenMillis));
         }
     }
 
     private void stopWaiting() {
-        if (patience != null) {
-            patience.cancel();
+        if (timeout != null) {
+            timeout.cancel();
         }
     }
 
@@ -163,7 +163,7 @@ final class CryptoPhases {
         if (stage == Stage.ACTIVE && cleaned.contains(own) && cleaned.containsAll(members)) {
             cleanUp();
         } else if (!isBusy()) {
-            over();
+            finish();
         }
     }
 
@@ -173,7 +173,7 @@ final class CryptoPhases {
             ring.control().activateCrypto();
         }
         stage = Stage.ACTIVE;
-        say.accept(CfgMessages.CLEAN_UP);
+        sendPhase.accept(CfgMessages.CLEAN_UP);
     }
 
     private void cleanUp() {
@@ -183,17 +183,17 @@ final class CryptoPhases {
         }
         stage = Stage.NONE;
         if (!isBusy()) {
-            over();
+            finish();
         }
     }
 
-    private void over() {
+    private void finish() {
         activated.clear();
         cleaned.clear();
-        idle.run();
+        onIdle.run();
     }
 
-    private void patienceIsOver() {
+    private void timedOut() {
         switch (stage) {
             case PREPARED -> activate();
             case ACTIVE -> cleanUp();

@@ -17,23 +17,23 @@ final class ReloadReport {
 
     private ReloadReport() {}
 
-    static ReloadResult refused(List<ConfigurationProblem> problems) {
+    static ReloadResult rejected(List<ConfigurationProblem> problems) {
         return new ReloadResult(problems, List.of(), List.of());
     }
 
     static ReloadResult of(ReloadPlan change) {
-        List<String> sentences = new ArrayList<>();
-        change.addedNodes().forEach(node -> sentences.add("node added: " + name(node)));
-        change.removedNodes().forEach(node -> sentences.add("node removed: " + name(node)));
+        List<String> changes = new ArrayList<>();
+        change.addedNodes().forEach(node -> changes.add("node added: " + name(node)));
+        change.removedNodes().forEach(node -> changes.add("node removed: " + name(node)));
         for (LinkChange link : change.links()) {
-            sentences.add("link " + link.linkNumber() + " of node " + link.nodeId() + ": "
+            changes.add("link " + link.linkNumber() + " of node " + link.nodeId() + ": "
                     + link.kind().name().toLowerCase(Locale.ROOT));
         }
         if (change.cryptoChanged()) {
-            sentences.add("crypto: a new configuration, taken into use in turn with the other nodes");
+            changes.add("crypto: a new configuration, taken into use in turn with the other nodes");
         }
-        change.keys().forEach((key, values) -> sentences.add(describe(key, values)));
-        return new ReloadResult(List.of(), change.notices(), List.copyOf(sentences));
+        change.keys().forEach((key, values) -> changes.add(describe(key, values)));
+        return new ReloadResult(List.of(), change.notices(), List.copyOf(changes));
     }
 
     static String describe(String key, ReloadPlan.KeyChange values) {

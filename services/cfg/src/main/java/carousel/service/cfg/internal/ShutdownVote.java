@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Asks all registered listeners whether the node may shut down (services reference 7, ipc-wire 8). Thread-safe. */
 final class ShutdownVote {
     private final Executor executor;
-    private final LongSupplier patience;
+    private final LongSupplier timeoutMillis;
 
     /** Guarded by this, as is the ballot. */
     private final Set<ShutdownListener> listeners = new LinkedHashSet<>();
@@ -26,35 +26,35 @@ final class ShutdownVote {
      * Creates a vote without listeners.
      *
      * @param executor calls the listeners and completes the results
-     * @param patience supplies the response timeout in milliseconds ({@code cfg.shutdown_timeout})
+     * @param timeoutMillis supplies the response timeout in milliseconds ({@code cfg.shutdown_timeout})
      */
-    ShutdownVote(Executor executor, LongSupplier patience) {
+    ShutdownVote(Executor executor, LongSupplier timeoutMillis) {
         this.executor = executor;
-        this.patience = patience;
+        this.timeoutMillis = timeoutMillis;
     }
 
     /** Adds a listener. It also takes part in a vote that is in progress. */
     synchronized void add(ShutdownListener listener) {
         listeners.add(listener);
         if (ballot != null) {
-            ballot.ask(listener);
+            ballot.requestVote(listener);
         }
     }
 
     /** Excludes a listener from future votes. Its response still counts in the current vote. */
-    synchronized void askNoMore(ShutdownListener listener) {
+    synchronized void excludeFromFutureVotes(ShutdownListener listener) {
         listeners.remove(listener);
     }
 
     /** Removes a listener and withdraws any veto of it from the current vote. */
     void remove(ShutdownListener listener) {
-        Ballot underWay;
+        Ballot current;
         synchronized (this) {
             listeners.remove(listener);
-            underWay = ballot;
+            current = ballot;
         }
-        if (underWay != null) {
-            underWay.withdraw(listener);
+        if (current != null) {
+            current.withdraw(listener);
         }
     }
 
@@ -62,26 +62,26 @@ final class ShutdownVote {
      * Starts a vote. The future completes if the node may shut down. It fails with BUSY on a veto or timeout, and with
      * EXIST if another vote is in progress. Cancelling the future ends the vote.
      */
-    CompletableFuture<Void> ask(ShutdownMode mode) {
+    CompletableFuture<Void> start(ShutdownMode mode) {
         if (mode == ShutdownMode.IMMEDIATE) {
             return CompletableFuture.completedFuture(null); // skips the vote, even if one is in progress (ipc-wire 8)
         }
-        Ballot own = new Ballot(executor, mode, patience.getAsLong());
+        Ballot own = new Ballot(executor, mode, timeoutMillis.getAsLong());
         synchronized (this) {
-            if (ballot != null && !ballot.isOver()) {
+            if (ballot != null && !ballot.isFinished()) {
                 return CompletableFuture.failedFuture(
                         new CorosyncException(CorosyncStatus.EXIST, "Another request to shut down is under way."));
             }
             ballot = own;
-            listeners.forEach(own::ask);
+            listeners.forEach(own::requestVote);
         }
         var unused = own.result().whenComplete((none, failure) -> forget(own));
         own.open();
         return own.result();
     }
 
-    private synchronized void forget(Ballot over) {
-        if (ballot == over) {
+    private synchronized void forget(Ballot finished) {
+        if (ballot == finished) {
             ballot = null;
         }
     }

@@ -38,8 +38,8 @@ import org.junit.jupiter.api.Test;
 class CfgServiceTest {
     private final CfgService service = new CfgService(Runnable::run, new ReloadKeys());
     private final CfgService other = new CfgService(Runnable::run, new ReloadKeys());
-    private final LookingUpNode one = new LookingUpNode(1, configuration(null));
-    private final LookingUpNode two = new LookingUpNode(2, configuration(null));
+    private final ResolvingNode one = new ResolvingNode(1, configuration(null));
+    private final ResolvingNode two = new ResolvingNode(2, configuration(null));
 
     CfgServiceTest() {
         service.attach(one);
@@ -90,7 +90,7 @@ class CfgServiceTest {
         }
     }
 
-    private void carry(LookingUpNode from) {
+    private void carry(ResolvingNode from) {
         for (int waiting = from.sent.size(); waiting > 0; waiting--) {
             ByteBuffer message = from.sent.remove();
             int function = message.getInt(0) & 0xffff;
@@ -112,7 +112,7 @@ class CfgServiceTest {
     }
 
     @Test
-    void layoutsAreThoseOfTotemWire124() {
+    void messageLayoutsMatchWireReference() {
         HexFormat hex = HexFormat.of();
         assertEquals(
                 "03000100" + "00000000" + "20000000" + "00000000" + "02000000" + "00".repeat(12),
@@ -133,7 +133,7 @@ class CfgServiceTest {
     }
 
     @Test
-    void oneRequestReloadsEveryNodeAndTheCallerHearsOfItsOwn() {
+    void reloadsAllNodesAndReturnsLocalResult() {
         one.plan = plan(false);
         two.plan = plan(false);
         CompletableFuture<ReloadResult> result = service.request(service::reload);
@@ -146,8 +146,9 @@ class CfgServiceTest {
     }
 
     @Test
-    void aFileThatIsRefusedIsReportedToWhoAsked() {
-        one.refusal = new ConfigurationException(8, List.of(new ConfigurationProblem("f", 3, "Unknown thing", "")));
+    void reportsRejectedFileToCaller() {
+        one.reloadFailure =
+                new ConfigurationException(8, List.of(new ConfigurationProblem("f", 3, "Unknown thing", "")));
         two.plan = plan(false);
         CompletableFuture<ReloadResult> result = service.request(service::reload);
         turn();
@@ -155,7 +156,7 @@ class CfgServiceTest {
     }
 
     @Test
-    void eachNodeTakesItsPhasesByItsOwnMessages() {
+    void eachNodeAdvancesOnItsOwnMessages() {
         one.plan = plan(true);
         two.plan = plan(true);
         CompletableFuture<ReloadResult> result = other.request(other::reload);
@@ -178,7 +179,7 @@ class CfgServiceTest {
     }
 
     @Test
-    void aNewKeyIsUsedWhenAllHaveItAndTheOldOneForgottenWhenNobodyUsesIt() {
+    void usesNewKeyWhenAllHaveItAndDropsOldKeyWhenUnused() {
         inPhases();
         phase(1, CfgMessages.ACTIVATE);
         assertEquals(List.of("reload"), one.log);
@@ -194,7 +195,7 @@ class CfgServiceTest {
     }
 
     @Test
-    void memberWhoseKeyStaysIsNotWaitedForForever() {
+    void timesOutOnMemberWithUnchangedKey() {
         inPhases();
         phase(1, CfgMessages.ACTIVATE);
         one.expire();
@@ -205,7 +206,7 @@ class CfgServiceTest {
     }
 
     @Test
-    void memberThatIsGoneIsNotWaitedFor() {
+    void doesNotWaitForDepartedMember() {
         inPhases();
         phase(1, CfgMessages.ACTIVATE);
         service.syncInit(List.of(1), List.of(1), RingId.NONE);
@@ -214,7 +215,7 @@ class CfgServiceTest {
 
     /** A daemon does not wait: who says that it cleans up will not understand the old key. */
     @Test
-    void memberThatForgetsTheOldKeyIsFollowed() {
+    void activatesKeyWhenMemberDropsOldKey() {
         inPhases();
         phase(2, CfgMessages.ACTIVATE);
         phase(2, CfgMessages.CLEAN_UP);
@@ -222,7 +223,7 @@ class CfgServiceTest {
     }
 
     @Test
-    void reloadThatComesWhileAKeyChangesWaitsUntilAllAreDone() {
+    void reloadWaitsForRunningKeyChange() {
         inPhases();
         service.deliver(CfgMessages.RELOAD, 2, CfgMessages.reload(2));
         service.deliver(CfgMessages.RELOAD, 2, CfgMessages.reload(2));
@@ -242,7 +243,7 @@ class CfgServiceTest {
 
     /** Its own file changed nothing, but the others are in the middle of it. */
     @Test
-    void reloadWaitsForAChangeThatOnlyOthersMake() {
+    void reloadWaitsForKeyChangeOfOtherNodes() {
         service.syncInit(List.of(1, 2), List.of(1, 2), RingId.NONE);
         one.plan = plan(false);
         phase(2, CfgMessages.ACTIVATE);
@@ -254,7 +255,7 @@ class CfgServiceTest {
 
     /** Its name server is slow: the ring goes on, and the node follows each file in its turn. */
     @Test
-    void reloadsWaitForTheNamesOfTheLastOne() {
+    void reloadWaitsForNameLookupsOfPreviousReload() {
         one.plan = plan(false);
         one.lookUp = new CompletableFuture<>();
         two.plan = plan(false);
@@ -275,7 +276,7 @@ class CfgServiceTest {
 
     /** Who waits for names takes the phases as the others do: they would go on without it. */
     @Test
-    void aNewKeyDoesNotWaitForNames() {
+    void keyChangeDoesNotWaitForNameLookups() {
         service.syncInit(List.of(1, 2), List.of(1, 2), RingId.NONE);
         other.syncInit(List.of(1, 2), List.of(1, 2), RingId.NONE);
         one.plan = plan(false); // the key is no change any more when the names are known
@@ -292,11 +293,12 @@ class CfgServiceTest {
     }
 
     @Test
-    void theKeyOfARefusedFileIsForgottenUnlessTheRingTookIt() {
+    void discardsKeyOfRejectedFileUnlessRingUsesIt() {
         service.syncInit(List.of(1, 2), List.of(1, 2), RingId.NONE);
         for (boolean taken : new boolean[] {false, true}) {
             one.log.clear();
-            one.refusal = new ConfigurationException(8, List.of(new ConfigurationProblem("f", 0, "no such name", "")));
+            one.reloadFailure =
+                    new ConfigurationException(8, List.of(new ConfigurationProblem("f", 0, "no such name", "")));
             one.lookUp = new CompletableFuture<>();
             one.cryptoChanging = true;
             service.deliver(CfgMessages.RELOAD, 2, CfgMessages.reload(2));
@@ -309,7 +311,7 @@ class CfgServiceTest {
     }
 
     @Test
-    void aPhaseWaitsForTheRingAndForTheSynchronisation() {
+    void phaseWaitsForSendQueueAndSynchronisation() {
         one.plan = plan(true);
         one.full = true;
         service.deliver(CfgMessages.RELOAD, 2, CfgMessages.reload(2));
@@ -323,7 +325,7 @@ class CfgServiceTest {
     }
 
     @Test
-    void aServiceThatWasAwayGoesOnWithThePhases() {
+    void restartedServiceResumesKeyChange() {
         one.plan = plan(true);
         one.full = true;
         service.deliver(CfgMessages.RELOAD, 2, CfgMessages.reload(2));
@@ -336,7 +338,7 @@ class CfgServiceTest {
     }
 
     @Test
-    void theNamedNodeEndsWith255() {
+    void killedNodeExitsWith255() {
         service.syncInit(List.of(1, 2), List.of(1, 2), RingId.NONE);
         CompletableFuture<Void> done =
                 service.request((ring, result) -> service.killNode(ring, 2, new byte[0], result));
@@ -347,7 +349,7 @@ class CfgServiceTest {
     }
 
     @Test
-    void nodeThatIsNotInTheRingIsRefused() {
+    void rejectsKillOfNonMember() {
         service.syncInit(List.of(1, 2), List.of(1, 2), RingId.NONE);
         CompletableFuture<Void> done =
                 service.request((ring, result) -> service.killNode(ring, 9, new byte[0], result));
@@ -356,7 +358,7 @@ class CfgServiceTest {
     }
 
     @Test
-    void whoSaidItShutsDownAndTheOthersOnlyHear() {
+    void onlySenderOfShutdownStops() {
         CompletableFuture<Void> done = service.request((ring, result) -> service.shutDown(result));
         turn();
         assertTrue(done.isDone());
@@ -365,7 +367,7 @@ class CfgServiceTest {
     }
 
     @Test
-    void withoutANodeRequestsFail() {
+    void requestsFailWithoutNode() {
         CompletableFuture<ReloadResult> waiting = service.request(service::reload);
         service.detach();
         assertEquals(CorosyncStatus.LIBRARY, failure(waiting));

@@ -91,7 +91,7 @@ class NodeStatesTest {
     }
 
     @Test
-    void nodesComeByTheirIdsAndLinksAsTheLinkManagerSeesThem() throws Exception {
+    void sortsNodesByIdAndReportsLinkState() throws Exception {
         List<LinkStatus> links =
                 List.of(link(9, 0, false), link(9, 3, false), link(1, 0, false), link(1, 3, true), link(2, 0, true));
         assertEquals(
@@ -125,7 +125,7 @@ class NodeStatesTest {
 
     /** A link that is configured but not made yet, while a reload is under way. */
     @Test
-    void whatTheLinkManagerDoesNotHaveIsLeftOut() throws Exception {
+    void omitsLinksUnknownToLinkManager() throws Exception {
         List<NodeState> states = NodeStates.of(configuration(), List.of(link(1, 0, true)));
         assertEquals(1, states.get(0).links().size());
         assertEquals(List.of(), states.get(2).links());

@@ -11,18 +11,18 @@ import org.junit.jupiter.api.Test;
 /** The keys of a reload. */
 class ReloadKeysTest {
     private static final ReloadResult DONE = new ReloadResult(List.of(), List.of(), List.of());
-    private static final ReloadResult REFUSED = new ReloadResult(
+    private static final ReloadResult REJECTED = new ReloadResult(
             List.of(new ConfigurationProblem("f", 0, "too short", "parse error in config: ")), List.of(), List.of());
 
     private final FakeIcmap map = new FakeIcmap();
     private final ReloadKeys keys = new ReloadKeys();
 
     @Test
-    void theResultIsThereBeforeTheEndIsTold() {
+    void writesResultBeforeClearingProgress() {
         keys.bind(map);
         assertEquals(List.of(), map.log, "no reload yet, no keys, as in Corosync");
         keys.begin();
-        keys.end(REFUSED);
+        keys.end(REJECTED);
         assertEquals(
                 List.of(
                         "config.totemconfig_reload_in_progress (u8) = 1",
@@ -40,9 +40,9 @@ class ReloadKeysTest {
     }
 
     @Test
-    void aMapThatComesLaterGetsThemToo() {
+    void writesKeysToMapBoundLater() {
         keys.begin();
-        keys.end(REFUSED);
+        keys.end(REJECTED);
         keys.bind(map);
         assertEquals(
                 List.of(

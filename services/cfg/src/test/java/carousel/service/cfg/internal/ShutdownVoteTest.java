@@ -25,29 +25,29 @@ class ShutdownVoteTest {
 
     private static CorosyncStatus status(CompletableFuture<?> answer) {
         CompletionException failure = assertThrows(CompletionException.class, answer::join);
-        return failure.getCause() instanceof CorosyncException refusal ? refusal.status() : CorosyncStatus.LIBRARY;
+        return failure.getCause() instanceof CorosyncException rejection ? rejection.status() : CorosyncStatus.LIBRARY;
     }
 
-    private static ShutdownListener saying(boolean agreed) {
+    private static ShutdownListener voting(boolean agreed) {
         return mode -> CompletableFuture.completedFuture(agreed);
     }
 
     @Test
-    void withoutListenersTheNodeMayGo() {
-        vote.ask(ShutdownMode.REQUEST).join();
+    void allowsShutdownWithoutListeners() {
+        vote.start(ShutdownMode.REQUEST).join();
     }
 
     @Test
-    void oneNoIsEnough() {
-        vote.add(saying(true));
-        vote.add(saying(false));
-        assertEquals(CorosyncStatus.BUSY, status(vote.ask(ShutdownMode.REQUEST)));
-        vote.ask(ShutdownMode.REGARDLESS).join();
-        vote.ask(ShutdownMode.IMMEDIATE).join();
+    void oneVetoPreventsShutdown() {
+        vote.add(voting(true));
+        vote.add(voting(false));
+        assertEquals(CorosyncStatus.BUSY, status(vote.start(ShutdownMode.REQUEST)));
+        vote.start(ShutdownMode.REGARDLESS).join();
+        vote.start(ShutdownMode.IMMEDIATE).join();
     }
 
     @Test
-    void whoDoesNotAnswerInTimePreventsIt() {
+    void timeoutPreventsShutdown() {
         ShutdownVote hasty = new ShutdownVote(Runnable::run, () -> 1);
         List<CompletableFuture<Boolean>> asked = new ArrayList<>();
         hasty.add(mode -> {
@@ -55,16 +55,16 @@ class ShutdownVoteTest {
             asked.add(never);
             return never;
         });
-        assertEquals(CorosyncStatus.BUSY, status(hasty.ask(ShutdownMode.REQUEST)));
+        assertEquals(CorosyncStatus.BUSY, status(hasty.start(ShutdownMode.REQUEST)));
         assertThrows(
                 CancellationException.class,
                 () -> asked.get(0).get(10, TimeUnit.SECONDS),
                 "who was asked is told that its time is over, by the thread of the clock");
-        hasty.ask(ShutdownMode.REGARDLESS).join();
+        hasty.start(ShutdownMode.REGARDLESS).join();
     }
 
     @Test
-    void whoGoesOrFailsHasNothingAgainstIt() {
+    void removedOrFailedListenerAgrees() {
         CompletableFuture<Boolean> never = new CompletableFuture<>();
         ShutdownListener silent = mode -> never;
         vote.add(silent);
@@ -72,84 +72,84 @@ class ShutdownVoteTest {
             throw new IllegalStateException("as the test wants");
         });
         vote.add(mode -> CompletableFuture.failedFuture(new IllegalStateException("as the test wants")));
-        CompletableFuture<Void> answer = vote.ask(ShutdownMode.REQUEST);
+        CompletableFuture<Void> answer = vote.start(ShutdownMode.REQUEST);
         assertFalse(answer.isDone());
         vote.remove(silent);
         answer.join();
     }
 
     @Test
-    void aSecondRequestMeanwhileIsRefusedAndALaterOneIsNot() {
+    void rejectsConcurrentRequestButAcceptsLaterOne() {
         CompletableFuture<Boolean> first = new CompletableFuture<>();
         vote.add(mode -> first);
-        CompletableFuture<Void> answer = vote.ask(ShutdownMode.REQUEST);
-        assertEquals(CorosyncStatus.EXIST, status(vote.ask(ShutdownMode.REQUEST)));
-        vote.ask(ShutdownMode.IMMEDIATE).join(); // waits for nobody
+        CompletableFuture<Void> answer = vote.start(ShutdownMode.REQUEST);
+        assertEquals(CorosyncStatus.EXIST, status(vote.start(ShutdownMode.REQUEST)));
+        vote.start(ShutdownMode.IMMEDIATE).join(); // waits for nobody
         first.complete(true);
         answer.join();
-        vote.ask(ShutdownMode.REQUEST).join();
+        vote.start(ShutdownMode.REQUEST).join();
         assertTrue(first.isDone());
     }
 
     @Test
-    void whoComesDuringAVoteIsAskedToo() {
+    void listenerAddedDuringVoteTakesPart() {
         CompletableFuture<Boolean> first = new CompletableFuture<>();
         vote.add(mode -> first);
-        CompletableFuture<Void> answer = vote.ask(ShutdownMode.REQUEST);
-        vote.add(saying(false));
+        CompletableFuture<Void> answer = vote.start(ShutdownMode.REQUEST);
+        vote.add(voting(false));
         first.complete(true);
         assertEquals(CorosyncStatus.BUSY, status(answer));
     }
 
     @Test
-    void whoSaidNoAndIsUnregisteredHasNothingAgainstIt() {
+    void unregisteringWithdrawsVeto() {
         CompletableFuture<Boolean> other = new CompletableFuture<>();
-        ShutdownListener refusing = saying(false);
-        vote.add(refusing);
+        ShutdownListener vetoing = voting(false);
+        vote.add(vetoing);
         vote.add(mode -> other);
-        CompletableFuture<Void> answer = vote.ask(ShutdownMode.REQUEST);
-        vote.remove(refusing);
+        CompletableFuture<Void> answer = vote.start(ShutdownMode.REQUEST);
+        vote.remove(vetoing);
         assertFalse(answer.isDone());
         other.complete(true);
         answer.join();
     }
 
     @Test
-    void whoSaidNoAndLeavesStillPreventsThisVoteButNoOther() {
+    void leavingKeepsVetoOnlyInCurrentVote() {
         CompletableFuture<Boolean> other = new CompletableFuture<>();
-        ShutdownListener refusing = saying(false);
-        vote.add(refusing);
+        ShutdownListener vetoing = voting(false);
+        vote.add(vetoing);
         vote.add(mode -> other);
-        CompletableFuture<Void> answer = vote.ask(ShutdownMode.REQUEST);
-        vote.askNoMore(refusing);
+        CompletableFuture<Void> answer = vote.start(ShutdownMode.REQUEST);
+        vote.excludeFromFutureVotes(vetoing);
         other.complete(true);
         assertEquals(CorosyncStatus.BUSY, status(answer));
-        vote.ask(ShutdownMode.REQUEST).join();
+        vote.start(ShutdownMode.REQUEST).join();
     }
 
     @Test
-    void whoCancelsItsRequestEndsTheVote() {
+    void cancellingRequestEndsVote() {
         List<CompletableFuture<Boolean>> asked = new ArrayList<>();
         vote.add(mode -> {
             CompletableFuture<Boolean> later = new CompletableFuture<>();
             asked.add(later);
             return later;
         });
-        vote.ask(ShutdownMode.REQUEST).cancel(false);
+        vote.start(ShutdownMode.REQUEST).cancel(false);
         assertTrue(asked.get(0).isCancelled(), "who was asked is told that its answer is not waited for");
-        CompletableFuture<Void> second = vote.ask(ShutdownMode.REQUEST);
+        CompletableFuture<Void> second = vote.start(ShutdownMode.REQUEST);
         assertEquals(2, asked.size());
         asked.get(1).complete(true);
         second.join();
     }
 
     @Test
-    void refusalForWantOfAnAnswerSaysSo() {
+    void timeoutIsReportedAsCause() {
         ShutdownVote hasty = new ShutdownVote(Runnable::run, () -> 1);
         hasty.add(mode -> new CompletableFuture<>());
-        CompletionException failure = assertThrows(CompletionException.class, hasty.ask(ShutdownMode.REQUEST)::join);
-        CorosyncException refusal = assertInstanceOf(CorosyncException.class, failure.getCause());
-        assertInstanceOf(TimeoutException.class, refusal.getCause());
-        assertEquals("A shutdown listener did not answer within 1 ms.", refusal.getMessage());
+        CompletionException failure = assertThrows(CompletionException.class, hasty.start(ShutdownMode.REQUEST)::join);
+        CorosyncException rejection = assertInstanceOf(CorosyncException.class, failure.getCause());
+        assertInstanceOf(TimeoutException.class, rejection.getCause());
+        assertEquals("A shutdown listener did not answer within 1 ms.", rejection.getMessage());
     }
 }

@@ -34,7 +34,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 @Capability(namespace = ClusterService.NAMESPACE, attribute = "name=cmap")
 public final class CmapComponent implements Cmap {
     /** The polling interval for tracked statistics (services reference 5.3). */
-    private static final long LOOK_MILLIS = 1500;
+    private static final long POLL_INTERVAL_MILLIS = 1500;
 
     private static final Set<CmapEvent.Kind> WRITTEN = Set.of(CmapEvent.Kind.ADD, CmapEvent.Kind.MODIFY);
 
@@ -55,7 +55,8 @@ public final class CmapComponent implements Cmap {
     @Activate
     public CmapComponent(BundleContext bundle, @Reference KeyStore store) {
         NodeSources.of(node).forEach(sources::add);
-        access = new MapAccess(store, sources, node, ForkJoinPool.commonPool(), SourceWatch.pauseOf(LOOK_MILLIS));
+        access = new MapAccess(
+                store, sources, node, ForkJoinPool.commonPool(), SourcePoller.delayedExecutor(POLL_INTERVAL_MILLIS));
         triggers = List.of(
                 store.track(NodeKeys.DUMP_STATE, WRITTEN, ForkJoinPool.commonPool(), this::dumpState),
                 store.track(NodeKeys.DUMP_FLIGHT_DATA, WRITTEN, Runnable::run, this::dumpFlightData),
@@ -86,34 +87,34 @@ public final class CmapComponent implements Cmap {
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.OPTIONAL)
     void bindRecorder(FlightRecorder recorder) {
-        flightDump.use(recorder);
+        flightDump.bind(recorder);
     }
 
     void unbindRecorder(FlightRecorder recorder) {
-        flightDump.unuse(recorder);
+        flightDump.unbind(recorder);
     }
 
     private void dumpFlightData(CmapEvent event) {
-        if (isSetByProgram(event)) {
-            flightDump.written();
+        if (isSetByClient(event)) {
+            flightDump.start();
         }
     }
 
     private void dumpState(CmapEvent event) {
         Runnable dump = stateDump;
-        if (dump != null && isSetByProgram(event)) {
+        if (dump != null && isSetByClient(event)) {
             dump.run();
         }
     }
 
     private void forceGather(CmapEvent event) {
-        if (isSetByProgram(event)) {
-            node.tell(NodeControl::gather);
+        if (isSetByClient(event)) {
+            node.execute(NodeControl::gather);
         }
     }
 
     /** Ignores the initial value "no", which the node writes itself. */
-    private static boolean isSetByProgram(CmapEvent event) {
+    private static boolean isSetByClient(CmapEvent event) {
         return !CmapValue.of("no").equals(event.newValue());
     }
 

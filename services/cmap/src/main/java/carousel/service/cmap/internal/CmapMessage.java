@@ -32,7 +32,7 @@ final class CmapMessage {
     private static final int TYPE_OFFSET = 264;
     private static final int VALUE_LENGTH_OFFSET = 272;
     private static final int VALUE_OFFSET = 280;
-    private static final int MOST_ITEMS = 32;
+    private static final int MAX_ITEMS = 32;
     private static final int TYPE_U64 = 8;
 
     private CmapMessage() {}
@@ -61,8 +61,8 @@ final class CmapMessage {
             return message.remaining() + " bytes instead of at least " + FIRST_ITEM;
         }
         int items = Byte.toUnsignedInt(message.get(message.position() + ITEMS_OFFSET));
-        if (items > MOST_ITEMS) {
-            return items + " items instead of at most " + MOST_ITEMS;
+        if (items > MAX_ITEMS) {
+            return items + " items instead of at most " + MAX_ITEMS;
         }
         int at = FIRST_ITEM;
         for (int i = 0; i < items; i++) {
@@ -85,7 +85,7 @@ final class CmapMessage {
         return (int) ((length + Long.BYTES - 1) / Long.BYTES * Long.BYTES);
     }
 
-    static boolean isOfSynchronisation(ByteBuffer message) {
+    static boolean isSynchronisation(ByteBuffer message) {
         return message.get(message.position() + REASON_OFFSET) == REASON_SYNC;
     }
 

@@ -17,14 +17,14 @@ import org.slf4j.LoggerFactory;
 final class CmapService implements ClusterService {
     private static final int FUNCTIONS = 1;
     private static final Logger LOG = LoggerFactory.getLogger("CMAP");
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
     private static final String VERSION_KEY = "totem.config_version";
 
     private final NodeAccess node;
     private final NodeKeys keys;
     private @Nullable ServiceContext context;
     /** Whether this node has been in a ring with others. The version is checked only in the first such ring. */
-    private boolean hasMetOthers;
+    private boolean hasJoinedOthers;
 
     private int members;
     private boolean sent;
@@ -58,7 +58,7 @@ final class CmapService implements ClusterService {
     @Override
     public void attach(ServiceContext newContext) {
         context = newContext;
-        hasMetOthers = false;
+        hasJoinedOthers = false;
         keys.attached(newContext.control());
         node.attached(newContext);
     }
@@ -74,7 +74,7 @@ final class CmapService implements ClusterService {
         String error = function == CmapMessage.MCAST ? CmapMessage.validate(message) : "an unknown function";
         if (error != null) {
             LOG.warn("Dropped message {} of node {}: {}", function, Integer.toUnsignedString(senderNodeId), error);
-        } else if (CmapMessage.isOfSynchronisation(message)) {
+        } else if (CmapMessage.isSynchronisation(message)) {
             long version = CmapMessage.version(message);
             keys.version(senderNodeId, version);
             highestVersion = Long.compareUnsigned(version, highestVersion) > 0 ? version : highestVersion;
@@ -92,7 +92,7 @@ final class CmapService implements ClusterService {
     @Override
     public boolean syncProcess() {
         ServiceContext ring = context;
-        sent |= ring == null || ring.multicast(CmapMessage.synchronisation(ownVersion(ring)), NOTHING);
+        sent |= ring == null || ring.multicast(CmapMessage.synchronisation(ownVersion(ring)), EMPTY);
         return sent;
     }
 
@@ -107,8 +107,8 @@ final class CmapService implements ClusterService {
         if (ring == null || members < 2) {
             return;
         }
-        boolean isFirst = !hasMetOthers;
-        hasMetOthers = true;
+        boolean isFirst = !hasJoinedOthers;
+        hasJoinedOthers = true;
         long own = ownVersion(ring);
         if (isFirst && own != 0 && Long.compareUnsigned(own, highestVersion) < 0) {
             LOG.error(

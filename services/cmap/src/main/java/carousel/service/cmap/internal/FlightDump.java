@@ -22,28 +22,29 @@ final class FlightDump {
         this.node = node;
     }
 
-    synchronized void use(FlightRecorder service) {
+    synchronized void bind(FlightRecorder service) {
         recorder = service;
     }
 
     /** Unbinds the recorder, unless another one has replaced it. */
-    synchronized void unuse(FlightRecorder service) {
+    synchronized void unbind(FlightRecorder service) {
         if (service.equals(recorder)) {
             recorder = null;
         }
     }
 
     /** Starts the dump. Must be called before the client that changed the key gets its response. */
-    void written() {
+    void start() {
         FlightRecorder current = recorder;
         if (current == null) {
             LOG.warn("There is no flight data: the bundle carousel.recorder is not there or does not run");
             return;
         }
-        last = node.askLater(control -> current.dump(control.stateDirectory())).handle(FlightDump::tell);
+        last = node.queryAsync(control -> current.dump(control.stateDirectory()))
+                .handle(FlightDump::logFailure);
     }
 
-    private static <T> @Nullable Void tell(@Nullable T file, @Nullable Throwable failure) {
+    private static <T> @Nullable Void logFailure(@Nullable T file, @Nullable Throwable failure) {
         if (failure != null) {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
             LOG.error("{}", cause == null ? failure.getMessage() : cause.getMessage());

@@ -57,9 +57,9 @@ public final class KeyStore implements Icmap {
     private void put(String key, CmapValue value) {
         CmapValue before = values.put(key, value);
         if (before == null) {
-            trackers.tell(new CmapEvent(CmapEvent.Kind.ADD, key, value, null));
+            trackers.dispatch(new CmapEvent(CmapEvent.Kind.ADD, key, value, null));
         } else if (!before.equals(value)) {
-            trackers.tell(new CmapEvent(CmapEvent.Kind.MODIFY, key, value, before));
+            trackers.dispatch(new CmapEvent(CmapEvent.Kind.MODIFY, key, value, before));
         }
     }
 
@@ -72,7 +72,7 @@ public final class KeyStore implements Icmap {
     private boolean remove(String key) {
         CmapValue before = values.remove(key);
         if (before != null) {
-            trackers.tell(new CmapEvent(CmapEvent.Kind.DELETE, key, null, before));
+            trackers.dispatch(new CmapEvent(CmapEvent.Kind.DELETE, key, null, before));
         }
         return before != null;
     }

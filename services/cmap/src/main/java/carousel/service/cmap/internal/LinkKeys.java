@@ -37,19 +37,19 @@ final class LinkKeys {
     }
 
     private Map<String, CmapValue> handle(KnetStatistics knet) {
-        wide("tx_uncompressed_packets", knet.txUncompressedPackets());
-        wide("tx_compressed_packets", knet.txCompressedPackets());
-        wide("tx_compressed_original_bytes", knet.txCompressedOriginalBytes());
-        wide("tx_compressed_size_bytes", knet.txCompressedSizeBytes());
+        putUnsigned64("tx_uncompressed_packets", knet.txUncompressedPackets());
+        putUnsigned64("tx_compressed_packets", knet.txCompressedPackets());
+        putUnsigned64("tx_compressed_original_bytes", knet.txCompressedOriginalBytes());
+        putUnsigned64("tx_compressed_size_bytes", knet.txCompressedSizeBytes());
         duration("tx_compress_time", knet.txCompressTime());
-        wide("rx_compressed_packets", knet.rxCompressedPackets());
-        wide("rx_compressed_original_bytes", knet.rxCompressedOriginalBytes());
-        wide("rx_compressed_size_bytes", knet.rxCompressedSizeBytes());
+        putUnsigned64("rx_compressed_packets", knet.rxCompressedPackets());
+        putUnsigned64("rx_compressed_original_bytes", knet.rxCompressedOriginalBytes());
+        putUnsigned64("rx_compressed_size_bytes", knet.rxCompressedSizeBytes());
         duration("rx_compress_time", knet.rxCompressTime());
-        wide("tx_crypt_packets", knet.txCryptPackets());
-        wide("tx_crypt_byte_overhead", knet.txCryptByteOverhead());
+        putUnsigned64("tx_crypt_packets", knet.txCryptPackets());
+        putUnsigned64("tx_crypt_byte_overhead", knet.txCryptByteOverhead());
         duration("tx_crypt_time", knet.txCryptTime());
-        wide("rx_crypt_packets", knet.rxCryptPackets());
+        putUnsigned64("rx_crypt_packets", knet.rxCryptPackets());
         duration("rx_crypt_time", knet.rxCryptTime());
         return keys;
     }
@@ -58,50 +58,50 @@ final class LinkKeys {
         LinkStatistics statistics = link.statistics();
         keys.put(prefix + "enabled", CmapValue.unsigned8(link.enabled() ? 1 : 0));
         keys.put(prefix + "connected", CmapValue.unsigned8(link.connected() ? 1 : 0));
-        narrow("mtu", isLoopback ? LOOPBACK_MTU_BYTES : link.dataMtuBytes());
-        narrow("latency_min", statistics.latencySamples() == 0 ? NO_LATENCY : statistics.latencyMinMicros());
-        narrow("latency_max", statistics.latencyMaxMicros());
-        narrow("latency_ave", statistics.latencyAveMicros());
-        narrow("latency_samples", statistics.latencySamples());
-        narrow("up_count", statistics.upCount());
-        narrow("down_count", statistics.downCount());
+        putUnsigned32("mtu", isLoopback ? LOOPBACK_MTU_BYTES : link.dataMtuBytes());
+        putUnsigned32("latency_min", statistics.latencySamples() == 0 ? NO_LATENCY : statistics.latencyMinMicros());
+        putUnsigned32("latency_max", statistics.latencyMaxMicros());
+        putUnsigned32("latency_ave", statistics.latencyAveMicros());
+        putUnsigned32("latency_samples", statistics.latencySamples());
+        putUnsigned32("up_count", statistics.upCount());
+        putUnsigned32("down_count", statistics.downCount());
         traffic("data", statistics.data());
         traffic("ping", statistics.ping());
         traffic("pong", statistics.pong());
         traffic("pmtu", statistics.pathMtu());
         TrafficStatistics total = statistics.total();
         packets("total", total);
-        wide("tx_total_errors", total.txErrors());
-        wide("rx_total_retries", total.txRetries()); // libknet's name for it
+        putUnsigned64("tx_total_errors", total.txErrors());
+        putUnsigned64("rx_total_retries", total.txRetries()); // libknet's name for it
         return keys;
     }
 
     private void traffic(String kind, TrafficStatistics traffic) {
         packets(kind, traffic);
-        narrow("tx_" + kind + "_errors", traffic.txErrors());
-        narrow("tx_" + kind + "_retries", traffic.txRetries());
+        putUnsigned32("tx_" + kind + "_errors", traffic.txErrors());
+        putUnsigned32("tx_" + kind + "_retries", traffic.txRetries());
     }
 
     private void packets(String kind, TrafficStatistics traffic) {
-        wide("tx_" + kind + "_packets", traffic.txPackets());
-        wide("tx_" + kind + "_bytes", traffic.txBytes());
-        wide("rx_" + kind + "_packets", traffic.rxPackets());
-        wide("rx_" + kind + "_bytes", traffic.rxBytes());
+        putUnsigned64("tx_" + kind + "_packets", traffic.txPackets());
+        putUnsigned64("tx_" + kind + "_bytes", traffic.txBytes());
+        putUnsigned64("rx_" + kind + "_packets", traffic.rxPackets());
+        putUnsigned64("rx_" + kind + "_bytes", traffic.rxBytes());
     }
 
-    private void duration(String what, DurationStatistics duration) {
+    private void duration(String name, DurationStatistics duration) {
         boolean isEmpty = duration.equals(DurationStatistics.NONE);
-        wide(what + "_min", isEmpty ? NO_DURATION : duration.minNanos());
-        wide(what + "_ave", duration.aveNanos());
-        wide(what + "_max", duration.maxNanos());
+        putUnsigned64(name + "_min", isEmpty ? NO_DURATION : duration.minNanos());
+        putUnsigned64(name + "_ave", duration.aveNanos());
+        putUnsigned64(name + "_max", duration.maxNanos());
     }
 
-    private void wide(String name, long number) {
+    private void putUnsigned64(String name, long number) {
         keys.put(prefix + name, CmapValue.unsigned64(number));
     }
 
     /** Truncates to 32 bits, where Corosync's counter would wrap. */
-    private void narrow(String name, long number) {
+    private void putUnsigned32(String name, long number) {
         keys.put(prefix + name, CmapValue.unsigned32(number & 0xffff_ffffL));
     }
 }

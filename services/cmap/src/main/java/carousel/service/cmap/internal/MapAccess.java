@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class MapAccess implements Cmap {
     private static final Logger LOG = LoggerFactory.getLogger("CMAP");
     private static final String CLEAR = "stats.clear.";
-    private static final Set<String> CLEAR_WORDS = Set.of("knet", "ipc", "totem", "schedmiss", "all");
+    private static final Set<String> CLEAR_NAMES = Set.of("knet", "ipc", "totem", "schedmiss", "all");
 
     /** Prefixes of the keys that change the running configuration when set. */
     private static final List<String> CONFIGURATION = List.of("totem.", "quorum.", "logging.");
@@ -38,24 +38,24 @@ final class MapAccess implements Cmap {
     private final Sources sources;
     private final NodeAccess node;
     private final Executor threads;
-    private final Executor pause;
+    private final Executor pollScheduler;
 
     /**
      * Creates the access layer.
      *
      * @param threads runs the listeners
-     * @param pause runs a task after the polling interval for counters
+     * @param pollScheduler runs a task after the polling interval for counters
      */
-    MapAccess(KeyStore store, Sources sources, NodeAccess node, Executor threads, Executor pause) {
+    MapAccess(KeyStore store, Sources sources, NodeAccess node, Executor threads, Executor pollScheduler) {
         this.store = store;
         this.sources = sources;
         this.node = node;
         this.threads = threads;
-        this.pause = pause;
+        this.pollScheduler = pollScheduler;
     }
 
     /** Runs a request, and returns an immediate rejection as a failed future instead of throwing it. */
-    private <T> CompletableFuture<T> answer(Supplier<CompletableFuture<T>> request) {
+    private <T> CompletableFuture<T> handle(Supplier<CompletableFuture<T>> request) {
         try {
             node.requireNode();
             return request.get();
@@ -70,7 +70,7 @@ final class MapAccess implements Cmap {
 
     @Override
     public CompletableFuture<CmapValue> get(CmapMap map, String key) {
-        return answer(() -> {
+        return handle(() -> {
             KeyRules.check(key);
             CmapValue stored = map == CmapMap.ICMAP ? store.get(key) : null;
             if (stored != null) {
@@ -105,7 +105,7 @@ final class MapAccess implements Cmap {
 
     @Override
     public CompletableFuture<Void> set(CmapMap map, String key, CmapValue value) {
-        return answer(() -> {
+        return handle(() -> {
             if (map == CmapMap.STATS) {
                 return clear(key);
             }
@@ -123,13 +123,13 @@ final class MapAccess implements Cmap {
         if (!key.startsWith(CLEAR)) {
             throw new CorosyncException(CorosyncStatus.ACCESS, "The key " + key + " cannot be written.");
         }
-        String word = key.substring(CLEAR.length());
-        if (!CLEAR_WORDS.contains(word)) {
+        String name = key.substring(CLEAR.length());
+        if (!CLEAR_NAMES.contains(name)) {
             throw new CorosyncException(
                     CorosyncStatus.NOT_SUPPORTED,
-                    "There are no statistics \"" + word + "\" to clear, expected knet, ipc, totem, schedmiss or all.");
+                    "There are no statistics \"" + name + "\" to clear, expected knet, ipc, totem, schedmiss or all.");
         }
-        return sources.clear(word);
+        return sources.clear(name);
     }
 
     private static boolean isConfiguration(String key) {
@@ -138,12 +138,12 @@ final class MapAccess implements Cmap {
 
     /** Asks the node to change a setting. The store is updated when the node reports the new configuration. */
     private CompletableFuture<Void> change(String key, @Nullable CmapValue value) {
-        return node.askLater(control -> control.change(key, value)).handle((plan, failure) -> {
-            if (failure instanceof ConfigurationException refusal) {
-                refusal.problems().forEach(problem -> LOG.warn("The key {} stays as it is: {}", key, problem));
+        return node.queryAsync(control -> control.change(key, value)).handle((plan, failure) -> {
+            if (failure instanceof ConfigurationException invalid) {
+                invalid.problems().forEach(problem -> LOG.warn("The key {} stays as it is: {}", key, problem));
                 throw new CorosyncException(
                         CorosyncStatus.INVALID_PARAM,
-                        "The node cannot run with this " + key + ": " + refusal.getMessage());
+                        "The node cannot run with this " + key + ": " + invalid.getMessage());
             }
             if (failure != null) {
                 throw new CompletionException(failure);
@@ -154,7 +154,7 @@ final class MapAccess implements Cmap {
 
     @Override
     public CompletableFuture<Void> delete(CmapMap map, String key) {
-        return answer(() -> {
+        return handle(() -> {
             if (map == CmapMap.STATS) {
                 throw writeOnly(key, "deleted");
             }
@@ -177,15 +177,15 @@ final class MapAccess implements Cmap {
     /**
      * Returns the error for a statistics key. Only {@code stats.clear.*} can be changed, and only by set (ipc-wire 7).
      */
-    private static CorosyncException writeOnly(String key, String what) {
+    private static CorosyncException writeOnly(String key, String operation) {
         return new CorosyncException(
                 key.startsWith(CLEAR) ? CorosyncStatus.NOT_SUPPORTED : CorosyncStatus.ACCESS,
-                "The key " + key + " of the statistics cannot be " + what + ".");
+                "The key " + key + " of the statistics cannot be " + operation + ".");
     }
 
     @Override
     public CompletableFuture<Void> adjust(CmapMap map, String key, int step) {
-        return answer(() -> {
+        return handle(() -> {
             if (map == CmapMap.STATS) {
                 throw writeOnly(key, "counted up or down");
             }
@@ -205,7 +205,7 @@ final class MapAccess implements Cmap {
 
     @Override
     public CompletableFuture<NavigableMap<String, CmapValue>> entries(CmapMap map, String prefix) {
-        return answer(() -> sources.read(map, prefix).thenApply(live -> {
+        return handle(() -> sources.read(map, prefix).thenApply(live -> {
             NavigableMap<String, CmapValue> all = map == CmapMap.ICMAP ? store.entries(prefix) : new TreeMap<>();
             all.putAll(live);
             return all;
@@ -217,12 +217,12 @@ final class MapAccess implements Cmap {
     public CmapTrack track(CmapMap map, String key, Set<CmapEvent.Kind> kinds, CmapListener listener) {
         node.requireNode();
         if (map == CmapMap.STATS || sources.isLive(map, key)) {
-            return new SourceWatch(
+            return new SourcePoller(
                             key,
                             kinds,
                             () -> sources.read(map, key).thenApply(entries -> only(entries, key)),
                             listener,
-                            pause)
+                            pollScheduler)
                     .start();
         }
         return store.track(key, kinds, new SerialExecutor(threads), listener);
@@ -245,17 +245,17 @@ final class MapAccess implements Cmap {
         }
         SerialExecutor serial = new SerialExecutor(threads);
         CmapListener inOrder = event -> serial.execute(() -> listener.changed(event));
-        CmapTrack announced = sources.follow(map, prefix, inOrder);
-        CmapTrack lookedAt = new SourceWatch(
+        CmapTrack announced = sources.subscribe(map, prefix, inOrder);
+        CmapTrack polled = new SourcePoller(
                         prefix,
                         Set.of(CmapEvent.Kind.ADD, CmapEvent.Kind.DELETE),
                         () -> sources.readUnannounced(map, prefix),
                         inOrder,
-                        pause)
+                        pollScheduler)
                 .start();
         return () -> {
             announced.close();
-            lookedAt.close();
+            polled.close();
         };
     }
 
@@ -265,12 +265,12 @@ final class MapAccess implements Cmap {
         if (!sources.mayHave(CmapMap.ICMAP, prefix)) {
             return stored;
         }
-        CmapTrack live = new SourceWatch(
+        CmapTrack live = new SourcePoller(
                         prefix,
                         kinds,
                         () -> sources.read(CmapMap.ICMAP, prefix),
                         event -> serial.execute(() -> listener.changed(event)),
-                        pause)
+                        pollScheduler)
                 .start();
         return () -> {
             stored.close();

@@ -44,12 +44,12 @@ final class NodeAccess {
     }
 
     /** Runs a query on the node's loop. */
-    <T> CompletableFuture<T> ask(Function<NodeControl, T> question) {
-        return askLater(control -> CompletableFuture.completedFuture(question.apply(control)));
+    <T> CompletableFuture<T> query(Function<NodeControl, T> query) {
+        return queryAsync(control -> CompletableFuture.completedFuture(query.apply(control)));
     }
 
     /** Runs a task on the node's loop. Does nothing while detached. */
-    void tell(Consumer<NodeControl> task) {
+    void execute(Consumer<NodeControl> task) {
         ServiceContext node = context;
         if (node != null) {
             var unused = node.loop().tryExecute(() -> {
@@ -61,23 +61,22 @@ final class NodeAccess {
     }
 
     /** Starts an asynchronous operation on the node's loop. */
-    <T> CompletableFuture<T> askLater(Function<NodeControl, CompletableFuture<T>> question) {
+    <T> CompletableFuture<T> queryAsync(Function<NodeControl, CompletableFuture<T>> query) {
         ServiceContext node = context;
         CompletableFuture<T> answer = new CompletableFuture<>();
-        if (node == null || !node.loop().tryExecute(() -> answer(question, answer))) {
+        if (node == null || !node.loop().tryExecute(() -> run(query, answer))) {
             answer.completeExceptionally(notRunning());
         }
         return answer;
     }
 
-    private <T> void answer(Function<NodeControl, CompletableFuture<T>> question, CompletableFuture<T> answer) {
+    private <T> void run(Function<NodeControl, CompletableFuture<T>> query, CompletableFuture<T> answer) {
         ServiceContext node = context;
         try {
             if (node == null) {
                 throw notRunning();
             }
-            var unused =
-                    question.apply(node.control()).whenComplete((value, failure) -> complete(answer, value, failure));
+            var unused = query.apply(node.control()).whenComplete((value, failure) -> complete(answer, value, failure));
         } catch (RuntimeException e) {
             complete(answer, null, e);
         }

@@ -59,10 +59,10 @@ final class NodeKeys {
             values.put(trigger, CmapValue.of("no"));
         }
         map.setAll(values);
-        noteAddresses(configuration);
+        recordAddresses(configuration);
     }
 
-    private void noteAddresses(ClusterConfiguration configuration) {
+    private void recordAddresses(ClusterConfiguration configuration) {
         for (NodeConfiguration node : configuration.nodes()) {
             StringBuilder text = new StringBuilder();
             node.addresses()
@@ -87,7 +87,7 @@ final class NodeKeys {
                 configurationKeys.add(key);
             }
         });
-        noteAddresses(change.next());
+        recordAddresses(change.next());
         joined.forEach(member -> map.set(MEMBERS + id(member) + ".ip", ip(member)));
     }
 

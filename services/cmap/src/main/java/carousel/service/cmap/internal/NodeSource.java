@@ -15,7 +15,7 @@ import java.util.function.Function;
  * @param node gives access to the node's loop
  * @param map the map in which the counters appear
  * @param prefix the prefix of their keys
- * @param clearWord the name under {@code stats.clear.}; empty if they cannot be cleared
+ * @param clearName the name under {@code stats.clear.}; empty if they cannot be cleared
  * @param reading reads the counters, on the loop
  * @param clearing clears the counters, on the loop
  */
@@ -23,18 +23,18 @@ record NodeSource(
         NodeAccess node,
         CmapMap map,
         String prefix,
-        String clearWord,
+        String clearName,
         Function<NodeControl, Map<String, CmapValue>> reading,
         Consumer<NodeControl> clearing)
         implements StatisticsSource {
     @Override
     public CompletionStage<Map<String, CmapValue>> read() {
-        return node.ask(reading);
+        return node.query(reading);
     }
 
     @Override
     public CompletionStage<Void> clear() {
-        return node.<Void>ask(control -> {
+        return node.<Void>query(control -> {
             clearing.accept(control);
             return null;
         });

@@ -14,7 +14,7 @@ final class SerialExecutor implements Executor {
     private final Executor threads;
 
     /** Guarded by this. */
-    private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private final Queue<Runnable> queue = new ArrayDeque<>();
 
     private boolean running;
 
@@ -25,7 +25,7 @@ final class SerialExecutor implements Executor {
     @Override
     public void execute(Runnable task) {
         synchronized (this) {
-            waiting.add(task);
+            queue.add(task);
             if (running) {
                 return;
             }
@@ -45,7 +45,7 @@ final class SerialExecutor implements Executor {
     }
 
     private synchronized @Nullable Runnable next() {
-        Runnable task = waiting.poll();
+        Runnable task = queue.poll();
         running = task != null;
         return task;
     }

@@ -24,17 +24,17 @@ final class Sources {
     private final List<StatisticsSource> sources = new CopyOnWriteArrayList<>();
 
     /** The subscribers to keys that sources announce. */
-    private final List<Follower> followers = new CopyOnWriteArrayList<>();
+    private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
 
     /** Guarded by itself. */
     private final Map<StatisticsSource, CmapTrack> announcing = new HashMap<>();
 
-    private record Follower(CmapMap map, String prefix, CmapListener listener) {}
+    private record Subscriber(CmapMap map, String prefix, CmapListener listener) {}
 
     void add(StatisticsSource source) {
         sources.add(source);
         if (source.announcesKeys()) {
-            CmapTrack track = source.follow(event -> announced(source.map(), event));
+            CmapTrack track = source.trackKeys(event -> announced(source.map(), event));
             synchronized (announcing) {
                 announcing.put(source, track);
             }
@@ -58,9 +58,9 @@ final class Sources {
     }
 
     private void announced(CmapMap map, CmapEvent event) {
-        for (Follower follower : followers) {
-            if (follower.map() == map && event.key().startsWith(follower.prefix())) {
-                follower.listener().changed(event);
+        for (Subscriber subscriber : subscribers) {
+            if (subscriber.map() == map && event.key().startsWith(subscriber.prefix())) {
+                subscriber.listener().changed(event);
             }
         }
     }
@@ -70,10 +70,10 @@ final class Sources {
      *
      * @param listener called on any thread; must not block
      */
-    CmapTrack follow(CmapMap map, String prefix, CmapListener listener) {
-        Follower follower = new Follower(map, prefix, listener);
-        followers.add(follower);
-        return () -> followers.remove(follower);
+    CmapTrack subscribe(CmapMap map, String prefix, CmapListener listener) {
+        Subscriber subscriber = new Subscriber(map, prefix, listener);
+        subscribers.add(subscriber);
+        return () -> subscribers.remove(subscriber);
     }
 
     /** Returns whether the key falls under a source's prefix. The key need not exist. */
@@ -134,13 +134,13 @@ final class Sources {
     /**
      * Clears the statistics with the given name.
      *
-     * @param word the name under {@code stats.clear.}; {@code all} clears everything that can be cleared
+     * @param name the name under {@code stats.clear.}; {@code all} clears everything that can be cleared
      */
-    CompletableFuture<Void> clear(String word) {
+    CompletableFuture<Void> clear(String name) {
         return CompletableFuture.allOf(sources.stream()
                 .filter(source -> source.map() == CmapMap.STATS
-                        && !source.clearWord().isEmpty()
-                        && (word.equals("all") || word.equals(source.clearWord())))
+                        && !source.clearName().isEmpty()
+                        && (name.equals("all") || name.equals(source.clearName())))
                 .map(source -> source.clear().toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new));
     }

@@ -44,12 +44,12 @@ final class Trackers {
             this.listener = listener;
         }
 
-        boolean follows(CmapEvent event) {
+        boolean matches(CmapEvent event) {
             return kinds.contains(event.kind())
                     && (isPrefix ? event.key().startsWith(key) : event.key().equals(key));
         }
 
-        void tell(CmapEvent event) {
+        void dispatch(CmapEvent event) {
             try {
                 executor.execute(() -> call(event));
             } catch (RejectedExecutionException e) {
@@ -91,10 +91,10 @@ final class Trackers {
     }
 
     /** Dispatches a change to the trackers of its key. */
-    synchronized void tell(CmapEvent event) {
+    synchronized void dispatch(CmapEvent event) {
         for (Tracker tracker : trackers) {
-            if (tracker.follows(event)) {
-                tracker.tell(event);
+            if (tracker.matches(event)) {
+                tracker.dispatch(event);
             }
         }
     }

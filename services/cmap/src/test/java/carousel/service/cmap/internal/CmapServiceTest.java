@@ -91,7 +91,7 @@ class CmapServiceTest {
     }
 
     @Test
-    void aMessageWithoutVersionIsTheOneOfARealDaemon() {
+    void messageWithoutVersionMatchesCorosync() {
         String head = "00000000" + "00000000" + "48010000" + "00000000";
         String key = "746f74656d2e636f6e6669675f76657273696f6e";
         String real = head + "00".repeat(8) + "01" + "00".repeat(23) + "1400" + "00".repeat(6) + key + "00".repeat(252);
@@ -103,7 +103,7 @@ class CmapServiceTest {
     }
 
     @Test
-    void aVersionComesBackWhole() {
+    void versionSurvivesRoundTrip() {
         for (long version : new long[] {1, 5, Long.MIN_VALUE, -1}) {
             ByteBuffer message = CmapMessage.synchronisation(version);
             assertEquals(336, message.remaining());
@@ -113,7 +113,7 @@ class CmapServiceTest {
     }
 
     @Test
-    void scenario09_aNewcomerWithAnOlderConfigurationEndsAndTheOthersGoOn() {
+    void scenario09_joiningNodeWithOlderConfigurationStops() {
         node("5");
         node("5");
         node("3");
@@ -138,7 +138,7 @@ class CmapServiceTest {
     }
 
     @Test
-    void scenario09_aNewerNewcomerDoesNotThrowOutOlderMembers() {
+    void scenario09_newerJoiningNodeDoesNotStopOlderMembers() {
         node("3");
         node("3");
         node("5");
@@ -150,7 +150,7 @@ class CmapServiceTest {
     }
 
     @Test
-    void everyMemberShowsItsVersion() {
+    void publishesVersionOfEveryMember() {
         node("5");
         node("");
         synchronise(1, 2);
@@ -170,7 +170,7 @@ class CmapServiceTest {
     }
 
     @Test
-    void anyBytesAreDroppedWithASentence() {
+    void dropsMalformedMessagesWithReason() {
         node("3");
         Random random = new Random(9);
         for (int i = 0; i < 10_000; i++) {

@@ -28,12 +28,12 @@ class FlightDumpTest {
     @BeforeEach
     void attach() {
         node.attached(new MeasuredNode(1, TestConfigurations.threeNodes(new TreeMap<>())));
-        dump.use(recorder);
+        dump.bind(recorder);
     }
 
     @Test
-    void theAnswerWaitsForTheFile() {
-        dump.written();
+    void responseWaitsForFile() {
+        dump.start();
         assertEquals(List.of(Path.of("state")), directories);
         assertFalse(dump.done().isDone());
         writing.complete(Path.of("state/fdata-now"));
@@ -41,19 +41,19 @@ class FlightDumpTest {
     }
 
     @Test
-    void fileThatCannotBeWrittenIsNoRefusal() {
-        dump.written();
+    void writeFailureDoesNotFailRequest() {
+        dump.start();
         writing.completeExceptionally(new UncheckedIOException("full", new IOException()));
         assertTrue(dump.done().isDone());
         assertFalse(dump.done().isCompletedExceptionally());
     }
 
     @Test
-    void withoutARecorderNothingHappens() {
+    void doesNothingWithoutRecorder() {
         FlightRecorder other = directory -> writing;
-        dump.unuse(other);
-        dump.unuse(recorder);
-        dump.written();
+        dump.unbind(other);
+        dump.unbind(recorder);
+        dump.start();
         assertEquals(List.of(), directories);
         assertTrue(dump.done().isDone());
     }

@@ -32,7 +32,7 @@ class KeyRulesTest {
     }
 
     @Test
-    void anyTextIsAKeyExactlyWhenTheReferenceSaysSo() {
+    void acceptsExactlyTheKeysOfTheReference() {
         Random random = new Random(117);
         for (int run = 0; run < RUNS; run++) {
             StringBuilder key = new StringBuilder("a.b");
@@ -45,7 +45,7 @@ class KeyRulesTest {
     }
 
     @Test
-    void everyCharacterIsJudgedAsTheReferenceSays() {
+    void acceptsExactlyTheCharactersOfTheReference() {
         for (char character = 0; character < 0x200; character++) {
             String key = "a" + character + "b";
             assertEquals(LEGAL.matcher(key).matches(), isTaken(key), "character " + (int) character);
@@ -70,7 +70,7 @@ class KeyRulesTest {
 
     /** Against arithmetic of any length. */
     @Test
-    void numbersWrapAtTheEndsOfTheirType() {
+    void numbersWrapAtLimitsOfTheirType() {
         Random random = new Random(250);
         for (int run = 0; run < RUNS; run++) {
             CmapType type = INTEGERS.get(random.nextInt(INTEGERS.size()));
@@ -94,7 +94,7 @@ class KeyRulesTest {
     }
 
     @Test
-    void onlyWholeNumbersAreCounted() {
+    void adjustsOnlyIntegers() {
         for (CmapValue value : new CmapValue[] {
             CmapValue.of("1"), new CmapValue.DecimalValue(CmapType.DOUBLE, 1), new CmapValue.BinaryValue(new byte[4])
         }) {

@@ -28,7 +28,7 @@ class KeyStoreTest {
     private static final Set<Kind> ALL = EnumSet.allOf(Kind.class);
 
     private final KeyStore store = new KeyStore();
-    private final List<String> told = new ArrayList<>();
+    private final List<String> events = new ArrayList<>();
 
     private CmapTrack follow(String name, String key, Set<Kind> kinds) {
         return store.track(key, kinds, Runnable::run, event -> note(name, event));
@@ -39,11 +39,11 @@ class KeyStoreTest {
     }
 
     private void note(String name, CmapEvent event) {
-        told.add(name + " " + event.kind() + " " + event.key() + " " + event.newValue() + " " + event.oldValue());
+        events.add(name + " " + event.kind() + " " + event.key() + " " + event.newValue() + " " + event.oldValue());
     }
 
     @Test
-    void keysComeInTheOrderOfTheirBytes() {
+    void sortsKeysByBytes() {
         for (String key : List.of("node.2", "node.10", "node.1", "node-1", "node/1", "nodeZ", "nodea", "node:1")) {
             store.set(key, CmapValue.of("x"));
         }
@@ -54,7 +54,7 @@ class KeyStoreTest {
     }
 
     @Test
-    void aKeyMayTakeAnotherTypeButTheSameValueIsNoChange() {
+    void keyCanChangeTypeAndEqualValueRaisesNoEvent() {
         followAll("all", "", ALL);
         store.set("abc", CmapValue.unsigned8(1));
         store.set("abc", CmapValue.unsigned8(1));
@@ -64,11 +64,11 @@ class KeyStoreTest {
         assertFalse(store.delete("abc"));
         assertEquals(
                 List.of("all ADD abc 1 null", "all MODIFY abc 1 1", "all MODIFY abc 1 1", "all DELETE abc null 1"),
-                told);
+                events);
     }
 
     @Test
-    void exactFollowersComeFirstThenLongerPrefixesThenShorter() {
+    void notifiesExactTrackersThenLongerThenShorterPrefixes() {
         followAll("everything", "", ALL);
         followAll("short", "to", ALL);
         followAll("long", "totem.", ALL);
@@ -81,11 +81,11 @@ class KeyStoreTest {
                         "long ADD totem.token 5 null",
                         "short ADD totem.token 5 null",
                         "everything ADD totem.token 5 null"),
-                told);
+                events);
     }
 
     @Test
-    void onlyTheKindsAskedForAreTold() {
+    void reportsOnlyRequestedKinds() {
         follow("add", "abc", Set.of(Kind.ADD));
         follow("modify", "abc", Set.of(Kind.MODIFY));
         follow("delete", "abc", Set.of(Kind.DELETE));
@@ -93,44 +93,44 @@ class KeyStoreTest {
         store.set("abc", CmapValue.of("1"));
         store.set("abc", CmapValue.of("2"));
         store.delete("abc");
-        assertEquals(List.of("add ADD abc 1 null", "modify MODIFY abc 2 1", "delete DELETE abc null 2"), told);
+        assertEquals(List.of("add ADD abc 1 null", "modify MODIFY abc 2 1", "delete DELETE abc null 2"), events);
     }
 
     @Test
-    void aClosedTrackIsSilentAndClosingItAgainIsRefused() {
+    void closedTrackIsSilentAndCannotBeClosedAgain() {
         CmapTrack track = follow("gone", "abc", ALL);
         track.close();
         store.set("abc", CmapValue.of("1"));
-        assertEquals(List.of(), told);
+        assertEquals(List.of(), events);
         CorosyncException e = assertThrows(CorosyncException.class, track::close);
         assertEquals(CorosyncStatus.BAD_HANDLE, e.status());
     }
 
     @Test
-    void severalKeysAreSetAllOrNone() {
+    void setsSeveralKeysAtomically() {
         followAll("all", "", ALL);
         assertThrows(
                 CorosyncException.class,
                 () -> store.setAll(Map.of("abc", CmapValue.of("1"), "a?c", CmapValue.of("2"))));
-        assertEquals(List.of(), told);
+        assertEquals(List.of(), events);
         store.setAll(Map.of("b.2", CmapValue.of("2"), "b.1", CmapValue.of("1")));
-        assertEquals(List.of("all ADD b.1 1 null", "all ADD b.2 2 null"), told);
+        assertEquals(List.of("all ADD b.1 1 null", "all ADD b.2 2 null"), events);
         assertThrows(CorosyncException.class, () -> store.deleteAll(""));
         store.deleteAll("b.");
         assertNull(store.get("b.1"));
-        assertEquals(4, told.size());
+        assertEquals(4, events.size());
     }
 
     /** Who applies the events one by one has at each moment what the store had. */
     @Test
-    void eventsRebuildTheMapWhateverThreadsWrite() throws Exception {
+    void eventsReproduceMapUnderConcurrentWrites() throws Exception {
         TreeMap<String, CmapValue> copy = new TreeMap<>();
         ExecutorService follower = Executors.newSingleThreadExecutor();
         store.trackAll("key.", ALL, follower, event -> {
             CmapValue before =
                     event.newValue() == null ? copy.remove(event.key()) : copy.put(event.key(), event.newValue());
             if (before == null ? event.oldValue() != null : !before.equals(event.oldValue())) {
-                told.add(event + " but there was " + before);
+                events.add(event + " but there was " + before);
             }
         });
         List<Thread> writers = new ArrayList<>();
@@ -153,7 +153,7 @@ class KeyStoreTest {
         }
         follower.shutdown();
         assertEquals(true, follower.awaitTermination(10, TimeUnit.SECONDS));
-        assertEquals(List.of(), told);
+        assertEquals(List.of(), events);
         assertEquals(store.entries("key."), copy);
     }
 }

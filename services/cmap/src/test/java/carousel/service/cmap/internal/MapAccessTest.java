@@ -43,8 +43,8 @@ class MapAccessTest {
     private final NodeAccess access = new NodeAccess(Runnable::run);
     private final CmapService service = new CmapService(access, new NodeKeys(store));
     private final Sources sources = new Sources();
-    private final Queue<Runnable> looks = new ArrayDeque<>();
-    private final MapAccess cmap = new MapAccess(store, sources, access, Runnable::run, looks::add);
+    private final Queue<Runnable> polls = new ArrayDeque<>();
+    private final MapAccess cmap = new MapAccess(store, sources, access, Runnable::run, polls::add);
 
     @BeforeEach
     void attach() {
@@ -64,7 +64,7 @@ class MapAccessTest {
     }
 
     @Test
-    void whatIsSetIsThereWithItsType() {
+    void returnsStoredValueWithItsType() {
         cmap.set(CmapMap.ICMAP, "demo.a", CmapValue.unsigned8(250)).join();
         for (int i = 0; i < 7; i++) {
             cmap.increment(CmapMap.ICMAP, "demo.a").join();
@@ -114,14 +114,14 @@ class MapAccessTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"runtime.members.1.status", "uidgid.uid.1000", "config.reload_status", "totems", "demo.x"})
-    void otherKeysAreWrittenWithoutAskingTheNode(String key) {
+    void writesOtherKeysWithoutCallingNode(String key) {
         cmap.set(CmapMap.ICMAP, key, CmapValue.of("x")).join();
         assertEquals(CmapValue.of("x"), get(key));
         assertEquals(List.of(), node.log);
     }
 
     @Test
-    void aKeyOfTheConfigurationIsTheNodesToTake() {
+    void passesConfigurationKeyToNode() {
         cmap.set(CmapMap.ICMAP, "totem.token", CmapValue.unsigned32(2000)).join();
         cmap.set(CmapMap.ICMAP, "logging.debug", CmapValue.of("on")).join();
         cmap.increment(CmapMap.ICMAP, "totem.token").join();
@@ -138,10 +138,10 @@ class MapAccessTest {
     }
 
     @Test
-    void whatTheNodeRefusesChangesNothing() {
+    void rejectedSettingChangesNothing() {
         List<CmapEvent> events = new ArrayList<>();
         cmap.trackAll(CmapMap.ICMAP, "", EnumSet.allOf(Kind.class), events::add);
-        node.refusal = new ConfigurationException(
+        node.reloadFailure = new ConfigurationException(
                 8, List.of(new ConfigurationProblem("corosync.conf", 0, "too short", "parse error in config: ")));
         refused(CorosyncStatus.INVALID_PARAM, cmap.set(CmapMap.ICMAP, "totem.token", CmapValue.unsigned32(1)));
         refused(CorosyncStatus.INVALID_PARAM, cmap.delete(CmapMap.ICMAP, "totem.token"));
@@ -150,7 +150,7 @@ class MapAccessTest {
     }
 
     @Test
-    void countersAreReadWhereTheyAreKept() {
+    void readsCountersFromTheirSources() {
         node.ring.put(RingCounter.MCAST_TX, 3L);
         node.ring.put(RingCounter.MTT_RX_TOKEN, 7L);
         node.ring.put(RingCounter.MSG_RESERVED, 1L);
@@ -179,7 +179,7 @@ class MapAccessTest {
     }
 
     @Test
-    void statisticsAreClearedByTheirKeysAndNotWrittenOtherwise() {
+    void statisticsAcceptOnlyClearKeys() {
         cmap.set(CmapMap.STATS, "stats.clear.knet", CmapValue.unsigned8(1)).join();
         cmap.set(CmapMap.STATS, "stats.clear.ipc", CmapValue.of("")).join(); // nobody counts it yet
         cmap.set(CmapMap.STATS, "stats.clear.totem", CmapValue.of("")).join();
@@ -197,47 +197,47 @@ class MapAccessTest {
     }
 
     @Test
-    void aCounterIsLookedAtFromTimeToTime() {
+    void pollsTrackedCounter() {
         List<CmapEvent> events = new ArrayList<>();
         node.ring.put(RingCounter.MCAST_TX, 3L);
         CmapTrack track = cmap.track(CmapMap.STATS, "stats.srp.mcast_tx", EnumSet.allOf(Kind.class), events::add);
-        look();
+        poll();
         assertEquals(List.of(), events, "nothing is different");
         node.ring.put(RingCounter.MCAST_TX, 5L);
-        look();
+        poll();
         CmapValue five = CmapValue.unsigned64(5);
         assertEquals(List.of(new CmapEvent(Kind.MODIFY, "stats.srp.mcast_tx", five, five)), events);
         track.close();
         node.ring.put(RingCounter.MCAST_TX, 6L);
-        look();
+        poll();
         assertEquals(1, events.size());
-        assertEquals(0, looks.size(), "nobody looks any more");
+        assertEquals(0, polls.size(), "nobody looks any more");
     }
 
     @Test
-    void countersByPrefixTellOfKeysThatComeAndGo() {
+    void prefixTrackerReportsAddedAndDeletedCounters() {
         refused(Set.of(Kind.ADD));
         refused(Set.of(Kind.DELETE, Kind.MODIFY));
         List<CmapEvent> events = new ArrayList<>();
         cmap.trackAll(CmapMap.STATS, "stats.srp.", EnumSet.allOf(Kind.class), events::add);
         node.ring.put(RingCounter.MCAST_TX, 3L);
-        look();
+        poll();
         node.ring.put(RingCounter.MCAST_TX, 5L);
-        look();
+        poll();
         node.ring.remove(RingCounter.MCAST_TX);
-        look();
+        poll();
         assertEquals(
                 List.of(Kind.ADD, Kind.DELETE),
                 events.stream().map(CmapEvent::kind).toList());
     }
 
     @Test
-    void keysByPrefixAreStoredOnesAndCountersTogether() {
+    void prefixQueryCombinesStoredKeysAndCounters() {
         List<CmapEvent> events = new ArrayList<>();
         CmapTrack track = cmap.trackAll(CmapMap.ICMAP, "runtime.", Set.of(Kind.ADD), events::add);
         store.set("runtime.demo", CmapValue.of("a"));
         node.services.put(12, "late");
-        look();
+        poll();
         assertEquals(
                 List.of("runtime.demo", "runtime.services.late.service_id"),
                 events.stream().map(CmapEvent::key).toList());
@@ -247,7 +247,7 @@ class MapAccessTest {
 
     /** Also names that no key can have, as with a daemon. */
     @Test
-    void anyNameMayBeFollowed() {
+    void tracksAnyName() {
         List<CmapEvent> events = new ArrayList<>();
         for (String name : List.of("", "k", "k.", "abc", "with blank", "\u00e4\u00f6", "x".repeat(300))) {
             for (CmapMap map : CmapMap.values()) {
@@ -261,7 +261,7 @@ class MapAccessTest {
 
     /** Whatever the name is, the counters are not to be written. */
     @Test
-    void countersSayThatTheyCannotBeWrittenFirst() {
+    void reportsCountersAsReadOnlyFirst() {
         for (String name : List.of("", "k", "with blank")) {
             refused(CorosyncStatus.ACCESS, cmap.set(CmapMap.STATS, name, CmapValue.of("")));
             refused(CorosyncStatus.ACCESS, cmap.delete(CmapMap.STATS, name));
@@ -275,13 +275,13 @@ class MapAccessTest {
         assertEquals(CorosyncStatus.NOT_SUPPORTED, e.status());
     }
 
-    private void look() {
-        Runnable look = looks.remove();
-        look.run();
+    private void poll() {
+        Runnable poll = polls.remove();
+        poll.run();
     }
 
     @Test
-    void withoutANodeEverythingIsRefused() {
+    void allCallsFailWithoutNode() {
         service.detach();
         refused(CorosyncStatus.LIBRARY, cmap.get(CmapMap.ICMAP, "totem.token"));
         refused(CorosyncStatus.LIBRARY, cmap.set(CmapMap.ICMAP, "totem.token", CmapValue.of("")));

@@ -67,7 +67,7 @@ final class MeasuredNode extends FakeNode implements NodeStatistics {
     @Override
     public CompletableFuture<ReloadPlan> change(String key, @Nullable CmapValue value) {
         log.add("change " + key + " " + value);
-        ConfigurationException refused = refusal;
+        ConfigurationException refused = reloadFailure;
         if (refused != null) {
             return CompletableFuture.failedFuture(refused);
         }

@@ -37,7 +37,7 @@ class NodeKeysTest {
     }
 
     @Test
-    void membersComeAndGoWithTheirAddressesAndTheTimesTheyJoined() {
+    void publishesMemberStatusAddressesAndJoinCounts() {
         ring(List.of(), 1);
         ring(List.of(1), 1, 2);
         assertEquals(
@@ -57,7 +57,7 @@ class NodeKeysTest {
     }
 
     @Test
-    void servicesHaveTheirNames() {
+    void publishesServiceNames() {
         service.synchronised();
         assertEquals(
                 "0.name=corosync_cmap,0.ver=0,3.name=corosync_quorum,3.ver=0,9.name=carousel_maglev,9.ver=0",
@@ -65,7 +65,7 @@ class NodeKeysTest {
     }
 
     @Test
-    void anotherNodeBeginsAnewAndForeignKeysStay() {
+    void newNodeResetsItsKeysAndKeepsOthers() {
         ring(List.of(), 1, 2);
         store.set("demo.a", CmapValue.of("b"));
         store.set(NodeKeys.FORCE_GATHER, CmapValue.of("1"));

@@ -25,12 +25,12 @@ class SourcesTest {
 
     private final class Source implements StatisticsSource {
         private final String prefix;
-        private final String clearWord;
+        private final String clearName;
         private final Supplier<CompletionStage<Map<String, CmapValue>>> reading;
 
-        Source(String prefix, String clearWord, Supplier<CompletionStage<Map<String, CmapValue>>> reading) {
+        Source(String prefix, String clearName, Supplier<CompletionStage<Map<String, CmapValue>>> reading) {
             this.prefix = prefix;
-            this.clearWord = clearWord;
+            this.clearName = clearName;
             this.reading = reading;
         }
 
@@ -40,8 +40,8 @@ class SourcesTest {
         }
 
         @Override
-        public String clearWord() {
-            return clearWord;
+        public String clearName() {
+            return clearName;
         }
 
         @Override
@@ -71,7 +71,7 @@ class SourcesTest {
     }
 
     @Test
-    void onlyTheSourcesThatAreMeantAreRead() {
+    void readsOnlyMatchingSources() {
         sources.add(ipcs());
         sources.add(new Source("stats.other.", "", () -> CompletableFuture.completedFuture(Map.of())));
         assertEquals("[stats.ipcs.global.active]", keys("stats.ipcs.global.a"));
@@ -84,7 +84,7 @@ class SourcesTest {
     }
 
     @Test
-    void aSourceThatFailsHurtsNoOther() {
+    void failingSourceDoesNotAffectOthers() {
         sources.add(new Source("stats.bad.", "", () -> {
             throw new IllegalStateException("half gone");
         }));
@@ -95,7 +95,7 @@ class SourcesTest {
     }
 
     @Test
-    void keysGoWithTheirSource() {
+    void keysDisappearWithTheirSource() {
         Source source = ipcs();
         sources.add(source);
         sources.remove(source);
@@ -105,7 +105,7 @@ class SourcesTest {
     }
 
     @Test
-    void aWordClearsWhatItStandsFor() {
+    void clearsOnlyNamedStatistics() {
         sources.add(ipcs());
         sources.add(new Source("stats.other.", "", () -> CompletableFuture.completedFuture(Map.of())));
         sources.clear("knet").join();
@@ -130,7 +130,7 @@ class SourcesTest {
         }
 
         @Override
-        public CmapTrack follow(CmapListener listener) {
+        public CmapTrack trackKeys(CmapListener listener) {
             listeners.add(listener);
             return () -> listeners.remove(listener);
         }
@@ -152,11 +152,11 @@ class SourcesTest {
     }
 
     @Test
-    void keysThatAreAnnouncedAreToldAtOnceToWhoFollowsThem() {
+    void forwardsAnnouncedKeysImmediately() {
         Announcer announcer = new Announcer();
-        CmapTrack early = sources.follow(CmapMap.STATS, "stats.ipcs.", event -> log.add("early " + event.key()));
+        CmapTrack early = sources.subscribe(CmapMap.STATS, "stats.ipcs.", event -> log.add("early " + event.key()));
         sources.add(announcer);
-        sources.follow(CmapMap.STATS, "stats.ipcs.b", event -> log.add("late " + event.key()));
+        sources.subscribe(CmapMap.STATS, "stats.ipcs.b", event -> log.add("late " + event.key()));
         announcer.add("stats.ipcs.a");
         announcer.add("stats.ipcs.b");
         early.close();
@@ -171,14 +171,14 @@ class SourcesTest {
     }
 
     @Test
-    void keysOfAnAnnouncerThatGoesAreToldToBeGone() {
+    void reportsKeysOfRemovedSourceAsDeleted() {
         Announcer announcer = new Announcer();
         sources.add(announcer);
-        sources.follow(
+        sources.subscribe(
                 CmapMap.STATS,
                 "stats.ipcs.",
                 event -> log.add(event.kind() + " " + event.key() + " " + event.oldValue()));
-        sources.follow(CmapMap.STATS, "stats.ipcs.b", event -> log.add("another " + event.key()));
+        sources.subscribe(CmapMap.STATS, "stats.ipcs.b", event -> log.add("another " + event.key()));
         sources.remove(announcer);
         assertEquals(List.of("DELETE stats.ipcs.a 1"), log);
         assertEquals(List.of(), announcer.listeners);

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class Backlog {
     private final long heapBytes;
-    private final AtomicLong waitingBytes = new AtomicLong();
+    private final AtomicLong queuedBytes = new AtomicLong();
 
     private final AtomicBoolean wasHigh = new AtomicBoolean();
 
@@ -28,7 +28,7 @@ final class Backlog {
     }
 
     void add(long bytes) {
-        waitingBytes.addAndGet(bytes);
+        queuedBytes.addAndGet(bytes);
     }
 
     /** Returns the backlog of one group's listeners above which the group's local senders pause. */
@@ -38,11 +38,11 @@ final class Backlog {
 
     /** Returns whether all listeners together exceed {@link #pauseBytes}, so that some group might. */
     boolean isHigh() {
-        if (waitingBytes.get() <= pauseBytes()) {
+        if (queuedBytes.get() <= pauseBytes()) {
             return false;
         }
         wasHigh.set(true);
-        return waitingBytes.get() > pauseBytes(); // a listener that was done in between has not seen the flag
+        return queuedBytes.get() > pauseBytes(); // a listener that was done in between has not seen the flag
     }
 
     /** Whether {@link #isHigh} has stopped somebody since the last call. */
@@ -51,6 +51,6 @@ final class Backlog {
     }
 
     boolean isOverLimit() {
-        return waitingBytes.get() > limitBytes();
+        return queuedBytes.get() > limitBytes();
     }
 }

@@ -89,14 +89,14 @@ public final class CpgComponent implements Cpg {
     private Executor executor(JoinRequest request) {
         EventLoop loop = request.loop();
         if (loop != null) {
-            return inLine(loop);
+            return inlineExecutor(loop);
         }
         Executor executor = request.executor();
         return executor == null ? pool : executor;
     }
 
     /** Returns an executor that runs a task inline when called on the loop, and otherwise submits it to the loop. */
-    static Executor inLine(EventLoop loop) {
+    static Executor inlineExecutor(EventLoop loop) {
         return task -> {
             if (loop.inEventLoop()) {
                 task.run();
@@ -107,8 +107,8 @@ public final class CpgComponent implements Cpg {
     }
 
     @Override
-    public AutoCloseable follow(Executor executor, RingListener listener) {
-        return service.follow(executor, listener);
+    public AutoCloseable trackRing(Executor executor, RingListener listener) {
+        return service.trackRing(executor, listener);
     }
 
     @Override

@@ -46,7 +46,7 @@ final class CpgMessages {
     static final int MCAST_HEADER = 184;
     static final int PARTIAL_HEADER = 200;
 
-    private static final int MAX_LISTED = 1000;
+    private static final int MAX_JOINLIST_ENTRIES = 1000;
 
     private static final int SIZE = 8;
     private static final int NAME = 16;
@@ -91,22 +91,22 @@ final class CpgMessages {
     }
 
     /** One process of a join list. */
-    record Listed(int processId, GroupName group) {}
+    record GroupProcess(int processId, GroupName group) {}
 
     /** As many lists as it takes to keep each short; receivers add up the lists of a node. */
-    static List<ByteBuffer> joinLists(List<Listed> processes) {
+    static List<ByteBuffer> joinLists(List<GroupProcess> processes) {
         List<ByteBuffer> lists = new ArrayList<>();
-        for (int from = 0; from < processes.size(); from += MAX_LISTED) {
-            lists.add(joinList(processes.subList(from, Math.min(processes.size(), from + MAX_LISTED))));
+        for (int from = 0; from < processes.size(); from += MAX_JOINLIST_ENTRIES) {
+            lists.add(joinList(processes.subList(from, Math.min(processes.size(), from + MAX_JOINLIST_ENTRIES))));
         }
         return lists;
     }
 
-    static ByteBuffer joinList(List<Listed> processes) {
+    static ByteBuffer joinList(List<GroupProcess> processes) {
         int length = JOINLIST_ENTRIES + processes.size() * JOINLIST_ENTRY;
         ByteBuffer message = message(JOINLIST, length, length);
         int at = JOINLIST_ENTRIES;
-        for (Listed process : processes) {
+        for (GroupProcess process : processes) {
             message.putInt(at, process.processId());
             putName(message, at + JOINLIST_NAME, process.group());
             at += JOINLIST_ENTRY;
@@ -319,10 +319,10 @@ final class CpgMessages {
         return (message.remaining() - JOINLIST_ENTRIES) / JOINLIST_ENTRY;
     }
 
-    static Listed joinListEntry(ByteBuffer message, int index) {
+    static GroupProcess joinListEntry(ByteBuffer message, int index) {
         int at = message.position() + JOINLIST_ENTRIES + index * JOINLIST_ENTRY;
         int name = at + JOINLIST_NAME;
-        return new Listed(message.getInt(at), name(message, name + NAME_VALUE, message.getInt(name)));
+        return new GroupProcess(message.getInt(at), name(message, name + NAME_VALUE, message.getInt(name)));
     }
 
     /** What {@link #mcast} said; 0 for a message that is too short. */

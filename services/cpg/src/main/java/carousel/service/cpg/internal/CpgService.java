@@ -44,7 +44,7 @@ final class CpgService implements ClusterService {
     private final Backlog backlog;
     private final GroupTable groups = new GroupTable();
     private final Sender sender = new Sender(this);
-    private final Briskness briskness = new Briskness();
+    private final LingerPolicy lingerPolicy = new LingerPolicy();
     private final Delivery delivery;
     private final Relay relay = new Relay(this, groups, sender);
     private final MembershipSync sync = new MembershipSync(this, groups, relay);
@@ -58,7 +58,7 @@ final class CpgService implements ClusterService {
     private volatile int nodeId;
 
     /** Changed by any thread. */
-    private final List<RingFollower> followers = new CopyOnWriteArrayList<>();
+    private final List<RingTracker> ringTrackers = new CopyOnWriteArrayList<>();
 
     private final AtomicBoolean pumpScheduled = new AtomicBoolean();
 
@@ -68,9 +68,9 @@ final class CpgService implements ClusterService {
     /** Messages delivered so far, to tell what a session has seen from its beginning. */
     private long deliveries;
 
-    private @Nullable LoopTimer lingering;
+    private @Nullable LoopTimer lingerTimer;
 
-    private record Stop(String reason, Runnable afterwards) {}
+    private record Stop(String reason, Runnable onStopped) {}
 
     /**
      * @param results completes the futures of applications, so that none of their code runs on the loop; must not let one wait
@@ -211,19 +211,19 @@ final class CpgService implements ClusterService {
     }
 
     /** Has a listener told of the rings to come. */
-    AutoCloseable follow(Executor executor, RingListener listener) {
-        RingFollower follower = new RingFollower(executor, listener);
-        followers.add(follower);
-        return () -> followers.remove(follower);
+    AutoCloseable trackRing(Executor executor, RingListener listener) {
+        RingTracker tracker = new RingTracker(executor, listener);
+        ringTrackers.add(tracker);
+        return () -> ringTrackers.remove(tracker);
     }
 
-    Iterable<RingFollower> followers() {
-        return followers;
+    Iterable<RingTracker> ringTrackers() {
+        return ringTrackers;
     }
 
     /** All groups with their members, taken on the loop. */
     CompletableFuture<SortedMap<GroupName, List<GroupMember>>> groups() {
-        return ask(() -> {
+        return queryOnLoop(() -> {
             SortedMap<GroupName, List<GroupMember>> snapshot = new TreeMap<>();
             groups.forEach(group -> snapshot.put(group.name(), group.members().list()));
             return snapshot;
@@ -232,21 +232,21 @@ final class CpgService implements ClusterService {
 
     /** The members of one group, taken on the loop. */
     CompletableFuture<List<GroupMember>> members(GroupName name) {
-        return ask(() -> {
+        return queryOnLoop(() -> {
             Group group = groups.find(name);
             return group == null ? List.of() : group.members().list();
         });
     }
 
-    private <T> CompletableFuture<T> ask(Supplier<T> question) {
+    private <T> CompletableFuture<T> queryOnLoop(Supplier<T> query) {
         CompletableFuture<T> result = new CompletableFuture<>();
         ServiceContext attached = context;
-        boolean asked = attached != null
+        boolean isSubmitted = attached != null
                 && attached.loop().tryExecute(() -> {
-                    T answer = question.get();
-                    results.execute(() -> result.complete(answer));
+                    T value = query.get();
+                    results.execute(() -> result.complete(value));
                 });
-        if (!asked) {
+        if (!isSubmitted) {
             fail(result, new CorosyncException(CorosyncStatus.LIBRARY, "The node does not run."));
         }
         return result;
@@ -256,10 +256,10 @@ final class CpgService implements ClusterService {
      * The bundle stops: every session is over, as soon as the service has left the node.
      *
      * @param reason what applications are told
-     * @param afterwards run when all are told, perhaps twice
+     * @param onStopped run when all are told, perhaps twice
      */
-    void stop(String reason, Runnable afterwards) {
-        Stop stopped = new Stop(reason, afterwards);
+    void stop(String reason, Runnable onStopped) {
+        Stop stopped = new Stop(reason, onStopped);
         synchronized (sessions) {
             stop = stopped;
         }
@@ -272,13 +272,13 @@ final class CpgService implements ClusterService {
         for (Session session : List.copyOf(sessions)) {
             if (sessions.remove(session)) {
                 if (!session.isClosed()) {
-                    session.mailbox.postLast(() -> session.listener.ended(stopped.reason()));
+                    session.mailbox.postLast(() -> session.listener.sessionEnded(stopped.reason()));
                 }
                 session.mailbox.close();
                 session.end(stopped.reason());
             }
         }
-        stopped.afterwards().run();
+        stopped.onStopped().run();
     }
 
     // ---- on the loop
@@ -319,13 +319,13 @@ final class CpgService implements ClusterService {
         }
         delivery.endTurn();
         relay.dismissAll();
-        sender.goodbye(attached, sessions);
-        if (lingering != null) {
-            lingering.cancel();
-            lingering = null;
+        sender.sendFinalLeaves(attached, sessions);
+        if (lingerTimer != null) {
+            lingerTimer.cancel();
+            lingerTimer = null;
         }
         context = null;
-        for (Group group : groups.takeAll()) {
+        for (Group group : groups.removeAll()) {
             List<Changed> left = changes(group.members().list(), Reason.NODEDOWN);
             group.members().clear();
             group.announce(left, List.of());
@@ -360,16 +360,16 @@ final class CpgService implements ClusterService {
         pump(false);
     }
 
-    private void pump(boolean ringHasRoom) {
+    private void pump(boolean ringHasCapacity) {
         pumpScheduled.set(false);
         ServiceContext attached = context;
         if (attached != null && attached.isSynchronised()) {
             int messages = sender.pump(attached, sessions);
-            if (briskness.found(messages, attached.loop().nanoTime())) {
+            if (lingerPolicy.shouldLinger(messages, attached.loop().nanoTime())) {
                 linger(attached);
             }
             for (Session session : sessions) {
-                tellOfRoom(session, ringHasRoom);
+                notifyIfUnblocked(session, ringHasCapacity);
             }
             relay.sendQueueAvailable();
         }
@@ -377,27 +377,27 @@ final class CpgService implements ClusterService {
 
     /** Looks again soon, and is not woken until then: the loop would take the processor from a brisk sender for each of its messages. */
     private void linger(ServiceContext attached) {
-        LoopTimer timer = lingering;
+        LoopTimer timer = lingerTimer;
         if (timer == null) {
             timer = attached.loop().newTimer(this::pump);
-            lingering = timer;
+            lingerTimer = timer;
         }
         if (pumpScheduled.compareAndSet(false, true)) {
-            timer.start(Briskness.LINGER_NANOS);
+            timer.start(LingerPolicy.LINGER_NANOS);
         }
     }
 
     /** Only when what stood in the way is gone: who is told tries again at once, and that must not go round in circles. */
-    private void tellOfRoom(Session session, boolean ringHasRoom) {
-        boolean gone = switch (session.refusal) {
+    private void notifyIfUnblocked(Session session, boolean ringHasCapacity) {
+        boolean isUnblocked = switch (session.refusal) {
             case NONE -> false;
             case JOINING -> session.state == Session.State.JOINED;
             case PENDING -> !session.isPending();
             case BACKLOG -> !isPaused(session);
-            case RING -> ringHasRoom;
+            case RING -> ringHasCapacity;
         };
-        if (gone && !session.isClosed()) {
-            session.refusal = Session.Refusal.NONE;
+        if (isUnblocked && !session.isClosed()) {
+            session.refusal = Session.BlockReason.NONE;
             session.mailbox.post(0, session.listener::sendQueueAvailable);
         }
     }
@@ -412,26 +412,26 @@ final class CpgService implements ClusterService {
     }
 
     /** Sends a message at once, or tells why that is not possible now. */
-    Session.Refusal offer(Session session, ByteBuffer message) {
+    Session.BlockReason offer(Session session, ByteBuffer message) {
         ServiceContext attached = context;
         if (attached == null) {
-            return Session.Refusal.RING;
+            return Session.BlockReason.RING;
         }
         if (!attached.loop().inEventLoop()) {
             throw new IllegalStateException("A message was offered on another thread than the node's loop.");
         }
         if (session.state != Session.State.JOINED) {
-            return Session.Refusal.JOINING;
+            return Session.BlockReason.JOINING;
         }
         if (session.isPending()) {
-            return Session.Refusal.PENDING;
+            return Session.BlockReason.PENDING;
         }
         if (isPaused(session)) {
-            return Session.Refusal.BACKLOG;
+            return Session.BlockReason.BACKLOG;
         }
         return attached.isSynchronised() && sender.offer(attached, session, message)
-                ? Session.Refusal.NONE
-                : Session.Refusal.RING;
+                ? Session.BlockReason.NONE
+                : Session.BlockReason.RING;
     }
 
     /** A session's last word was said. */
@@ -453,7 +453,7 @@ final class CpgService implements ClusterService {
 
     @Override
     public void deliver(int function, int senderNodeId, ByteBuffer message) {
-        String error = MemberLists.isOne(function, senderNodeId)
+        String error = MemberLists.isMemberList(function, senderNodeId)
                 ? MemberLists.validate(message)
                 : CpgMessages.validate(function, message);
         if (error != null) {
@@ -469,7 +469,7 @@ final class CpgService implements ClusterService {
             case CpgMessages.PROCLEAVE -> processLeft(senderNodeId, message);
             case CpgMessages.JOINLIST -> sync.joinListReceived(senderNodeId, message);
             case CpgMessages.MCAST -> delivery.multicastReceived(senderNodeId, message);
-            case CpgMessages.PARTIAL -> delivery.partReceived(senderNodeId, message, deliveries);
+            case CpgMessages.PARTIAL -> delivery.fragmentReceived(senderNodeId, message, deliveries);
             case CpgMessages.DOWNLIST -> sync.downListReceived(senderNodeId, message);
             default -> {} // the old form of the down list has no effect
         }
@@ -478,13 +478,13 @@ final class CpgService implements ClusterService {
 
     private void processJoined(int node, ByteBuffer message) {
         Group known = groups.find(message);
-        Group group = known == null ? groups.make(CpgMessages.group(message)) : known;
+        Group group = known == null ? groups.getOrCreate(CpgMessages.group(message)) : known;
         GroupName name = group.name();
         GroupMember member = new GroupMember(node, CpgMessages.processId(CpgMessages.PROCJOIN, message));
         Session own = node == nodeId ? ownSession(name, member.processId()) : null;
         boolean ownJoined = own != null && own.state == Session.State.JOIN_SENT;
         if (own == null && node == nodeId) {
-            sender.sayFirst(
+            sender.sendFirst(
                     node, CpgMessages.process(CpgMessages.PROCLEAVE, name, member.processId(), Reason.PROCDOWN));
         } else if (own != null && ownJoined) {
             own.state = Session.State.JOINED;
@@ -496,7 +496,7 @@ final class CpgService implements ClusterService {
             group.announce(List.of(), List.of(new Changed(member, Reason.JOIN)));
         }
         if (own != null && ownJoined && own.wantsCurrentRing()) {
-            sync.tellRing(own);
+            sync.notifyRing(own);
         }
         wake();
     }
@@ -524,7 +524,7 @@ final class CpgService implements ClusterService {
             group.removeSession(own);
             finish(own);
         }
-        groups.forgetIfEmpty(group);
+        groups.removeIfEmpty(group);
     }
 
     // ---- synchronisation

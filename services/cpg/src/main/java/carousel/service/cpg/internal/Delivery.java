@@ -22,10 +22,10 @@ final class Delivery {
     private @Nullable GroupMember lastSender;
 
     /** The group that the parcel is for; null while that is empty. */
-    private @Nullable Group addressee;
+    private @Nullable Group batchGroup;
 
-    private Parcel parcel = new Parcel();
-    private boolean isEndAwaited;
+    private MessageBatch batch = new MessageBatch();
+    private boolean isFlushScheduled;
 
     /**
      * Ready.
@@ -47,11 +47,11 @@ final class Delivery {
             LOG.debug("Unknown node -> we will not deliver message"); // services reference 2.3, 4
             return;
         }
-        List<Session> here = group.sessions();
-        if (here.isEmpty()) {
+        List<Session> localSessions = group.sessions();
+        if (localSessions.isEmpty()) {
             return;
         }
-        if (group != addressee) {
+        if (group != batchGroup) {
             flush();
         }
         GroupMember from = sender(node, CpgMessages.processId(CpgMessages.MCAST, message));
@@ -62,50 +62,50 @@ final class Delivery {
             deliver(group, from, copy(message, at, length), Long.MAX_VALUE);
             return;
         }
-        boolean isCopyWanted = false;
-        for (int i = 0; i < here.size(); i++) {
-            Session session = here.get(i);
-            if (!session.isInLine()) {
-                isCopyWanted = true;
+        boolean needsCopy = false;
+        for (int i = 0; i < localSessions.size(); i++) {
+            Session session = localSessions.get(i);
+            if (!session.isInline()) {
+                needsCopy = true;
             } else if (session.mailbox.enter()) {
-                lend(session, from, message.slice(at, length));
+                deliverInline(session, from, message.slice(at, length));
             } else {
-                post(session, Parcel.of(from, copy(message, at, length)));
+                post(session, MessageBatch.of(from, copy(message, at, length)));
             }
         }
-        if (isCopyWanted) {
-            pack(group, from, copy(message, at, length));
+        if (needsCopy) {
+            addToBatch(group, from, copy(message, at, length));
         }
     }
 
-    private void pack(Group group, GroupMember from, byte[] message) {
-        addressee = group;
-        parcel.add(from, message);
-        if (parcel.isFull()) {
+    private void addToBatch(Group group, GroupMember from, byte[] message) {
+        batchGroup = group;
+        batch.add(from, message);
+        if (batch.isFull()) {
             flush();
-        } else if (!isEndAwaited) {
-            isEndAwaited = true;
+        } else if (!isFlushScheduled) {
+            isFlushScheduled = true;
             endOfTurn.execute(endTurn);
         }
     }
 
     /** The loop's turn is over, or the node. */
     void endTurn() {
-        isEndAwaited = false;
+        isFlushScheduled = false;
         flush();
     }
 
     /** Posts the messages so far. Has to go before all else that listeners are told in the order of the ring. */
     void flush() {
-        Group group = addressee;
+        Group group = batchGroup;
         if (group == null) {
             return;
         }
-        Parcel full = parcel;
-        addressee = null;
-        parcel = new Parcel();
+        MessageBatch full = batch;
+        batchGroup = null;
+        batch = new MessageBatch();
         for (Session session : group.sessions()) {
-            if (!session.isInLine()) {
+            if (!session.isInline()) {
                 post(session, full);
             }
         }
@@ -126,7 +126,7 @@ final class Delivery {
      *
      * @param now the service's count of deliveries
      */
-    void partReceived(int node, ByteBuffer message, long now) {
+    void fragmentReceived(int node, ByteBuffer message, long now) {
         Group group = groups.find(message);
         GroupMember from = new GroupMember(node, CpgMessages.processId(CpgMessages.PARTIAL, message));
         if (group == null || !group.members().contains(from) || group.sessions().isEmpty()) {
@@ -143,9 +143,9 @@ final class Delivery {
         if (assembly == null) {
             return; // its beginning was before our time, or given up by its sender
         }
-        ByteBuffer piece = message.slice(
+        ByteBuffer fragment = message.slice(
                 message.position() + CpgMessages.PARTIAL_HEADER, message.remaining() - CpgMessages.PARTIAL_HEADER);
-        if (!assembly.add(piece)) {
+        if (!assembly.add(fragment)) {
             LOG.warn("Dropped a message of {} to group {}: longer than announced", from, group.name());
             group.dropAssembly(from);
         } else if (type == CpgMessages.LAST) {
@@ -166,7 +166,7 @@ final class Delivery {
             GroupMember from = group.largestAssemblySender();
             for (Session session : group.sessions()) {
                 if (group.reaches(from, session)) {
-                    expel(
+                    evict(
                             session,
                             "The unfinished long messages of group " + group.name() + " have more than "
                                     + (backlog.limitBytes() >> 20) + " MiB, three eighths of the Java heap.");
@@ -181,10 +181,10 @@ final class Delivery {
             if (session.joinedAt >= startedAt || !group.reaches(from, session)) {
                 continue;
             }
-            if (session.isInLine() && session.mailbox.enter()) {
-                lend(session, from, ByteBuffer.wrap(whole).asReadOnlyBuffer());
+            if (session.isInline() && session.mailbox.enter()) {
+                deliverInline(session, from, ByteBuffer.wrap(whole).asReadOnlyBuffer());
             } else {
-                post(session, Parcel.of(from, whole));
+                post(session, MessageBatch.of(from, whole));
             }
         }
     }
@@ -196,7 +196,7 @@ final class Delivery {
     }
 
     @SuppressWarnings("CatchingUnchecked") // whatever a listener throws, it is told what comes next
-    private static void lend(Session session, GroupMember from, ByteBuffer bytes) {
+    private static void deliverInline(Session session, GroupMember from, ByteBuffer bytes) {
         try {
             session.listener.delivered(from, bytes);
         } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
@@ -206,31 +206,31 @@ final class Delivery {
         }
     }
 
-    private void post(Session session, Parcel messages) {
+    private void post(Session session, MessageBatch messages) {
         if (messages.postTo(session) > backlog.sessionLimitBytes()) {
-            expel(session, behind(session, backlog.sessionLimitBytes(), "a quarter of the Java heap."));
+            evict(session, backlogMessage(session, backlog.sessionLimitBytes(), "a quarter of the Java heap."));
         }
         if (backlog.isOverLimit()) {
             String share = "the most on a node whose listeners have three eighths of the Java heap waiting.";
-            slowest().ifPresent(slow -> expel(slow, behind(slow, slow.mailbox.waitingBytes(), share)));
+            slowest().ifPresent(slow -> evict(slow, backlogMessage(slow, slow.mailbox.queuedBytes(), share)));
         }
     }
 
     private Optional<Session> slowest() {
         return sessions.stream()
                 .filter(session -> !session.isClosed())
-                .max(Comparator.comparingLong(session -> session.mailbox.waitingBytes()));
+                .max(Comparator.comparingLong(session -> session.mailbox.queuedBytes()));
     }
 
-    private static String behind(Session session, long bytes, String share) {
+    private static String backlogMessage(Session session, long bytes, String share) {
         return "The listener of group " + session.name() + " fell behind by more than " + (bytes >> 20) + " MiB, "
                 + share;
     }
 
-    private static void expel(Session session, String reason) {
+    private static void evict(Session session, String reason) {
         if (!session.isClosed()) {
             LOG.error("{}", reason);
-            session.mailbox.replaceBy(() -> session.listener.ended(reason));
+            session.mailbox.replaceWith(() -> session.listener.sessionEnded(reason));
             session.close(reason);
         }
     }

@@ -26,7 +26,7 @@ final class Group {
     private final Map<GroupMember, Assembly> assemblies = new HashMap<>();
     private long changes;
     private List<Integer> satellites = List.of();
-    private long satellitesAt = -1;
+    private long satellitesVersion = -1;
 
     /** Null for an ordinary group. */
     private final @Nullable ParticipantView view;
@@ -71,7 +71,7 @@ final class Group {
     }
 
     boolean hasMemberOn(int nodeId) {
-        return members.hasOneOn(nodeId);
+        return members.hasMemberOn(nodeId);
     }
 
     /**
@@ -80,9 +80,9 @@ final class Group {
      * @param nodeChanges the changes of the nodes so far
      */
     List<Integer> nodesAmong(Collection<Integer> nodes, long nodeChanges) {
-        if (satellitesAt != changes + nodeChanges) { // both only grow
+        if (satellitesVersion != changes + nodeChanges) { // both only grow
             satellites = nodes.stream().filter(this::hasMemberOn).toList();
-            satellitesAt = changes + nodeChanges;
+            satellitesVersion = changes + nodeChanges;
         }
         return satellites;
     }
@@ -92,7 +92,7 @@ final class Group {
         long sum = 0;
         for (Session session : sessions) {
             if (session.isService() || !sender.isService()) {
-                sum += session.mailbox.waitingBytes();
+                sum += session.mailbox.queuedBytes();
             }
         }
         return sum;
@@ -120,7 +120,7 @@ final class Group {
     }
 
     /** Notifies the services if a new ring has changed which of the same members are participants. */
-    void reviewParticipants() {
+    void reclassifyParticipants() {
         if (view == null) {
             return;
         }
@@ -189,7 +189,7 @@ final class Group {
     static final class Assembly {
         private final int totalLength;
         private final long startedAt;
-        private final List<byte[]> pieces = new ArrayList<>();
+        private final List<byte[]> fragments = new ArrayList<>();
         private int length;
 
         private Assembly(int totalLength, long startedAt) {
@@ -202,13 +202,13 @@ final class Group {
         }
 
         /** Adds a piece; false when there is more than was announced. */
-        boolean add(ByteBuffer piece) {
-            if (piece.remaining() > totalLength - length) {
+        boolean add(ByteBuffer fragment) {
+            if (fragment.remaining() > totalLength - length) {
                 return false;
             }
-            byte[] bytes = new byte[piece.remaining()];
-            piece.get(piece.position(), bytes);
-            pieces.add(bytes);
+            byte[] bytes = new byte[fragment.remaining()];
+            fragment.get(fragment.position(), bytes);
+            fragments.add(bytes);
             length += bytes.length;
             return true;
         }
@@ -220,9 +220,9 @@ final class Group {
             }
             byte[] whole = new byte[totalLength];
             int at = 0;
-            for (byte[] piece : pieces) {
-                System.arraycopy(piece, 0, whole, at, piece.length);
-                at += piece.length;
+            for (byte[] fragment : fragments) {
+                System.arraycopy(fragment, 0, whole, at, fragment.length);
+                at += fragment.length;
             }
             return whole;
         }

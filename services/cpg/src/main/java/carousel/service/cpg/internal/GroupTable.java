@@ -39,11 +39,11 @@ final class GroupTable {
         return group;
     }
 
-    Group make(GroupName name) {
+    Group getOrCreate(GroupName name) {
         return groups.computeIfAbsent(name, unused -> new Group(name, participants));
     }
 
-    void forgetIfEmpty(Group group) {
+    void removeIfEmpty(Group group) {
         if (group.isEmpty()) {
             groups.remove(group.name());
             last = null;
@@ -69,7 +69,7 @@ final class GroupTable {
     }
 
     /** Every group; none is left here. */
-    List<Group> takeAll() {
+    List<Group> removeAll() {
         List<Group> all = new ArrayList<>(groups.values());
         groups.clear();
         last = null;

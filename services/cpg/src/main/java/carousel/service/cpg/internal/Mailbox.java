@@ -17,21 +17,21 @@ final class Mailbox {
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
 
     /** The heap overhead of a letter (objects, buffer views, queue slot), so that many short messages count too. */
-    static final int LETTER_BYTES = 256;
+    static final int ENTRY_OVERHEAD_BYTES = 256;
 
     /** A batch of listener calls, numbered from 0. */
-    private record Letter(long sizeBytes, int calls, IntConsumer call) {}
+    private record Batch(long sizeBytes, int calls, IntConsumer call) {}
 
     private final Executor executor;
     private final Backlog backlog;
-    private final Runnable drained;
-    private final Runnable refused;
+    private final Runnable onDrained;
+    private final Runnable onRejected;
 
     /** Guarded by this. */
-    private final Queue<Letter> letters = new ArrayDeque<>();
+    private final Queue<Batch> batches = new ArrayDeque<>();
 
     /** The size of the letters that the listener has not finished. Guarded by this. */
-    private long waitingBytes;
+    private long queuedBytes;
 
     /** Guarded by this. */
     private boolean running;
@@ -40,21 +40,21 @@ final class Mailbox {
     private boolean closed;
 
     /** The letter being delivered, or null if its remaining calls are discarded. Written with the lock held. */
-    private volatile @Nullable Letter current;
+    private volatile @Nullable Batch current;
 
     /**
      * Creates an empty mailbox.
      *
      * @param executor runs the calls
      * @param backlog counts the queued bytes of all mailboxes
-     * @param drained called on any thread when the mailbox has become empty
-     * @param refused called on the posting thread when the executor rejects work; the mailbox is then closed
+     * @param onDrained called on any thread when the mailbox has become empty
+     * @param onRejected called on the posting thread when the executor rejects work; the mailbox is then closed
      */
-    Mailbox(Executor executor, Backlog backlog, Runnable drained, Runnable refused) {
+    Mailbox(Executor executor, Backlog backlog, Runnable onDrained, Runnable onRejected) {
         this.executor = executor;
         this.backlog = backlog;
-        this.drained = drained;
-        this.refused = refused;
+        this.onDrained = onDrained;
+        this.onRejected = onRejected;
     }
 
     /** Queues a call, or discards it if the mailbox is closed. Returns the number of bytes queued before it. */
@@ -64,24 +64,24 @@ final class Mailbox {
 
     /** Queues several calls, numbered from 0. Returns the number of bytes queued before them. */
     long post(long sizeBytes, int calls, IntConsumer call) {
-        return post(new Letter(sizeBytes + LETTER_BYTES, calls, call), false);
+        return post(new Batch(sizeBytes + ENTRY_OVERHEAD_BYTES, calls, call), false);
     }
 
     /** Queues a final call and closes the mailbox. */
     void postLast(Runnable call) {
-        post(new Letter(LETTER_BYTES, 1, unused -> call.run()), true);
+        post(new Batch(ENTRY_OVERHEAD_BYTES, 1, unused -> call.run()), true);
     }
 
-    private long post(Letter letter, boolean last) {
+    private long post(Batch batch, boolean last) {
         long before;
         synchronized (this) {
-            before = waitingBytes;
+            before = queuedBytes;
             if (closed) {
                 return before;
             }
             closed = last;
-            letters.add(letter);
-            count(letter.sizeBytes());
+            batches.add(batch);
+            count(batch.sizeBytes());
             if (running) {
                 return before;
             }
@@ -95,7 +95,7 @@ final class Mailbox {
                 running = false;
             }
             clear();
-            refused.run();
+            onRejected.run();
         }
         return before;
     }
@@ -116,7 +116,7 @@ final class Mailbox {
     void leave() {
         boolean posted;
         synchronized (this) {
-            posted = !letters.isEmpty();
+            posted = !batches.isEmpty();
             running = posted;
         }
         if (posted) {
@@ -126,7 +126,7 @@ final class Mailbox {
 
     /** The caller must hold the lock. */
     private void count(long bytes) {
-        waitingBytes += bytes;
+        queuedBytes += bytes;
         backlog.add(bytes);
     }
 
@@ -138,52 +138,52 @@ final class Mailbox {
     /** Closes the mailbox and discards the queued calls. */
     synchronized void clear() {
         closed = true;
-        forgetWaiting();
+        discardQueued();
     }
 
     /** Replaces the queued calls with this one and closes the mailbox. */
-    void replaceBy(Runnable call) {
+    void replaceWith(Runnable call) {
         synchronized (this) {
-            forgetWaiting();
+            discardQueued();
         }
         postLast(call);
     }
 
-    private void forgetWaiting() {
-        letters.forEach(letter -> count(-letter.sizeBytes()));
-        letters.clear();
+    private void discardQueued() {
+        batches.forEach(batch -> count(-batch.sizeBytes()));
+        batches.clear();
         current = null;
     }
 
-    synchronized long waitingBytes() {
-        return waitingBytes;
+    synchronized long queuedBytes() {
+        return queuedBytes;
     }
 
     private void run() {
         long doneBytes = 0;
-        for (Letter letter = next(doneBytes); letter != null; letter = next(doneBytes)) {
-            for (int i = 0; i < letter.calls() && current != null; i++) {
-                call(letter, i);
+        for (Batch batch = next(doneBytes); batch != null; batch = next(doneBytes)) {
+            for (int i = 0; i < batch.calls() && current != null; i++) {
+                call(batch, i);
             }
-            doneBytes = letter.sizeBytes();
+            doneBytes = batch.sizeBytes();
         }
-        drained.run();
+        onDrained.run();
     }
 
-    private synchronized @Nullable Letter next(long doneBytes) {
+    private synchronized @Nullable Batch next(long doneBytes) {
         count(-doneBytes);
-        Letter letter = letters.poll();
-        current = letter;
-        if (letter == null) {
+        Batch batch = batches.poll();
+        current = batch;
+        if (batch == null) {
             running = false;
         }
-        return letter;
+        return batch;
     }
 
     @SuppressWarnings("CatchingUnchecked") // a listener that throws still gets the next calls
-    private static void call(Letter letter, int number) {
+    private static void call(Batch batch, int number) {
         try {
-            letter.call().accept(number);
+            batch.call().accept(number);
         } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
             LOG.error("A group listener failed", e);
         }

@@ -21,19 +21,19 @@ final class MemberLists {
 
     private static final int ENTRIES = 152;
     private static final int ENTRY_BYTES = 8;
-    private static final int MOST_ENTRIES = 8192;
+    private static final int MAX_ENTRIES = 8192;
 
     private MemberLists() {}
 
-    static boolean isOne(int function, int senderNodeId) {
+    static boolean isMemberList(int function, int senderNodeId) {
         return function == CpgMessages.JOINLIST && senderNodeId == SENDER;
     }
 
     /** Splits the members into as many lists as needed to keep each short. Satellites merge the lists. */
     static List<ByteBuffer> of(GroupName group, List<GroupMember> members) {
         List<ByteBuffer> lists = new ArrayList<>();
-        for (int from = 0; from < members.size(); from += MOST_ENTRIES) {
-            int count = Math.min(MOST_ENTRIES, members.size() - from);
+        for (int from = 0; from < members.size(); from += MAX_ENTRIES) {
+            int count = Math.min(MAX_ENTRIES, members.size() - from);
             ByteBuffer list = CpgMessages.named(CpgMessages.JOINLIST, group, ENTRIES + count * ENTRY_BYTES)
                     .position(ENTRIES);
             for (int i = 0; i < count; i++) {

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  * are therefore stored in immutable pages that the lists share, and a join or leave copies only one page.
  */
 final class Members {
-    private static final int MOST_ON_A_PAGE = 64;
-    private static final long[][] NOBODY = {};
+    private static final int MAX_PAGE_SIZE = 64;
+    private static final long[][] NO_PAGES = {};
 
     /** Pages of {@link MemberNumbers}. No page is empty. Neither the pages nor this array are ever modified. */
-    private long[][] pages = NOBODY;
+    private long[][] pages = NO_PAGES;
 
     private int size;
 
@@ -38,7 +38,7 @@ final class Members {
         return !isEmpty() && Arrays.binarySearch(pages[pageOf(number)], number) >= 0;
     }
 
-    boolean hasOneOn(int nodeId) {
+    boolean hasMemberOn(int nodeId) {
         boolean isPresent = (nodeId != 0 && nodeId == presentNodeId) || searchNode(nodeId);
         presentNodeId = isPresent ? nodeId : 0;
         return isPresent;
@@ -50,8 +50,8 @@ final class Members {
         }
         long lowest = MemberNumbers.of(nodeId, 0);
         long[] page = pages[pageOf(lowest)];
-        int place = Arrays.binarySearch(page, lowest);
-        int next = place < 0 ? -place - 1 : place;
+        int index = Arrays.binarySearch(page, lowest);
+        int next = index < 0 ? -index - 1 : index;
         return next < page.length && MemberNumbers.nodeId(page[next]) == nodeId;
     }
 
@@ -64,27 +64,27 @@ final class Members {
         }
         int at = pageOf(number);
         long[] page = pages[at];
-        int place = -Arrays.binarySearch(page, number) - 1;
-        if (place < 0) {
+        int index = -Arrays.binarySearch(page, number) - 1;
+        if (index < 0) {
             return false;
         }
         long[] more = Arrays.copyOf(page, page.length + 1);
-        System.arraycopy(page, place, more, place + 1, page.length - place);
-        more[place] = number;
+        System.arraycopy(page, index, more, index + 1, page.length - index);
+        more[index] = number;
         replace(at, more);
         return true;
     }
 
     /** Adds members with a single copy. None of them may be present already. */
-    void addAll(List<GroupMember> newcomers) {
-        long[] all = new long[size + newcomers.size()];
+    void addAll(List<GroupMember> added) {
+        long[] all = new long[size + added.size()];
         int count = 0;
         for (long[] page : pages) {
             System.arraycopy(page, 0, all, count, page.length);
             count += page.length;
         }
-        for (GroupMember newcomer : newcomers) {
-            all[count++] = MemberNumbers.of(newcomer);
+        for (GroupMember member : added) {
+            all[count++] = MemberNumbers.of(member);
         }
         Arrays.sort(all);
         fill(all);
@@ -98,19 +98,19 @@ final class Members {
         long number = MemberNumbers.of(member);
         int at = pageOf(number);
         long[] page = pages[at];
-        int place = Arrays.binarySearch(page, number);
-        if (place < 0) {
+        int index = Arrays.binarySearch(page, number);
+        if (index < 0) {
             return false;
         }
         long[] fewer = Arrays.copyOf(page, page.length - 1);
-        System.arraycopy(page, place + 1, fewer, place, fewer.length - place);
+        System.arraycopy(page, index + 1, fewer, index, fewer.length - index);
         replace(at, fewer);
         presentNodeId = 0;
         return true;
     }
 
     void clear() {
-        pages = NOBODY;
+        pages = NO_PAGES;
         size = 0;
         presentNodeId = 0;
     }
@@ -148,7 +148,7 @@ final class Members {
 
     /** Distributes the numbers evenly over as few pages as possible. */
     private static long[][] paginate(long[] numbers) {
-        long[][] made = new long[(numbers.length + MOST_ON_A_PAGE - 1) / MOST_ON_A_PAGE][];
+        long[][] made = new long[(numbers.length + MAX_PAGE_SIZE - 1) / MAX_PAGE_SIZE][];
         int from = 0;
         for (int i = 0; i < made.length; i++) {
             int to = from + (numbers.length - from) / (made.length - i);

@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * the groups are brought in line with them (services reference 2.4). On the loop only.
  */
 final class MembershipSync {
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     private final CpgService service;
     private final GroupTable groups;
@@ -84,13 +84,13 @@ final class MembershipSync {
     boolean process(ServiceContext context) {
         if (!downListSent) {
             downListSent = context.multicast(
-                    CpgMessages.withReservedProcessIds(CpgMessages.downList(activated.size(), left)), NOTHING);
+                    CpgMessages.withReservedProcessIds(CpgMessages.downList(activated.size(), left)), EMPTY);
             if (!downListSent) {
                 return false;
             }
-            List<CpgMessages.Listed> own = new ArrayList<>();
+            List<CpgMessages.GroupProcess> own = new ArrayList<>();
             groups.forEach(group -> group.sessions()
-                    .forEach(session -> own.add(new CpgMessages.Listed(session.processId(), session.name()))));
+                    .forEach(session -> own.add(new CpgMessages.GroupProcess(session.processId(), session.name()))));
             unsent.clear();
             enqueue(service.nodeId(), own);
             relay.listed().forEach(this::enqueue);
@@ -98,8 +98,8 @@ final class MembershipSync {
         for (JoinList list = unsent.peek(); list != null; list = unsent.peek()) {
             boolean isOwn = list.nodeId() == service.nodeId();
             if (!(isOwn
-                    ? context.multicast(list.message(), NOTHING)
-                    : context.multicastAs(list.nodeId(), list.message(), NOTHING))) {
+                    ? context.multicast(list.message(), EMPTY)
+                    : context.multicastAs(list.nodeId(), list.message(), EMPTY))) {
                 return false;
             }
             unsent.remove();
@@ -107,7 +107,7 @@ final class MembershipSync {
         return true;
     }
 
-    private void enqueue(int node, List<CpgMessages.Listed> processes) {
+    private void enqueue(int node, List<CpgMessages.GroupProcess> processes) {
         CpgMessages.joinLists(processes).forEach(list -> unsent.add(new JoinList(node, list)));
     }
 
@@ -124,7 +124,7 @@ final class MembershipSync {
             return;
         }
         for (int i = 0; i < CpgMessages.joinListEntries(message); i++) {
-            CpgMessages.Listed process = CpgMessages.joinListEntry(message, i);
+            CpgMessages.GroupProcess process = CpgMessages.joinListEntry(message, i);
             listedIn(process.group()).add(new GroupMember(node, process.processId()));
         }
     }
@@ -149,18 +149,18 @@ final class MembershipSync {
         groups.forEach(this::dropLostNodes);
         groups.forEach(this::dropUnlistedProcesses);
         joinLists.forEach(this::addListedProcesses);
-        groups.forEach(Group::reviewParticipants);
-        groups.forEach(groups::forgetIfEmpty);
+        groups.forEach(Group::reclassifyParticipants);
+        groups.forEach(groups::removeIfEmpty);
         activated = members;
         activatedRing = ring;
         left.clear();
-        groups.forEach(group -> group.sessions().forEach(this::tellRing));
-        service.followers().forEach(follower -> follower.tell(activatedRing, activated));
+        groups.forEach(group -> group.sessions().forEach(this::notifyRing));
+        service.ringTrackers().forEach(tracker -> tracker.notifyListener(activatedRing, activated));
         abort();
     }
 
     /** Tells a session of the ring that is (services reference 2.4). */
-    void tellRing(Session session) {
+    void notifyRing(Session session) {
         RingId now = activatedRing;
         List<Integer> nodes = activated;
         session.mailbox.post(0, () -> session.listener.ringChanged(now, nodes));
@@ -192,7 +192,7 @@ final class MembershipSync {
     }
 
     private void addListedProcesses(GroupName name, ListedMembers listed) {
-        Group group = groups.make(name);
+        Group group = groups.getOrCreate(name);
         List<GroupMember> joined = listed.list().stream()
                 .filter(member ->
                         member.nodeId() != service.nodeId() && !group.members().contains(member))

@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The satellites of this node, in whose name it speaks. On the loop only. */
 final class Relay implements GroupRelay {
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     /** A message for a service that nobody has, which all members drop (totem-wire 12). */
-    private static final ByteBuffer NOBODYS =
+    private static final ByteBuffer NO_OP_MESSAGE =
             RequestHeader.message(RequestHeader.MAX_SERVICE_ID, 0, RequestHeader.LENGTH);
 
     /** A group that nobody is in. What this node says there only marks a place in the order of the ring. */
-    private static final GroupName MARKS = GroupName.of("carousel marks");
+    private static final GroupName MARKER_GROUP = GroupName.of("carousel marks");
 
     /** The most processes of one satellite in all groups. Every node of the ring keeps them in memory. */
     static final int MAX_PROCESSES = 100_000;
@@ -36,17 +36,17 @@ final class Relay implements GroupRelay {
     /** One satellite. */
     private static final class Satellite {
         /** Processes whose join was sent, and no leave. */
-        final Set<CpgMessages.Listed> processes = new LinkedHashSet<>();
+        final Set<CpgMessages.GroupProcess> processes = new LinkedHashSet<>();
         /** Joins that have to come round before it is told anything. */
-        final Set<CpgMessages.Listed> awaited = new HashSet<>();
+        final Set<CpgMessages.GroupProcess> pendingJoins = new HashSet<>();
         /** Says where those joins begin: one before it is by another parent, from a time that the satellite knows already. */
-        long mark;
+        long marker;
 
-        boolean isMarkPassed;
+        boolean isMarkerDelivered;
         /** Leaves of its own that are on their way. */
-        final List<CpgMessages.Listed> leaving = new ArrayList<>();
+        final List<CpgMessages.GroupProcess> pendingLeaves = new ArrayList<>();
         /** Set when somebody else has said that a process left: the place from which it is back, and messages keep their order. */
-        long returnMark;
+        long rejoinMarker;
 
         final SentMessages sent = new SentMessages();
 
@@ -62,9 +62,9 @@ final class Relay implements GroupRelay {
     /** Grows with each change of {@link #admitted}. */
     private long changes;
 
-    private @Nullable RelayListener carrier;
-    private boolean refused;
-    private long marks;
+    private @Nullable RelayListener listener;
+    private boolean wasRejected;
+    private long lastMarker;
 
     Relay(CpgService service, GroupTable groups, Sender sender) {
         this.service = service;
@@ -73,14 +73,14 @@ final class Relay implements GroupRelay {
     }
 
     @Override
-    public void carryBy(RelayListener newCarrier) {
-        carrier = newCarrier;
+    public void setListener(RelayListener newListener) {
+        listener = newListener;
     }
 
     @Override
-    public void end() {
+    public void removeListener() {
         dismissAll();
-        carrier = null;
+        listener = null;
     }
 
     @Override
@@ -88,29 +88,29 @@ final class Relay implements GroupRelay {
         Satellite satellite = new Satellite();
         for (ByteBuffer join : joins) {
             if (SatelliteMessages.function(join) != CpgMessages.PROCJOIN) {
-                throw SatelliteMessages.refusal("no join");
+                throw SatelliteMessages.invalid("no join");
             }
             satellite.processes.add(process(CpgMessages.PROCJOIN, join));
         }
-        satellite.awaited.addAll(satellite.processes);
+        satellite.pendingJoins.addAll(satellite.processes);
         satellites.put(nodeId, satellite);
         // A parent before this one may have died in the middle of a message: then members drop the next frame in the
         // satellite's name.
-        sender.sayFirst(nodeId, NOBODYS);
-        satellite.mark = sayMark(); // ends the frame, too
-        satellite.processes.forEach(process -> sender.sayFirst(
+        sender.sendFirst(nodeId, NO_OP_MESSAGE);
+        satellite.marker = sendMarker(); // ends the frame, too
+        satellite.processes.forEach(process -> sender.sendFirst(
                 nodeId, CpgMessages.process(CpgMessages.PROCJOIN, process.group(), process.processId(), Reason.JOIN)));
         service.wake();
-        admitIfKnown(nodeId, satellite);
+        admitIfJoined(nodeId, satellite);
     }
 
     /** Once all members know the satellite's processes, and agree on who is in which group. */
-    private void admitIfKnown(int nodeId, Satellite satellite) {
+    private void admitIfJoined(int nodeId, Satellite satellite) {
         ServiceContext ring = service.context();
-        if (!satellite.isAdmitted && satellite.awaited.isEmpty() && ring != null && ring.isSynchronised()) {
+        if (!satellite.isAdmitted && satellite.pendingJoins.isEmpty() && ring != null && ring.isSynchronised()) {
             satellite.isAdmitted = true;
             satellitesChanged();
-            tell(nodeId, List.of());
+            sendState(nodeId, List.of());
         }
     }
 
@@ -123,8 +123,8 @@ final class Relay implements GroupRelay {
     }
 
     @Override
-    public void tellAgain(int nodeId) {
-        tell(nodeId, service.ringMembers());
+    public void resendState(int nodeId) {
+        sendState(nodeId, service.ringMembers());
     }
 
     /**
@@ -132,33 +132,33 @@ final class Relay implements GroupRelay {
      *
      * @param transitional whom it knows already
      */
-    private void tell(int nodeId, List<Integer> transitional) {
-        RelayListener present = carrier;
+    private void sendState(int nodeId, List<Integer> transitional) {
+        RelayListener current = listener;
         ServiceContext ring = service.context();
-        if (present == null || ring == null || !ring.isSynchronised() || !admitted.contains(nodeId)) {
+        if (current == null || ring == null || !ring.isSynchronised() || !admitted.contains(nodeId)) {
             return; // with the next ring it is told anyway
         }
-        List<Integer> alone = List.of(nodeId);
-        present.ringChanging(alone, transitional, service.ringMembers(), service.ring());
-        tellMembers(present, alone);
+        List<Integer> recipient = List.of(nodeId);
+        current.ringChanging(recipient, transitional, service.ringMembers(), service.ring());
+        sendMembers(current, recipient);
     }
 
     /** Ends a change of the ring. */
-    private void tellMembers(RelayListener present, List<Integer> who) {
+    private void sendMembers(RelayListener current, List<Integer> recipients) {
         groups.forEach(group -> MemberLists.of(group.name(), group.members().list())
-                .forEach(list -> present.delivered(who, MemberLists.SENDER, list)));
-        present.ringChanged(who);
+                .forEach(list -> current.delivered(recipients, MemberLists.SENDER, list)));
+        current.ringChanged(recipients);
     }
 
     /** The members of all groups on some nodes, by their nodes. */
-    private Map<Integer, List<CpgMessages.Listed>> processes(Set<Integer> nodes) {
-        Map<Integer, List<CpgMessages.Listed>> processes = new TreeMap<>();
+    private Map<Integer, List<CpgMessages.GroupProcess>> processes(Set<Integer> nodes) {
+        Map<Integer, List<CpgMessages.GroupProcess>> processes = new TreeMap<>();
         groups.forEach(group -> {
             for (GroupMember member : group.members().list()) {
                 if (nodes.contains(member.nodeId())) {
                     processes
                             .computeIfAbsent(member.nodeId(), unused -> new ArrayList<>())
-                            .add(new CpgMessages.Listed(member.processId(), group.name()));
+                            .add(new CpgMessages.GroupProcess(member.processId(), group.name()));
                 }
             }
         });
@@ -174,27 +174,27 @@ final class Relay implements GroupRelay {
             return false;
         }
         if (function == CpgMessages.PROCJOIN && satellite.processes.size() >= MAX_PROCESSES) {
-            throw SatelliteMessages.refusal("a join beyond the limit of " + MAX_PROCESSES + " processes");
+            throw SatelliteMessages.invalid("a join beyond the limit of " + MAX_PROCESSES + " processes");
         }
-        boolean isBehind = satellite.returnMark != 0 || sender.hasFirstWords();
-        if (isBehind || !ring.isSynchronised() || !ring.multicastAs(nodeId, message, NOTHING)) {
-            refused = true;
+        boolean mustWait = satellite.rejoinMarker != 0 || sender.hasPriorityMessages();
+        if (mustWait || !ring.isSynchronised() || !ring.multicastAs(nodeId, message, EMPTY)) {
+            wasRejected = true;
             return false;
         }
         if (function == CpgMessages.PROCJOIN) {
             satellite.processes.add(process(function, message));
         } else if (function == CpgMessages.PROCLEAVE) {
-            CpgMessages.Listed process = process(function, message);
+            CpgMessages.GroupProcess process = process(function, message);
             satellite.processes.remove(process);
-            satellite.leaving.add(process);
+            satellite.pendingLeaves.add(process);
         } else {
             satellite.sent.add(message);
         }
         return true;
     }
 
-    private static CpgMessages.Listed process(int function, ByteBuffer message) {
-        return new CpgMessages.Listed(CpgMessages.processId(function, message), CpgMessages.group(message));
+    private static CpgMessages.GroupProcess process(int function, ByteBuffer message) {
+        return new CpgMessages.GroupProcess(CpgMessages.processId(function, message), CpgMessages.group(message));
     }
 
     @Override
@@ -202,7 +202,7 @@ final class Relay implements GroupRelay {
         Satellite satellite = satellites.remove(nodeId);
         if (satellite != null) {
             satellitesChanged();
-            satellite.processes.forEach(process -> sender.sayFirst(
+            satellite.processes.forEach(process -> sender.sendFirst(
                     nodeId, CpgMessages.process(CpgMessages.PROCLEAVE, process.group(), process.processId(), reason)));
             service.wake();
         }
@@ -223,7 +223,7 @@ final class Relay implements GroupRelay {
     }
 
     /** The processes of each satellite that are in their groups, for the synchronisation. */
-    Map<Integer, List<CpgMessages.Listed>> listed() {
+    Map<Integer, List<CpgMessages.GroupProcess>> listed() {
         return satellites.isEmpty() ? Map.of() : processes(satellites.keySet());
     }
 
@@ -232,13 +232,13 @@ final class Relay implements GroupRelay {
         if (satellites.isEmpty()) {
             return;
         }
-        if (function == CpgMessages.MCAST && senderNodeId == service.nodeId() && isMark(message)) {
+        if (function == CpgMessages.MCAST && senderNodeId == service.nodeId() && handleMarker(message)) {
             return;
         }
-        RelayListener present = carrier;
-        List<Integer> who = who(function, senderNodeId, message);
-        if (present != null && !who.isEmpty()) {
-            present.delivered(who, senderNodeId, message);
+        RelayListener current = listener;
+        List<Integer> recipients = recipients(function, senderNodeId, message);
+        if (current != null && !recipients.isEmpty()) {
+            current.delivered(recipients, senderNodeId, message);
         }
         Satellite satellite = satellites.get(senderNodeId);
         if (satellite == null) {
@@ -249,55 +249,56 @@ final class Relay implements GroupRelay {
             case CpgMessages.PROCLEAVE -> left(senderNodeId, satellite, process(function, message));
             case CpgMessages.MCAST, CpgMessages.PARTIAL -> {
                 boolean isSentHere = satellite.sent.take(message);
-                if (isSentHere && satellite.returnMark != 0 && !isHeard(senderNodeId, function, message)) {
+                if (isSentHere && satellite.rejoinMarker != 0 && !reachesMembers(senderNodeId, function, message)) {
                     satellite.sent.add(message); // it may be said in vain once more
-                    sayAgain(senderNodeId, message);
+                    resend(senderNodeId, message);
                 }
             }
             default -> {}
         }
     }
 
-    private long sayMark() {
+    private long sendMarker() {
         GroupMember self = new GroupMember(service.nodeId(), 0);
-        sender.sayFirst(self.nodeId(), CpgMessages.mcast(MARKS, self, ++marks));
-        return marks;
+        sender.sendFirst(self.nodeId(), CpgMessages.mcast(MARKER_GROUP, self, ++lastMarker));
+        return lastMarker;
     }
 
-    private boolean isMark(ByteBuffer message) {
+    private boolean handleMarker(ByteBuffer message) {
         // A local client can join the group of the marks, but never with process id 0.
         if (CpgMessages.processId(CpgMessages.MCAST, message) != 0
-                || CpgMessages.nameLength(message) != MARKS.length()
-                || !CpgMessages.group(message).equals(MARKS)) {
+                || CpgMessages.nameLength(message) != MARKER_GROUP.length()
+                || !CpgMessages.group(message).equals(MARKER_GROUP)) {
             return false;
         }
-        long mark = CpgMessages.number(message);
+        long marker = CpgMessages.number(message);
         for (Satellite satellite : satellites.values()) {
-            satellite.isMarkPassed |= satellite.mark == mark;
-            satellite.returnMark = satellite.returnMark == mark ? 0 : satellite.returnMark;
+            satellite.isMarkerDelivered |= satellite.marker == marker;
+            satellite.rejoinMarker = satellite.rejoinMarker == marker ? 0 : satellite.rejoinMarker;
         }
         sendQueueAvailable();
         return true;
     }
 
-    private void joined(int node, Satellite satellite, CpgMessages.Listed process) {
-        if (satellite.isMarkPassed && satellite.awaited.remove(process)) {
-            admitIfKnown(node, satellite);
+    private void joined(int node, Satellite satellite, CpgMessages.GroupProcess process) {
+        if (satellite.isMarkerDelivered && satellite.pendingJoins.remove(process)) {
+            admitIfJoined(node, satellite);
         }
     }
 
     /** A parent of before, which was apart for a while, may say late that the satellite is gone; all members believe it. */
-    private void left(int node, Satellite satellite, CpgMessages.Listed process) {
-        boolean isItsOwnWord = satellite.leaving.remove(process);
-        if (!isItsOwnWord && satellite.processes.contains(process) && !satellite.awaited.contains(process)) {
-            sayAgain(
-                    node, CpgMessages.process(CpgMessages.PROCJOIN, process.group(), process.processId(), Reason.JOIN));
-            satellite.returnMark = sayMark();
+    private void left(int node, Satellite satellite, CpgMessages.GroupProcess process) {
+        boolean isRequestedBySatellite = satellite.pendingLeaves.remove(process);
+        if (!isRequestedBySatellite
+                && satellite.processes.contains(process)
+                && !satellite.pendingJoins.contains(process)) {
+            resend(node, CpgMessages.process(CpgMessages.PROCJOIN, process.group(), process.processId(), Reason.JOIN));
+            satellite.rejoinMarker = sendMarker();
         }
     }
 
-    private void sayAgain(int node, ByteBuffer message) {
-        sender.sayFirst(
+    private void resend(int node, ByteBuffer message) {
+        sender.sendFirst(
                 node,
                 ByteBuffer.allocate(message.remaining())
                         .order(ByteOrder.LITTLE_ENDIAN)
@@ -307,7 +308,7 @@ final class Relay implements GroupRelay {
     }
 
     /** Whether a message comes to the members of its group: a short one does if anybody of its node is one (services reference 2.3). */
-    private boolean isHeard(int node, int function, ByteBuffer message) {
+    private boolean reachesMembers(int node, int function, ByteBuffer message) {
         Group group = groups.find(message);
         return group != null
                 && (function == CpgMessages.MCAST
@@ -316,7 +317,7 @@ final class Relay implements GroupRelay {
     }
 
     /** Everybody knows all members, but hears only what is said in groups of its own. */
-    private List<Integer> who(int function, int senderNodeId, ByteBuffer message) {
+    private List<Integer> recipients(int function, int senderNodeId, ByteBuffer message) {
         return switch (function) {
             case CpgMessages.MCAST, CpgMessages.PARTIAL -> {
                 Group group = groups.find(message);
@@ -335,29 +336,29 @@ final class Relay implements GroupRelay {
     }
 
     void ringChanging(List<Integer> transitional, List<Integer> members, RingId ring) {
-        RelayListener present = carrier;
-        if (present != null && !admitted.isEmpty()) {
-            present.ringChanging(admitted, transitional, members, ring);
+        RelayListener current = listener;
+        if (current != null && !admitted.isEmpty()) {
+            current.ringChanging(admitted, transitional, members, ring);
         }
     }
 
     void ringChanged() {
-        RelayListener present = carrier;
-        if (present != null && !admitted.isEmpty()) {
-            tellMembers(present, admitted);
+        RelayListener current = listener;
+        if (current != null && !admitted.isEmpty()) {
+            sendMembers(current, admitted);
         }
     }
 
     void synchronised() {
-        new TreeMap<>(satellites).forEach(this::admitIfKnown);
+        new TreeMap<>(satellites).forEach(this::admitIfJoined);
         sendQueueAvailable();
     }
 
     void sendQueueAvailable() {
-        RelayListener present = carrier;
-        if (refused && present != null) {
-            refused = false;
-            present.sendQueueAvailable();
+        RelayListener current = listener;
+        if (wasRejected && current != null) {
+            wasRejected = false;
+            current.sendQueueAvailable();
         }
     }
 }

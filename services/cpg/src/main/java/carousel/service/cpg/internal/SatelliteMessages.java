@@ -16,7 +16,7 @@ final class SatelliteMessages {
      */
     static int function(ByteBuffer message) {
         if (message.remaining() < RequestHeader.LENGTH) {
-            throw refusal("shorter than its header");
+            throw invalid("shorter than its header");
         }
         int id = RequestHeader.id(message);
         int function = RequestHeader.function(id);
@@ -25,18 +25,18 @@ final class SatelliteMessages {
                 || function == CpgMessages.MCAST
                 || function == CpgMessages.PARTIAL;
         if (RequestHeader.service(id) != CpgMessages.SERVICE_ID || !isKnown) {
-            throw refusal("of another kind (" + id + ")");
+            throw invalid("of another kind (" + id + ")");
         }
         String error = RequestHeader.size(message) == message.remaining()
                 ? CpgMessages.validate(function, message)
                 : "of another length than it says";
         if (error != null) {
-            throw refusal(error);
+            throw invalid(error);
         }
         return function;
     }
 
-    static CorosyncException refusal(String what) {
-        return new CorosyncException(CorosyncStatus.MESSAGE_ERROR, "A message of a satellite is " + what + ".");
+    static CorosyncException invalid(String problem) {
+        return new CorosyncException(CorosyncStatus.MESSAGE_ERROR, "A message of a satellite is " + problem + ".");
     }
 }

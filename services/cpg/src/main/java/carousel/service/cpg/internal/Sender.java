@@ -15,20 +15,20 @@ import java.util.Queue;
 
 /** Brings what sessions want to say into the ring, as fast as the ring takes it. On the loop only. */
 final class Sender {
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     /** A join or leave of a process that has no session here. */
-    private record FirstWord(int nodeId, ByteBuffer message) {}
+    private record PriorityMessage(int nodeId, ByteBuffer message) {}
 
     private final CpgService service;
 
     private final ByteBuffer partialHeader = CpgMessages.newPartialHeader();
-    private final Queue<FirstWord> firstWords = new ArrayDeque<>();
+    private final Queue<PriorityMessage> priorityQueue = new ArrayDeque<>();
     /** Index of the session whose turn it is. */
     private int turn;
 
     /** Messages whose senders have yet to be told. */
-    private List<Session.Pending> taken = new ArrayList<>();
+    private List<Session.Pending> accepted = new ArrayList<>();
 
     Sender(CpgService service) {
         this.service = service;
@@ -40,28 +40,28 @@ final class Sender {
      *
      * @param nodeId in whose name, this node's or a satellite's
      */
-    void sayFirst(int nodeId, ByteBuffer message) {
-        firstWords.add(new FirstWord(nodeId, message));
+    void sendFirst(int nodeId, ByteBuffer message) {
+        priorityQueue.add(new PriorityMessage(nodeId, message));
     }
 
     /** Whether something is still to be said before all else. */
-    boolean hasFirstWords() {
-        return !firstWords.isEmpty();
+    boolean hasPriorityMessages() {
+        return !priorityQueue.isEmpty();
     }
 
     /** Sends until nothing is left or the ring refuses; answers how many messages of sessions it took. */
     int pump(ServiceContext ring, List<Session> sessions) {
         sendAll(ring, sessions);
-        List<Session.Pending> done = taken;
+        List<Session.Pending> done = accepted;
         if (!done.isEmpty()) {
-            taken = new ArrayList<>();
-            service.complete(new Results(done, service::complete));
+            accepted = new ArrayList<>();
+            service.complete(new SendCompletions(done, service::complete));
         }
         return done.size();
     }
 
     private void sendAll(ServiceContext ring, List<Session> sessions) {
-        if (!sendFirstWords(ring) || !sendJoinsAndLeaves(ring, sessions)) {
+        if (!sendPriorityMessages(ring) || !sendJoinsAndLeaves(ring, sessions)) {
             return;
         }
         // One message of each session in turn, from where the ring stopped us: none can starve the others.
@@ -83,15 +83,15 @@ final class Sender {
         }
     }
 
-    private boolean sendFirstWords(ServiceContext ring) {
-        for (FirstWord word = firstWords.peek(); word != null; word = firstWords.peek()) {
-            boolean isOwn = word.nodeId() == ring.nodeId();
+    private boolean sendPriorityMessages(ServiceContext ring) {
+        for (PriorityMessage next = priorityQueue.peek(); next != null; next = priorityQueue.peek()) {
+            boolean isOwn = next.nodeId() == ring.nodeId();
             if (!(isOwn
-                    ? ring.multicast(word.message(), NOTHING)
-                    : ring.multicastAs(word.nodeId(), word.message(), NOTHING))) {
+                    ? ring.multicast(next.message(), EMPTY)
+                    : ring.multicastAs(next.nodeId(), next.message(), EMPTY))) {
                 return false;
             }
-            firstWords.remove();
+            priorityQueue.remove();
         }
         return true;
     }
@@ -100,7 +100,7 @@ final class Sender {
         for (Session session : sessions) {
             if (session.isClosed()) {
                 session.failPending();
-                if (session.isUntold()) {
+                if (session.isClosedBeforeJoin()) {
                     service.finish(session);
                 } else if (session.state == Session.State.JOINED) {
                     session.state = Session.State.LEAVING;
@@ -109,7 +109,7 @@ final class Sender {
             if (session.state == Session.State.JOINING) {
                 ByteBuffer join =
                         CpgMessages.process(CpgMessages.PROCJOIN, session.name(), session.processId(), Reason.JOIN);
-                if (!ring.multicast(join, NOTHING)) {
+                if (!ring.multicast(join, EMPTY)) {
                     return false;
                 }
                 session.state = Session.State.JOIN_SENT;
@@ -129,21 +129,21 @@ final class Sender {
     }
 
     private static boolean sendLeave(ServiceContext ring, GroupName group, int processId, Reason reason) {
-        return ring.multicast(CpgMessages.process(CpgMessages.PROCLEAVE, group, processId, reason), NOTHING);
+        return ring.multicast(CpgMessages.process(CpgMessages.PROCLEAVE, group, processId, reason), EMPTY);
     }
 
     /** Sends a message, or as many pieces of a long one as the ring takes; false when the ring refused. */
     private boolean send(ServiceContext ring, Session session, Session.Pending request) {
         if (request.sizeBytes() > Cpg.MAX_ATOMIC_MESSAGE_BYTES) {
-            return sendPieces(ring, session, request);
+            return sendFragments(ring, session, request);
         }
-        boolean isTaken = request.isForObservers
+        boolean isAccepted = request.isForObservers
                 ? sendToObservers(ring, session, request.message)
                 : offer(ring, session, request.message);
-        if (isTaken) {
+        if (isAccepted) {
             done(session, request);
         }
-        return isTaken;
+        return isAccepted;
     }
 
     /** Process id 0 is no participant's, so every node treats the message as one among observers. */
@@ -153,7 +153,7 @@ final class Sender {
         return ring.multicast(header, message);
     }
 
-    private boolean sendPieces(ServiceContext ring, Session session, Session.Pending request) {
+    private boolean sendFragments(ServiceContext ring, Session session, Session.Pending request) {
         GroupMember self = session.self();
         int length = request.sizeBytes();
         long changes = service.changesOf(session);
@@ -161,7 +161,7 @@ final class Sender {
             // An empty beginning takes the place of the pieces that receivers hold: they would wait for the rest for
             // ever.
             CpgMessages.putPartial(partialHeader, session.name(), self, 0, 0, CpgMessages.FIRST);
-            if (!ring.multicast(partialHeader, NOTHING)) {
+            if (!ring.multicast(partialHeader, EMPTY)) {
                 return false;
             }
             if (session.take(request)) {
@@ -177,16 +177,16 @@ final class Sender {
         }
         request.groupChanges = changes;
         while (request.sentBytes < length) {
-            int piece = Math.min(length - request.sentBytes, Cpg.MAX_ATOMIC_MESSAGE_BYTES);
+            int fragmentBytes = Math.min(length - request.sentBytes, Cpg.MAX_ATOMIC_MESSAGE_BYTES);
             int type = request.sentBytes == 0
                     ? CpgMessages.FIRST
-                    : request.sentBytes + piece == length ? CpgMessages.LAST : CpgMessages.CONTINUED;
-            CpgMessages.putPartial(partialHeader, session.name(), self, length, piece, type);
-            ByteBuffer bytes = request.message.slice(request.message.position() + request.sentBytes, piece);
+                    : request.sentBytes + fragmentBytes == length ? CpgMessages.LAST : CpgMessages.CONTINUED;
+            CpgMessages.putPartial(partialHeader, session.name(), self, length, fragmentBytes, type);
+            ByteBuffer bytes = request.message.slice(request.message.position() + request.sentBytes, fragmentBytes);
             if (!ring.multicast(partialHeader, bytes)) {
                 return false;
             }
-            request.sentBytes += piece;
+            request.sentBytes += fragmentBytes;
         }
         done(session, request);
         return true;
@@ -194,15 +194,15 @@ final class Sender {
 
     private void done(Session session, Session.Pending request) {
         if (session.take(request)) {
-            taken.add(request);
+            accepted.add(request);
         }
     }
 
     /** The node or the service goes: tells the others that the sessions here are gone, as far as the ring takes it. */
-    void goodbye(ServiceContext ring, List<Session> sessions) {
-        boolean isSaid = sendFirstWords(ring);
-        firstWords.clear();
-        if (!isSaid) {
+    void sendFinalLeaves(ServiceContext ring, List<Session> sessions) {
+        boolean isSent = sendPriorityMessages(ring);
+        priorityQueue.clear();
+        if (!isSent) {
             return; // the others find out when the ring changes
         }
         for (Session session : sessions) {

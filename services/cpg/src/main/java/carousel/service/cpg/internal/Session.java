@@ -38,7 +38,7 @@ final class Session implements CpgSession {
     }
 
     /** Why a message that was offered was not taken: what has to happen before its sender is told to try again. */
-    enum Refusal {
+    enum BlockReason {
         /** It was taken, or its sender was told. */
         NONE,
         /** The join is not through. */
@@ -86,7 +86,7 @@ final class Session implements CpgSession {
     final Mailbox mailbox;
     State state = State.JOINING;
     /** Why the last message that was offered was not taken. */
-    Refusal refusal = Refusal.NONE;
+    BlockReason refusal = BlockReason.NONE;
     /** The service's count of deliveries when the join was delivered: what began before is not for this session. */
     long joinedAt;
 
@@ -111,7 +111,7 @@ final class Session implements CpgSession {
     private volatile boolean abandoned;
 
     /** Why nothing can be sent any more; written by any thread, before {@link #closed} is set or together with ENDED. */
-    private volatile @Nullable String overBecause;
+    private volatile @Nullable String endReason;
 
     Session(CpgService service, JoinRequest request, int processId, GroupListener listener, Executor executor) {
         this.service = service;
@@ -154,9 +154,9 @@ final class Session implements CpgSession {
     }
 
     /** Whether the listener is called while a message is delivered, and only borrows it. */
-    boolean isInLine() {
-        EventLoop mine = loop;
-        return mine != null && mine.inEventLoop();
+    boolean isInline() {
+        EventLoop ownLoop = loop;
+        return ownLoop != null && ownLoop.inEventLoop();
     }
 
     Reason leaveReason() {
@@ -168,7 +168,7 @@ final class Session implements CpgSession {
     }
 
     /** Whether its owner wants no more of it before anybody was told of it. */
-    boolean isUntold() {
+    boolean isClosedBeforeJoin() {
         return closed && !abandoned && state == State.JOINING;
     }
 
@@ -210,9 +210,9 @@ final class Session implements CpgSession {
     }
 
     private CompletableFuture<Void> enqueue(ByteBuffer message, boolean isForObservers) {
-        String over = overBecause;
-        if (over != null) {
-            return CompletableFuture.failedFuture(refusal(over));
+        String endedWith = endReason;
+        if (endedWith != null) {
+            return CompletableFuture.failedFuture(refusal(endedWith));
         }
         if (pendingCount.incrementAndGet() > MAX_PENDING_MESSAGES) {
             pendingCount.decrementAndGet();
@@ -224,7 +224,7 @@ final class Session implements CpgSession {
         Pending request = new Pending(message.slice(), isForObservers);
         pending.add(request);
         service.wake();
-        if (overBecause != null) { // since the check above: nobody might look at the queue any more
+        if (endReason != null) { // since the check above: nobody might look at the queue any more
             failQueue();
         }
         return request;
@@ -235,12 +235,12 @@ final class Session implements CpgSession {
         if (message.remaining() > Cpg.MAX_ATOMIC_MESSAGE_BYTES) {
             throw tooBig(message);
         }
-        String over = overBecause;
-        if (over != null) {
-            throw refusal(over);
+        String endedWith = endReason;
+        if (endedWith != null) {
+            throw refusal(endedWith);
         }
         refusal = service.offer(this, message);
-        return refusal == Refusal.NONE;
+        return refusal == BlockReason.NONE;
     }
 
     /** Whether messages wait that are to go first; on the loop. */
@@ -270,7 +270,7 @@ final class Session implements CpgSession {
     /** Closes it for another reason than its owner's wish. */
     void close(String reason) {
         if (!closed) {
-            overBecause = reason;
+            endReason = reason;
             closed = true;
             service.leave(this);
         }
@@ -313,7 +313,7 @@ final class Session implements CpgSession {
 
     private void fail(Pending message) {
         pendingCount.decrementAndGet();
-        String reason = overBecause;
+        String reason = endReason;
         service.fail(message, refusal(reason == null ? "The session of group " + name + " is over." : reason));
     }
 
@@ -329,12 +329,12 @@ final class Session implements CpgSession {
     /** The session can do nothing any more, if not because it was closed then because of this. */
     void end(String reason) {
         state = State.ENDED;
-        String over = overBecause;
-        if (over == null) {
-            over = reason;
-            overBecause = reason;
+        String endedWith = endReason;
+        if (endedWith == null) {
+            endedWith = reason;
+            endReason = reason;
         }
         failPending();
-        service.fail(joined, refusal(over));
+        service.fail(joined, refusal(endedWith));
     }
 }

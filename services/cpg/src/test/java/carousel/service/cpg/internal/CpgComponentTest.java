@@ -77,7 +77,7 @@ class CpgComponentTest {
     }
 
     @Test
-    void listenerWhoseGroupIsChangedChangesOver() throws Exception {
+    void listenerMovesWhenGroupPropertyChanges() throws Exception {
         GroupListener listener = (sender, message) -> {};
         component.bindListener(listener, properties(7, "a"));
         assertEquals(Set.of("a"), groups());
@@ -92,7 +92,7 @@ class CpgComponentTest {
     }
 
     @Test
-    void listenerWithoutAUsableGroupIsLeftAlone() throws Exception {
+    void ignoresListenerWithInvalidGroup() throws Exception {
         GroupListener listener = (sender, message) -> {};
         component.bindListener(listener, properties(7, List.of("a")));
         component.bindListener(listener, properties(8, ""));
@@ -101,14 +101,14 @@ class CpgComponentTest {
     }
 
     @Test
-    void listenerIsToldOfTheEndOfTheBundle() throws Exception {
+    void notifiesListenerWhenBundleStops() throws Exception {
         CompletableFuture<String> ended = new CompletableFuture<>();
         GroupListener listener = new GroupListener() {
             @Override
             public void delivered(carousel.api.cpg.GroupMember sender, java.nio.ByteBuffer message) {}
 
             @Override
-            public void ended(String reason) {
+            public void sessionEnded(String reason) {
                 ended.complete(reason);
             }
         };

@@ -29,7 +29,7 @@ class CpgJoinTest {
     private final FakeRing.Node one = ring.attached(1);
     private final FakeRing.Node two = ring.attached(2);
 
-    private static CpgSession join(FakeRing.Node node, JoinRequest request, Notes notes) {
+    private static CpgSession join(FakeRing.Node node, JoinRequest request, RecordingListener notes) {
         return node.service.join(request, notes, Runnable::run);
     }
 
@@ -37,8 +37,8 @@ class CpgJoinTest {
         assertFalse(session.multicast(message).isCompletedExceptionally());
     }
 
-    private static CorosyncStatus refusal(FakeRing.Node node, JoinRequest request) {
-        return assertThrows(CorosyncException.class, () -> join(node, request, new Notes()))
+    private static CorosyncStatus failureStatus(FakeRing.Node node, JoinRequest request) {
+        return assertThrows(CorosyncException.class, () -> join(node, request, new RecordingListener()))
                 .status();
     }
 
@@ -49,31 +49,31 @@ class CpgJoinTest {
     }
 
     @Test
-    void processIsInAGroupOnceAndJoinsAgainWhenItsLeaveIsDelivered() {
+    void processCanRejoinOnlyAfterItsLeaveIsDelivered() {
         ring.form(one, two);
         JoinRequest request = JoinRequest.of("g").withProcessId(4711);
-        CpgSession a = join(one, request, new Notes());
-        assertEquals(CorosyncStatus.EXIST, refusal(one, request));
+        CpgSession a = join(one, request, new RecordingListener());
+        assertEquals(CorosyncStatus.EXIST, failureStatus(one, request));
         ring.run();
-        assertEquals(CorosyncStatus.EXIST, refusal(one, request));
-        CpgSession elsewhere = join(two, request, new Notes());
+        assertEquals(CorosyncStatus.EXIST, failureStatus(one, request));
+        CpgSession elsewhere = join(two, request, new RecordingListener());
         ring.run();
         assertEquals(List.of(new GroupMember(1, 4711), new GroupMember(2, 4711)), members(one, GroupName.of("g")));
         elsewhere.close();
         a.close();
-        assertEquals(CorosyncStatus.TRY_AGAIN, refusal(one, request));
+        assertEquals(CorosyncStatus.TRY_AGAIN, failureStatus(one, request));
         ring.run();
-        join(one, request, new Notes());
+        join(one, request, new RecordingListener());
         ring.run();
         assertEquals(List.of(new GroupMember(1, 4711)), members(two, GroupName.of("g")));
         assertEquals(List.of(), members(two, GroupName.of("unknown")));
     }
 
     @Test
-    void processThatDiedIsToldAsDownAndHearsNothingMore() {
+    void abandonedSessionLeavesWithProcdownAndGetsNoCallbacks() {
         ring.form(one, two);
-        Notes others = new Notes();
-        Notes own = new Notes();
+        RecordingListener others = new RecordingListener();
+        RecordingListener own = new RecordingListener();
         join(two, JoinRequest.of("g"), others);
         CpgSession dying = join(one, JoinRequest.of("g").withProcessId(4711), own);
         ring.run();
@@ -87,11 +87,11 @@ class CpgJoinTest {
 
     /** A program that leaves and ends at once: its leave may still wait for the ring when its end is noticed. */
     @Test
-    void whoHasLeftHasLeftWhateverBecomesOfTheProcess() {
+    void leaveReasonSurvivesLaterAbandon() {
         ring.form(one, two);
-        Notes others = new Notes();
+        RecordingListener others = new RecordingListener();
         join(two, JoinRequest.of("g"), others);
-        CpgSession leaving = join(one, JoinRequest.of("g").withProcessId(4711), new Notes());
+        CpgSession leaving = join(one, JoinRequest.of("g").withProcessId(4711), new RecordingListener());
         ring.run();
         one.messagesAllowed = 0;
         leaving.close();
@@ -105,12 +105,12 @@ class CpgJoinTest {
     }
 
     @Test
-    void whoHasLeftHasLeftThoughTheNodeEnds() {
+    void leaveReasonSurvivesNodeStop() {
         ring.form(one, two);
-        Notes others = new Notes();
+        RecordingListener others = new RecordingListener();
         join(two, JoinRequest.of("g"), others);
-        CpgSession leaving = join(one, JoinRequest.of("g").withProcessId(4711), new Notes());
-        join(one, JoinRequest.of("g").withProcessId(4712), new Notes());
+        CpgSession leaving = join(one, JoinRequest.of("g").withProcessId(4711), new RecordingListener());
+        join(one, JoinRequest.of("g").withProcessId(4712), new RecordingListener());
         ring.run();
         leaving.close();
         one.service.detach();
@@ -122,14 +122,16 @@ class CpgJoinTest {
 
     /** It was told that it joined: a daemon's join is on its way then. */
     @Test
-    void processThatEndsRightBehindItsJoinIsSeenToComeAndGo() {
+    void processExitingRightAfterJoinIsReportedAsJoinedAndLeft() {
         ring.form(one, two);
-        Notes others = new Notes();
+        RecordingListener others = new RecordingListener();
         join(two, JoinRequest.of("g"), others);
         ring.run();
         one.messagesAllowed = 0;
-        join(one, JoinRequest.of("g").withProcessId(4711), new Notes()).abandon();
-        join(one, JoinRequest.of("g").withProcessId(4712), new Notes()).close();
+        join(one, JoinRequest.of("g").withProcessId(4711), new RecordingListener())
+                .abandon();
+        join(one, JoinRequest.of("g").withProcessId(4712), new RecordingListener())
+                .close();
         ring.run();
         one.messagesAllowed = 10;
         one.service.sendQueueAvailable();
@@ -141,10 +143,10 @@ class CpgJoinTest {
     }
 
     @Test
-    void currentRingIsToldRightBehindTheOwnJoinWhenAskedFor() {
+    void reportsCurrentRingAfterOwnJoinOnRequest() {
         ring.form(one, two);
-        Notes asked = new Notes();
-        Notes silent = new Notes();
+        RecordingListener asked = new RecordingListener();
+        RecordingListener silent = new RecordingListener();
         join(one, JoinRequest.of("g").withCurrentRing(), asked);
         ring.run();
         join(two, JoinRequest.of("g"), silent);
@@ -159,7 +161,7 @@ class CpgJoinTest {
     }
 
     @Test
-    void namesOfAnyBytesAreDifferentGroupsAlsoAfterAMerge() {
+    void binaryNamesStayDistinctAfterMerge() {
         byte[] longName = new byte[Cpg.MAX_GROUP_NAME_BYTES];
         longName[127] = (byte) 0xff;
         List<GroupName> names = List.of(
@@ -171,7 +173,7 @@ class CpgJoinTest {
         ring.form(one);
         ring.form(two);
         for (GroupName name : names) {
-            join(one, JoinRequest.of(name), new Notes());
+            join(one, JoinRequest.of(name), new RecordingListener());
         }
         ring.run();
         ring.form(one, two);
@@ -185,10 +187,10 @@ class CpgJoinTest {
     }
 
     @Test
-    void messageWithoutBytesIsDelivered() {
+    void deliversEmptyMessage() {
         ring.form(one, two);
-        Notes second = new Notes();
-        CpgSession a = join(one, JoinRequest.of("g"), new Notes());
+        RecordingListener second = new RecordingListener();
+        CpgSession a = join(one, JoinRequest.of("g"), new RecordingListener());
         join(two, JoinRequest.of("g"), second);
         ring.run();
         send(a, NOTHING);
@@ -197,23 +199,23 @@ class CpgJoinTest {
     }
 
     @Test
-    void piecesOfAnInterruptedMessageAreForgottenByTheOthers() {
+    void receiversDropFragmentsOfInterruptedMessage() {
         ring.form(one, two);
-        CpgSession a = join(one, JoinRequest.of("g"), new Notes());
-        join(two, JoinRequest.of("g"), new Notes());
+        CpgSession a = join(one, JoinRequest.of("g"), new RecordingListener());
+        join(two, JoinRequest.of("g"), new RecordingListener());
         ring.run();
         one.messagesAllowed = 1;
         CompletableFuture<Void> sent = a.multicast(ByteBuffer.allocate(Cpg.MAX_ATOMIC_MESSAGE_BYTES + 1));
         ring.run();
         assertEquals(Cpg.MAX_ATOMIC_MESSAGE_BYTES, two.service.assembledBytes());
-        join(two, JoinRequest.of("g"), new Notes());
+        join(two, JoinRequest.of("g"), new RecordingListener());
         ring.run();
         one.messagesAllowed = 100;
         one.service.sendQueueAvailable();
         ring.run();
         assertTrue(sent.isCompletedExceptionally());
         assertEquals(0, two.service.assembledBytes());
-        Notes third = new Notes();
+        RecordingListener third = new RecordingListener();
         join(two, JoinRequest.of("g"), third);
         ring.run();
         send(a, ByteBuffer.allocate(Cpg.MAX_ATOMIC_MESSAGE_BYTES + 1));
@@ -222,12 +224,12 @@ class CpgJoinTest {
     }
 
     @Test
-    void unfinishedMessagesOverTheLimitCostTheGroupsSessionsTheirPlaceAndNotTheHeap() {
+    void evictsSessionsWhenIncompleteMessagesExceedLimit() {
         ring.form(one, two);
-        Notes first = new Notes();
+        RecordingListener first = new RecordingListener();
         join(one, JoinRequest.of("g"), first);
         int pieces = (int) (one.service.backlog().limitBytes() / Cpg.MAX_ATOMIC_MESSAGE_BYTES) + 1;
-        join(two, JoinRequest.of("g").withProcessId(5), new Notes());
+        join(two, JoinRequest.of("g").withProcessId(5), new RecordingListener());
         ring.run();
         ByteBuffer header = CpgMessages.newPartialHeader();
         ByteBuffer piece = ByteBuffer.allocate(Cpg.MAX_ATOMIC_MESSAGE_BYTES);
@@ -250,14 +252,14 @@ class CpgJoinTest {
     }
 
     @Test
-    void slowListenerLosesItsPlaceAndTheQuickOneMissesNothing() {
+    void evictsSlowListenerWithoutAffectingFastOne() {
         ring.form(one, two);
         Queue<Runnable> asleep = new ArrayDeque<>();
-        Notes slow = new Notes();
-        Notes quick = new Notes();
+        RecordingListener slow = new RecordingListener();
+        RecordingListener quick = new RecordingListener();
         one.service.join(JoinRequest.of("g"), slow, asleep::add);
         join(one, JoinRequest.of("g"), quick);
-        CpgSession sender = join(two, JoinRequest.of("g"), new Notes());
+        CpgSession sender = join(two, JoinRequest.of("g"), new RecordingListener());
         ring.run();
         int count = (int) (one.service.backlog().sessionLimitBytes() / 1_000_000) + 3;
         for (int i = 0; i < count; i++) {
@@ -276,17 +278,17 @@ class CpgJoinTest {
     }
 
     @Test
-    void listenersThatAreTooSlowTogetherCostTheSlowestItsPlace() {
+    void evictsSlowestListenerWhenTotalBacklogExceedsLimit() {
         ring.form(one, two);
-        List<Notes> notes = new ArrayList<>();
+        List<RecordingListener> notes = new ArrayList<>();
         Queue<Runnable> asleep = new ArrayDeque<>();
         for (int i = 0; i < 3; i++) {
-            notes.add(new Notes());
+            notes.add(new RecordingListener());
             one.service.join(JoinRequest.of("g" + i), notes.get(i), asleep::add);
         }
         List<CpgSession> senders = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            senders.add(join(two, JoinRequest.of("g" + i), new Notes()));
+            senders.add(join(two, JoinRequest.of("g" + i), new RecordingListener()));
         }
         ring.run();
         // each stays below its own limit

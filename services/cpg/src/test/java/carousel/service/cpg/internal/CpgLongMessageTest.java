@@ -29,10 +29,10 @@ class CpgLongMessageTest {
     private final FakeRing.Node two = ring.attached(2);
 
     @Test
-    void longMessageTravelsInPiecesAndArrivesWhole() {
+    void fragmentsAndReassemblesLongMessage() {
         ring.form(one, two);
-        Notes second = new Notes();
-        CpgSession a = one.join("g", new Notes());
+        RecordingListener second = new RecordingListener();
+        CpgSession a = one.join("g", new RecordingListener());
         byte[][] received = new byte[1][];
         two.join("g", (sender, message) -> {
             received[0] = new byte[message.remaining()];
@@ -49,10 +49,10 @@ class CpgLongMessageTest {
     }
 
     @Test
-    void membershipChangeBetweenPiecesInterruptsTheMessage() {
+    void membershipChangeBetweenFragmentsInterruptsMessage() {
         ring.form(one, two);
-        Notes second = new Notes();
-        CpgSession a = one.join("g", new Notes());
+        RecordingListener second = new RecordingListener();
+        CpgSession a = one.join("g", new RecordingListener());
         two.join("g", second);
         ring.run();
         second.lines.clear();
@@ -60,21 +60,21 @@ class CpgLongMessageTest {
         CompletableFuture<Void> sent = a.multicast(ByteBuffer.allocate(Cpg.MAX_ATOMIC_MESSAGE_BYTES + 1));
         ring.run();
         assertFalse(sent.isDone(), "the first piece is under way");
-        two.join("g", new Notes());
+        two.join("g", new RecordingListener());
         ring.run();
         one.messagesAllowed = 100;
         one.service.sendQueueAvailable();
         ring.run();
         ExecutionException e = assertThrows(ExecutionException.class, sent::get);
-        CorosyncException refusal = assertInstanceOf(CorosyncException.class, e.getCause());
-        assertEquals(CorosyncStatus.INTERRUPT, refusal.status());
+        CorosyncException failureStatus = assertInstanceOf(CorosyncException.class, e.getCause());
+        assertEquals(CorosyncStatus.INTERRUPT, failureStatus.status());
         assertEquals(List.of("members [1, 2, 2] left [] joined [2JOIN]"), second.lines);
     }
 
     @Test
-    void longMessageThatLostItsNodeInTheMiddleIsSentWhole() {
+    void resendsLongMessageAfterNodeRestart() {
         ring.form(one);
-        Notes first = new Notes();
+        RecordingListener first = new RecordingListener();
         CpgSession a = one.join("g", first);
         ring.run();
         one.messagesAllowed = 1;
@@ -91,11 +91,11 @@ class CpgLongMessageTest {
     }
 
     @Test
-    void sessionThatJoinedBetweenThePiecesDoesNotGetTheMessage() {
+    void sessionJoiningBetweenFragmentsMissesMessage() {
         ring.form(one, two);
-        Notes first = new Notes();
-        Notes present = new Notes();
-        Notes late = new Notes();
+        RecordingListener first = new RecordingListener();
+        RecordingListener present = new RecordingListener();
+        RecordingListener late = new RecordingListener();
         CpgSession a = one.join("g", first);
         two.join("g", present);
         ring.run();
@@ -114,9 +114,9 @@ class CpgLongMessageTest {
     }
 
     @Test
-    void unfinishedLongMessageIsForgottenWithTheLastSession() {
+    void dropsIncompleteMessageWithLastSession() {
         Group group = new Group(GroupName.of("g"), new Participants());
-        Session session = one.service.join(JoinRequest.of("g"), new Notes(), Runnable::run);
+        Session session = one.service.join(JoinRequest.of("g"), new RecordingListener(), Runnable::run);
         group.sessions().add(session);
         GroupMember sender = new GroupMember(2, 9);
         group.startAssembly(sender, 10, 1);

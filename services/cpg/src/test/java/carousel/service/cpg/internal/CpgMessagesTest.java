@@ -60,7 +60,7 @@ class CpgMessagesTest {
 
     @ParameterizedTest
     @MethodSource("recordings")
-    void recordedMessageIsReadAndWrittenAlike(Recording recording) {
+    void recordedMessageSurvivesRoundTrip(Recording recording) {
         ByteBuffer message = recording.message();
         Map<String, String> fields = recording.fields();
         int function = message.getInt(0) & 0xffff;
@@ -76,7 +76,7 @@ class CpgMessagesTest {
                 yield CpgMessages.process(function, group, processId, reason);
             }
             case "joinlist" -> {
-                List<CpgMessages.Listed> list = new ArrayList<>();
+                List<CpgMessages.GroupProcess> list = new ArrayList<>();
                 for (int i = 0; i < CpgMessages.joinListEntries(message); i++) {
                     list.add(CpgMessages.joinListEntry(message, i));
                 }
@@ -121,7 +121,7 @@ class CpgMessagesTest {
     }
 
     @Test
-    void headerThatIsUsedAgainKeepsNothingOfALongerName() {
+    void reusedHeaderClearsLongerName() {
         ByteBuffer header = CpgMessages.newMcastHeader();
         GroupMember sender = new GroupMember(1, 2);
         CpgMessages.putMcast(header, GroupName.of("a longer name"), sender, 0);
@@ -132,16 +132,16 @@ class CpgMessagesTest {
     }
 
     @Test
-    void damagedMessagesAreRefusedOrStayInside() {
+    void damagedMessagesAreRejectedOrReadWithinBounds() {
         Random random = new Random(7);
         List<ByteBuffer> seeds = new ArrayList<>();
         seeds.add(CpgMessages.process(0, GroupName.of("g"), 1, Reason.JOIN));
-        seeds.add(CpgMessages.joinList(List.of(new CpgMessages.Listed(1, GroupName.of("a")))));
+        seeds.add(CpgMessages.joinList(List.of(new CpgMessages.GroupProcess(1, GroupName.of("a")))));
         seeds.add(CpgMessages.downList(3, Set.of(1, 2)));
         ByteBuffer partial = CpgMessages.newPartialHeader();
         CpgMessages.putPartial(partial, GroupName.of("g"), new GroupMember(1, 2), 10, 0, 1);
         seeds.add(partial);
-        int refused = 0;
+        int rejected = 0;
         for (int round = 0; round < 20_000; round++) {
             ByteBuffer seed = seeds.get(round % seeds.size());
             byte[] bytes = new byte[random.nextInt(seed.limit() + 1)];
@@ -152,7 +152,7 @@ class CpgMessagesTest {
             ByteBuffer damaged = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
             for (int function = 0; function < 8; function++) {
                 if (CpgMessages.validate(function, damaged) != null) {
-                    refused++;
+                    rejected++;
                 } else if (function == CpgMessages.JOINLIST) {
                     for (int i = 0; i < CpgMessages.joinListEntries(damaged); i++) {
                         CpgMessages.joinListEntry(damaged, i);
@@ -163,6 +163,6 @@ class CpgMessagesTest {
                 }
             }
         }
-        assertEquals(true, refused > 0);
+        assertEquals(true, rejected > 0);
     }
 }

@@ -35,7 +35,7 @@ class CpgOfferTest {
     /** Counts how often it is told that there is room, and offers again each time. */
     private static final class Offering implements GroupListener {
         private @Nullable CpgSession session;
-        private int told;
+        private int notifications;
         private int taken;
         private final List<String> got = new ArrayList<>();
 
@@ -56,41 +56,41 @@ class CpgOfferTest {
 
         @Override
         public void sendQueueAvailable() {
-            told++;
+            notifications++;
             offer();
         }
     }
 
     @Test
-    void offeredMessageIsTakenAtOnceOrItsSenderIsToldOnceThereIsRoom() {
+    void acceptsOfferImmediatelyOrNotifiesWhenPossible() {
         ring.form(one, two);
         Offering offering = new Offering();
         offering.session = one.join("g", offering);
         offering.offer();
         assertEquals(0, offering.taken, "before the join is through");
         ring.run();
-        assertEquals(1, offering.told);
+        assertEquals(1, offering.notifications);
         assertEquals(1, offering.taken);
         one.messagesAllowed = 1;
         offering.offer();
         offering.offer();
         assertEquals(2, offering.taken);
         ring.run();
-        assertEquals(1, offering.told, "nothing made room");
+        assertEquals(1, offering.notifications, "nothing made room");
         one.messagesAllowed = 10;
         one.service.sendQueueAvailable();
         ring.run();
-        assertEquals(2, offering.told);
+        assertEquals(2, offering.notifications);
         assertEquals(List.of("m0", "m1", "m2"), offering.got);
     }
 
     /** A ring without room once kept the loop busy: told, refused, and told again, without end. */
     @Test
-    void senderThatIsRefusedByTheRingIsNotToldAgainUntilTheRingHasRoom() {
+    void notifiesRejectedSenderOnlyWhenRingHasCapacity() {
         ring.form(one, two);
         Offering offering = new Offering();
         offering.session = one.join("g", offering);
-        CpgSession other = one.join("g", new Notes());
+        CpgSession other = one.join("g", new RecordingListener());
         ring.run();
         one.messagesAllowed = 0;
         offering.offer();
@@ -98,26 +98,26 @@ class CpgOfferTest {
             one.service.listenerDrained();
             ring.run();
         }
-        assertEquals(0, offering.told);
+        assertEquals(0, offering.notifications);
         one.messagesAllowed = 1000;
         send(other, "x");
         ring.run();
         one.service.sendQueueAvailable();
         ring.run();
-        assertEquals(1, offering.told);
+        assertEquals(1, offering.notifications);
         assertEquals(1, offering.taken);
     }
 
     @Test
-    void offeredMessageOfMoreThanOnePieceIsRefused() {
+    void rejectsOfferThatNeedsFragmentation() {
         ring.form(one, two);
         Offering offering = new Offering();
         offering.session = one.join("g", offering);
         ring.run();
-        CorosyncException refusal = assertThrows(
+        CorosyncException failureStatus = assertThrows(
                 CorosyncException.class,
                 () -> offering.session().offer(ByteBuffer.allocate(Cpg.MAX_ATOMIC_MESSAGE_BYTES + 1)));
-        assertEquals(CorosyncStatus.TOO_BIG, refusal.status());
+        assertEquals(CorosyncStatus.TOO_BIG, failureStatus.status());
         offering.session().close();
         ring.run();
         assertThrows(CorosyncException.class, () -> offering.session().offer(text("late")));

@@ -27,7 +27,7 @@ class CpgOnLoopTest {
 
     private CpgSession join(FakeRing.Node node, int processId, GroupListener listener) {
         JoinRequest request = JoinRequest.of("g").withProcessId(processId).onLoop(node);
-        return node.service.join(request, listener, CpgComponent.inLine(node));
+        return node.service.join(request, listener, CpgComponent.inlineExecutor(node));
     }
 
     private void send(CpgSession session, String text) {
@@ -83,11 +83,11 @@ class CpgOnLoopTest {
     }
 
     @Test
-    void everyListenerHasTheWholeMessage() {
+    void everyListenerReceivesWholeMessage() {
         ring.form(one, two);
         Borrower first = new Borrower();
         Borrower second = new Borrower();
-        Notes keeper = new Notes();
+        RecordingListener keeper = new RecordingListener();
         CpgSession sender = join(one, 11, first);
         ring.run();
         join(one, 12, second);
@@ -111,7 +111,7 @@ class CpgOnLoopTest {
     }
 
     @Test
-    void listenerThatThrowsIsToldTheNext() {
+    void throwingListenerReceivesNextMessage() {
         ring.form(one, two);
         Borrower clumsy = new Borrower();
         CpgSession sender = join(one, 11, clumsy);
@@ -127,7 +127,7 @@ class CpgOnLoopTest {
     }
 
     @Test
-    void listenerThatAbandonsItsSessionIsToldNothingMore() {
+    void abandonedListenerGetsNoFurtherCallbacks() {
         ring.form(one, two);
         Borrower going = new Borrower();
         CpgSession session = join(one, 11, going);
@@ -146,12 +146,12 @@ class CpgOnLoopTest {
 
     /** A node that begins anew may have another loop than the one that the listener belongs to. */
     @Test
-    void listenerOfAnotherLoopIsCalledThereAndKeepsTheMessage() {
+    void listenerOnAnotherLoopRunsThereWithItsOwnCopy() {
         ring.form(one, two);
         Borrower borrower = new Borrower();
         OtherLoop other = new OtherLoop();
         JoinRequest request = JoinRequest.of("g").withProcessId(11).onLoop(other);
-        CpgSession sender = one.service.join(request, borrower, CpgComponent.inLine(other));
+        CpgSession sender = one.service.join(request, borrower, CpgComponent.inlineExecutor(other));
         ring.run();
         send(sender, "a");
         ring.run();

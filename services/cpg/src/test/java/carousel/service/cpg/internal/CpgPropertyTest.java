@@ -29,7 +29,7 @@ class CpgPropertyTest {
     private static final int LONG_MESSAGES_IN_ONE_RUN_OF = 50;
 
     @Test
-    void membersThatStayTogetherAreToldTheSame() {
+    void membersInSamePartitionSeeSameEvents() {
         for (long seed = 1; seed <= RUNS; seed++) {
             try {
                 new Life(seed, seed % LONG_MESSAGES_IN_ONE_RUN_OF == 0).run();
@@ -96,7 +96,7 @@ class CpgPropertyTest {
         }
 
         @Override
-        public void ended(String reason) {
+        public void sessionEnded(String reason) {
             kept(() -> fail(reason));
         }
 
@@ -259,7 +259,7 @@ class CpgPropertyTest {
             for (List<FakeRing.Node> part : partition) {
                 FakeRing.Node[] together = part.toArray(FakeRing.Node[]::new);
                 if (together.length > 0 && random.nextInt(3) == 0) {
-                    ring.formInVain(together);
+                    ring.formWithoutSync(together);
                 }
             }
             if (random.nextInt(3) == 0) {

@@ -41,10 +41,10 @@ class CpgServiceTest {
     }
 
     @Test
-    void ownJoinIsToldFirstAndMessagesComeInOneOrder() {
+    void reportsOwnJoinFirstAndDeliversInTotalOrder() {
         ring.form(one, two);
-        Notes first = new Notes();
-        Notes second = new Notes();
+        RecordingListener first = new RecordingListener();
+        RecordingListener second = new RecordingListener();
         CpgSession a = one.join("g", first);
         ring.run();
         assertTrue(a.joined().isDone());
@@ -67,9 +67,9 @@ class CpgServiceTest {
     }
 
     @Test
-    void messageIsTakenByTheRingBeforeItsResult() {
+    void resultCompletesAfterRingAcceptsMessage() {
         ring.form(one, two);
-        CpgSession a = one.join("g", new Notes());
+        CpgSession a = one.join("g", new RecordingListener());
         CompletableFuture<Void> sent = a.multicast(text("early"));
         assertFalse(sent.isDone(), "nothing ran yet");
         ring.run();
@@ -77,10 +77,10 @@ class CpgServiceTest {
     }
 
     @Test
-    void leaverIsToldOfItsOwnLeaving() {
+    void leavingMemberSeesItsOwnLeave() {
         ring.form(one, two);
-        Notes first = new Notes();
-        Notes second = new Notes();
+        RecordingListener first = new RecordingListener();
+        RecordingListener second = new RecordingListener();
         CpgSession a = one.join("g", first);
         two.join("g", second);
         ring.run();
@@ -88,14 +88,14 @@ class CpgServiceTest {
         ring.run();
         assertEquals("members [2] left [1LEAVE] joined []", first.lines.get(first.lines.size() - 1));
         assertEquals("members [2] left [1LEAVE] joined []", second.lines.get(second.lines.size() - 1));
-        assertRefused(CorosyncStatus.BAD_HANDLE, a.multicast(text("late")));
+        assertFails(CorosyncStatus.BAD_HANDLE, a.multicast(text("late")));
     }
 
     @Test
-    void groupsDoNotHearEachOther() {
+    void groupsAreIsolated() {
         ring.form(one, two);
-        Notes first = new Notes();
-        Notes second = new Notes();
+        RecordingListener first = new RecordingListener();
+        RecordingListener second = new RecordingListener();
         one.join("a", first);
         CpgSession b = two.join("b", second);
         ring.run();
@@ -108,20 +108,21 @@ class CpgServiceTest {
     @Test
     void sessionsOfOneProcessInOneGroupAreDifferentMembers() {
         ring.form(one);
-        CpgSession a = one.join("g", new Notes());
-        CpgSession b = one.join("g", new Notes());
+        CpgSession a = one.join("g", new RecordingListener());
+        CpgSession b = one.join("g", new RecordingListener());
         assertEquals(ProcessHandle.current().pid(), a.self().processId());
         assertEquals(ProcessHandle.current().pid() + (1 << 22), b.self().processId());
         ring.run();
         b.close();
         ring.run();
-        assertEquals(b.self(), one.join("g", new Notes()).self(), "a number that is free again is used again");
+        assertEquals(
+                b.self(), one.join("g", new RecordingListener()).self(), "a number that is free again is used again");
     }
 
     @Test
-    void lostNodeAndMergedNodeAreToldBeforeTheRing() {
-        Notes first = new Notes();
-        Notes second = new Notes();
+    void reportsLostAndMergedNodesBeforeRingChange() {
+        RecordingListener first = new RecordingListener();
+        RecordingListener second = new RecordingListener();
         ring.form(one);
         one.join("g", first);
         ring.run();
@@ -137,10 +138,10 @@ class CpgServiceTest {
     }
 
     @Test
-    void refusedMessageWaitsForTheQueue() {
+    void rejectedMessageWaitsForSendQueue() {
         ring.form(one, two);
-        Notes second = new Notes();
-        CpgSession a = one.join("g", new Notes());
+        RecordingListener second = new RecordingListener();
+        CpgSession a = one.join("g", new RecordingListener());
         two.join("g", second);
         ring.run();
         one.messagesAllowed = 0;
@@ -155,13 +156,13 @@ class CpgServiceTest {
     }
 
     @Test
-    void tooManyWaitingMessagesAreRefused() {
+    void rejectsTooManyPendingMessages() {
         ring.form(one);
-        CpgSession a = one.join("g", new Notes());
+        CpgSession a = one.join("g", new RecordingListener());
         for (int i = 0; i < CpgSession.MAX_PENDING_MESSAGES; i++) {
             assertFalse(a.multicast(text("m")).isCompletedExceptionally());
         }
-        assertRefused(CorosyncStatus.TRY_AGAIN, a.multicast(text("one too many")));
+        assertFails(CorosyncStatus.TRY_AGAIN, a.multicast(text("one too many")));
         ring.run();
         assertFalse(a.multicast(text("again")).isCompletedExceptionally());
     }
@@ -169,8 +170,8 @@ class CpgServiceTest {
     @Test
     void sessionOutlivesItsNodeAndJoinsTheNextOne() {
         ring.form(one, two);
-        Notes first = new Notes();
-        Notes second = new Notes();
+        RecordingListener first = new RecordingListener();
+        RecordingListener second = new RecordingListener();
         CpgSession a = one.join("g", first);
         two.join("g", second);
         ring.run();
@@ -189,23 +190,23 @@ class CpgServiceTest {
     }
 
     @Test
-    void endedBundleEndsItsSessions() {
+    void stoppingBundleEndsItsSessions() {
         ring.form(one);
-        Notes first = new Notes();
+        RecordingListener first = new RecordingListener();
         CpgSession a = one.join("g", first);
         ring.run();
         CompletableFuture<Void> waiting = a.multicast(text("never"));
         one.service.detach();
         one.service.stop("The cpg service of this node stopped.", () -> {});
         assertEquals("ended", first.lines.get(first.lines.size() - 1));
-        assertRefused(CorosyncStatus.LIBRARY, waiting);
-        assertRefused(CorosyncStatus.LIBRARY, a.multicast(text("late")));
+        assertFails(CorosyncStatus.LIBRARY, waiting);
+        assertFails(CorosyncStatus.LIBRARY, a.multicast(text("late")));
     }
 
     @Test
-    void ringThatTakesOneMessageAtATimeTakesOneOfEachSession() {
+    void sessionsTakeTurnsWhenRingAcceptsOneMessageAtATime() {
         ring.form(one);
-        Notes first = new Notes();
+        RecordingListener first = new RecordingListener();
         CpgSession a = one.join("g", first);
         CpgSession b = one.join("h", first);
         ring.run();
@@ -227,7 +228,7 @@ class CpgServiceTest {
     }
 
     @Test
-    void ownJoinIsToldAlthoughALateJoinOfAnEarlierSessionMadeItKnown() {
+    void reportsOwnJoinAfterLateJoinOfEarlierSession() {
         ring.form(one);
         ByteBuffer late = CpgMessages.process(
                 CpgMessages.PROCJOIN,
@@ -235,7 +236,7 @@ class CpgServiceTest {
                 (int) ProcessHandle.current().pid(),
                 GroupChange.Reason.JOIN);
         one.messagesAllowed = 0;
-        Notes first = new Notes();
+        RecordingListener first = new RecordingListener();
         one.join("g", first);
         ring.run();
         one.messagesAllowed = 100;
@@ -247,9 +248,9 @@ class CpgServiceTest {
     }
 
     @Test
-    void lateJoinWithoutASessionIsTakenBack() {
+    void undoesLateJoinWithoutSession() {
         ring.form(one, two);
-        Notes second = new Notes();
+        RecordingListener second = new RecordingListener();
         two.join("g", second);
         ring.run();
         assertTrue(one.multicast(
@@ -260,15 +261,15 @@ class CpgServiceTest {
     }
 
     @Test
-    void nodeThatWasLostInARoundWithoutEndIsToldAsLostAndBack() {
-        Notes first = new Notes();
+    void reportsNodeLostInAbortedSyncAsLeftAndJoined() {
+        RecordingListener first = new RecordingListener();
         ring.form(one, two);
         one.join("g", first);
-        two.join("g", new Notes());
+        two.join("g", new RecordingListener());
         ring.run();
         first.lines.clear();
-        ring.formInVain(one);
-        ring.formInVain(one, two);
+        ring.formWithoutSync(one);
+        ring.formWithoutSync(one, two);
         ring.form(one, two);
         assertEquals(
                 List.of(
@@ -279,11 +280,11 @@ class CpgServiceTest {
     }
 
     @Test
-    void processThatIsNoLongerListedIsToldAsDown() {
-        Notes first = new Notes();
+    void reportsUnlistedProcessAsDown() {
+        RecordingListener first = new RecordingListener();
         ring.form(one, two);
         one.join("g", first);
-        CpgSession gone = two.join("g", new Notes());
+        CpgSession gone = two.join("g", new RecordingListener());
         ring.run();
         first.lines.clear();
         two.messagesAllowed = 0;
@@ -296,7 +297,7 @@ class CpgServiceTest {
 
     @Test
     void messageOfANodeWithoutAMemberIsDropped() {
-        Notes first = new Notes();
+        RecordingListener first = new RecordingListener();
         ring.form(one, two);
         one.join("g", first);
         ring.run();
@@ -309,25 +310,25 @@ class CpgServiceTest {
     }
 
     @Test
-    void sessionWhoseExecutorRefusesLeavesTheGroup() {
+    void sessionLeavesWhenExecutorRejectsTask() {
         ring.form(one, two);
-        Notes second = new Notes();
+        RecordingListener second = new RecordingListener();
         two.join("g", second);
         ring.run();
-        CpgSession a = one.service.join(JoinRequest.of("g"), new Notes(), task -> {
+        CpgSession a = one.service.join(JoinRequest.of("g"), new RecordingListener(), task -> {
             throw new RejectedExecutionException();
         });
         ring.run();
         assertEquals("members [2] left [1LEAVE] joined []", second.lines.get(second.lines.size() - 1));
-        assertRefused(CorosyncStatus.BAD_HANDLE, a.multicast(text("late")));
+        assertFails(CorosyncStatus.BAD_HANDLE, a.multicast(text("late")));
     }
 
     @Test
-    void listenerMayCloseJoinAndSendFromWithin() {
+    void listenerCanCloseJoinAndSendInCallback() {
         ring.form(one);
-        Notes other = new Notes();
+        RecordingListener other = new RecordingListener();
         List<CpgSession> sessions = new ArrayList<>();
-        Notes closing = new Notes() {
+        RecordingListener closing = new RecordingListener() {
             @Override
             public void delivered(GroupMember sender, ByteBuffer message) {
                 super.delivered(sender, message);
@@ -348,16 +349,16 @@ class CpgServiceTest {
     @Test
     void sessionClosedBeforeItsJoinWasOrderedLeavesNoTrace() {
         ring.form(one, two);
-        CpgSession unsent = one.join("g", new Notes());
+        CpgSession unsent = one.join("g", new RecordingListener());
         unsent.close();
         ring.run();
-        assertRefused(CorosyncStatus.BAD_HANDLE, unsent.joined());
-        CpgSession sent = one.join("g", new Notes());
+        assertFails(CorosyncStatus.BAD_HANDLE, unsent.joined());
+        CpgSession sent = one.join("g", new RecordingListener());
         ring.runTasks(one);
         sent.close();
         CompletableFuture<Void> late = sent.multicast(text("late"));
         ring.run();
-        assertRefused(CorosyncStatus.BAD_HANDLE, late);
+        assertFails(CorosyncStatus.BAD_HANDLE, late);
         assertEquals(Map.of(), groups(two));
         assertEquals(Map.of(), groups(one));
     }
@@ -369,10 +370,10 @@ class CpgServiceTest {
     }
 
     @Test
-    void stoppedServiceTakesNoSessionAndSaysGoodbyeWhenTheNodeLetsItGo() {
+    void stoppedServiceRejectsJoinsAndSendsLeavesOnDetach() {
         ring.form(one, two);
-        Notes first = new Notes();
-        Notes second = new Notes();
+        RecordingListener first = new RecordingListener();
+        RecordingListener second = new RecordingListener();
         CpgSession a = one.join("g", first);
         two.join("g", second);
         ring.run();
@@ -381,22 +382,22 @@ class CpgServiceTest {
         assertEquals(List.of(), after, "still in the node");
         assertEquals(
                 CorosyncStatus.LIBRARY,
-                assertThrows(CorosyncException.class, () -> one.join("h", new Notes()))
+                assertThrows(CorosyncException.class, () -> one.join("h", new RecordingListener()))
                         .status());
         one.service.detach();
         ring.run();
         assertEquals(List.of("told"), after);
         assertEquals("ended", first.lines.get(first.lines.size() - 1));
         assertEquals("members [2] left [1PROCDOWN] joined []", second.lines.get(second.lines.size() - 1));
-        assertRefused(CorosyncStatus.LIBRARY, a.multicast(text("late")));
+        assertFails(CorosyncStatus.LIBRARY, a.multicast(text("late")));
     }
 
     @Test
-    void sessionThatNeverJoinedFailsWithTheBundlesEnd() {
-        CpgSession a = one.join("g", new Notes());
+    void pendingJoinFailsWhenBundleStops() {
+        CpgSession a = one.join("g", new RecordingListener());
         one.service.detach();
         one.service.stop("It stopped.", () -> {});
-        assertRefused(CorosyncStatus.LIBRARY, a.joined());
+        assertFails(CorosyncStatus.LIBRARY, a.joined());
     }
 
     @Test
@@ -404,7 +405,7 @@ class CpgServiceTest {
         FakeRing.Node three = ring.node(3, new CpgService(ForkJoinPool.commonPool(), new Backlog(FakeRing.HEAP_BYTES)));
         three.service.attach(three);
         ring.form(three);
-        CpgSession a = three.join("g", new Notes());
+        CpgSession a = three.join("g", new RecordingListener());
         ring.run();
         CompletableFuture<Void> first = a.multicast(text("1"));
         CompletableFuture<Void> second = a.multicast(text("2"));
@@ -414,11 +415,11 @@ class CpgServiceTest {
     }
 
     @Test
-    void nodeWithThousandsOfSessionsIsMergedWhole() {
+    void mergesNodeWithThousandsOfSessions() {
         ring.form(one);
         int count = 8000;
         for (int i = 0; i < count; i++) {
-            one.join("g" + i, new Notes());
+            one.join("g" + i, new RecordingListener());
         }
         ring.run();
         ring.form(one, two);
@@ -426,7 +427,7 @@ class CpgServiceTest {
     }
 
     @Test
-    void groupNamesAreChecked() {
+    void validatesGroupNames() {
         assertEquals(
                 CorosyncStatus.INVALID_PARAM,
                 assertThrows(CorosyncException.class, () -> GroupName.of("")).status());
@@ -437,7 +438,7 @@ class CpgServiceTest {
         assertEquals(128, GroupName.of("x".repeat(128)).length());
     }
 
-    private static void assertRefused(CorosyncStatus status, CompletableFuture<Void> result) {
+    private static void assertFails(CorosyncStatus status, CompletableFuture<Void> result) {
         assertTrue(result.isDone());
         ExecutionException e = assertThrows(ExecutionException.class, result::get);
         assertEquals(

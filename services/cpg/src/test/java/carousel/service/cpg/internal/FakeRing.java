@@ -253,7 +253,7 @@ final class FakeRing {
     }
 
     /** A ring that changes again before its synchronisation is complete. */
-    void formInVain(Node... members) {
+    void formWithoutSync(Node... members) {
         Ring ring = begin(members);
         ring.members.values().forEach(node -> node.service.syncAbort());
     }

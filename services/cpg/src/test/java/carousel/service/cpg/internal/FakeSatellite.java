@@ -56,13 +56,13 @@ final class FakeSatellite implements ServiceContext {
     private final int id;
     private final FakeRing.Node loop;
     final CpgService service = new CpgService(Runnable::run, new Backlog(FakeRing.HEAP_BYTES));
-    private final Map<CpgMessages.Listed, ByteBuffer> joins = new LinkedHashMap<>();
+    private final Map<CpgMessages.GroupProcess, ByteBuffer> joins = new LinkedHashMap<>();
     private final Queue<ByteBuffer> echo = new ArrayDeque<>();
     private FakeRing.@Nullable Node parent;
     private boolean synchronised;
     private boolean processing;
     private long ringsAlone;
-    int heard;
+    int received;
 
     /** One without a parent. */
     FakeSatellite(int id, FakeRing.Node loop) {
@@ -112,7 +112,7 @@ final class FakeSatellite implements ServiceContext {
     }
 
     private void delivered(int sender, ByteBuffer message) {
-        heard++;
+        received++;
         deliver(sender, copy(message, ByteBuffer.allocate(0)));
     }
 
@@ -161,8 +161,8 @@ final class FakeSatellite implements ServiceContext {
         }
         int function = RequestHeader.function(RequestHeader.id(message));
         if (function == CpgMessages.PROCJOIN || function == CpgMessages.PROCLEAVE) {
-            CpgMessages.Listed process =
-                    new CpgMessages.Listed(CpgMessages.processId(function, message), CpgMessages.group(message));
+            CpgMessages.GroupProcess process =
+                    new CpgMessages.GroupProcess(CpgMessages.processId(function, message), CpgMessages.group(message));
             if (function == CpgMessages.PROCJOIN) {
                 joins.put(process, message);
             } else {

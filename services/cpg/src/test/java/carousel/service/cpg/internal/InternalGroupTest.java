@@ -32,7 +32,7 @@ class InternalGroupTest {
     private static final int RESERVED_ID = Participants.FIRST_SERVICE_PROCESS_ID + 7;
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-    private static final class Service extends Notes implements InternalGroupListener {
+    private static final class Service extends RecordingListener implements InternalGroupListener {
         final List<InternalGroupChange> changes = new ArrayList<>();
 
         @Override
@@ -68,7 +68,7 @@ class InternalGroupTest {
 
     private FakeSatellite satelliteOf(FakeRing.Node parent) {
         FakeSatellite.Carrier carrier = new FakeSatellite.Carrier();
-        parent.service.relay().carryBy(carrier);
+        parent.service.relay().setListener(carrier);
         FakeSatellite satellite = new FakeSatellite(1001, parent);
         satellite.connect(parent, carrier);
         ring.run();
@@ -88,10 +88,10 @@ class InternalGroupTest {
         String name = group.groupName();
         begin(name);
         FakeSatellite satellite = satelliteOf(two);
-        Notes observer = new Notes();
+        RecordingListener observer = new RecordingListener();
         send(one.join(name, observer), "local");
-        send(two.join(name, new Notes()), "remote");
-        send(satellite.join(name, new Notes()), "satellite");
+        send(two.join(name, new RecordingListener()), "remote");
+        send(satellite.join(name, new RecordingListener()), "satellite");
         send(satellite.join(name, new Service()), "service of a satellite");
         assertEquals(List.of(), service.lines);
         assertFalse(service.lastChange().concernsParticipants());
@@ -107,16 +107,16 @@ class InternalGroupTest {
     @EnumSource
     void observersReceiveOnlyMessagesAddressedToThem(InternalGroup group) {
         CpgSession session = begin(group.groupName());
-        Notes client = new Notes();
+        RecordingListener client = new RecordingListener();
         two.join(group.groupName(), client);
         FakeSatellite satellite = satelliteOf(two);
-        Notes outside = new Notes();
+        RecordingListener outside = new RecordingListener();
         satellite.join(group.groupName(), outside);
         ring.run();
-        int heardBefore = satellite.heard;
+        int receivedBefore = satellite.received;
         send(session, "secret");
         assertFalse(client.lines.contains("message 1 secret"));
-        assertEquals(heardBefore, satellite.heard);
+        assertEquals(receivedBefore, satellite.received);
 
         var unused = session.multicastToObservers(UTF_8.encode("public"));
         ring.run();
@@ -128,11 +128,13 @@ class InternalGroupTest {
     @Test
     void clientCannotTakeAReservedProcessIdExceptInOrdinaryGroups() {
         begin(CONSOLE);
-        CorosyncException refusal = assertThrows(
+        CorosyncException failureStatus = assertThrows(
                 CorosyncException.class,
-                () -> two.service.join(JoinRequest.of(CONSOLE).withProcessId(RESERVED_ID), new Notes(), Runnable::run));
-        assertEquals(CorosyncStatus.ACCESS, refusal.status());
-        Session ordinary = two.service.join(JoinRequest.of("g").withProcessId(RESERVED_ID), new Notes(), Runnable::run);
+                () -> two.service.join(
+                        JoinRequest.of(CONSOLE).withProcessId(RESERVED_ID), new RecordingListener(), Runnable::run));
+        assertEquals(CorosyncStatus.ACCESS, failureStatus.status());
+        Session ordinary = two.service.join(
+                JoinRequest.of("g").withProcessId(RESERVED_ID), new RecordingListener(), Runnable::run);
         assertEquals(RESERVED_ID, ordinary.processId());
         assertEquals(
                 CorosyncStatus.INVALID_PARAM,
@@ -166,10 +168,10 @@ class InternalGroupTest {
     void membersOnOldNodesParticipateAndMakeObserversPartOfTheView() {
         two.software = Software.OLD_CAROUSEL;
         begin(CONSOLE);
-        send(two.join(CONSOLE, new Notes()), "state");
+        send(two.join(CONSOLE, new RecordingListener()), "state");
         assertEquals(List.of("members [1, 2] left [] joined [2JOIN]", "message 2 state"), service.lines);
 
-        send(one.join(CONSOLE, new Notes()), "observer");
+        send(one.join(CONSOLE, new RecordingListener()), "observer");
         assertEquals(2, service.lines.size());
         assertTrue(service.lastChange().startsStateExchange());
         assertEquals(3, service.lastChange().commonView().size());
@@ -183,7 +185,7 @@ class InternalGroupTest {
         ring.form(two, daemon);
         one.join(CONSOLE, service);
         two.join(CONSOLE, new Service());
-        two.join(CONSOLE, new Notes());
+        two.join(CONSOLE, new RecordingListener());
         daemon.join(CONSOLE, new Service());
         ring.run();
         service.lines.clear();
@@ -202,7 +204,7 @@ class InternalGroupTest {
         one.messagesAllowed = 1;
         CompletableFuture<Void> result = session.multicast(ByteBuffer.allocate(Cpg.MAX_ATOMIC_MESSAGE_BYTES + 1));
         ring.run();
-        two.join(CONSOLE, new Notes());
+        two.join(CONSOLE, new RecordingListener());
         ring.run();
         one.messagesAllowed = 10;
         one.service.sendQueueAvailable();
@@ -214,9 +216,9 @@ class InternalGroupTest {
     @Test
     void unfinishedMessagesOfAnObserverEndOnlyObservers() {
         begin(CONSOLE);
-        Notes local = new Notes();
+        RecordingListener local = new RecordingListener();
         one.join(CONSOLE, local);
-        GroupMember flooder = two.join(CONSOLE, new Notes()).self();
+        GroupMember flooder = two.join(CONSOLE, new RecordingListener()).self();
         ring.run();
         ByteBuffer header = CpgMessages.newPartialHeader();
         ByteBuffer piece = ByteBuffer.allocate(Cpg.MAX_ATOMIC_MESSAGE_BYTES);
@@ -233,9 +235,9 @@ class InternalGroupTest {
     @Test
     void blockedListenerPausesOnlyTheApplicationsOfItsGroup() {
         CpgSession own = begin(CONSOLE);
-        CpgSession blocked = one.service.join(JoinRequest.of(CONSOLE), new Notes(), task -> {});
-        CpgSession otherGroup = one.join("g", new Notes());
-        CpgSession remote = two.join(CONSOLE, new Notes());
+        CpgSession blocked = one.service.join(JoinRequest.of(CONSOLE), new RecordingListener(), task -> {});
+        CpgSession otherGroup = one.join("g", new RecordingListener());
+        CpgSession remote = two.join(CONSOLE, new RecordingListener());
         ring.run();
         for (int i = 0; i <= one.service.backlog().pauseBytes() / 1_000_000; i++) {
             var unused = remote.multicast(ByteBuffer.allocate(1_000_000));

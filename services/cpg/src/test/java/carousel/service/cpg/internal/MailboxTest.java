@@ -28,7 +28,7 @@ class MailboxTest {
     }
 
     @Test
-    void whateverAListenerThrowsItIsToldTheNext() {
+    void continuesAfterAnyListenerFailure() {
         mailbox.post(0, () -> {
             throw new AssertionError("as the test wants");
         });
@@ -37,19 +37,19 @@ class MailboxTest {
         post("later");
         run();
         assertEquals(List.of("next", "drained", "later", "drained"), log);
-        assertEquals(0, mailbox.waitingBytes());
+        assertEquals(0, mailbox.queuedBytes());
     }
 
     @Test
-    void shortMessagesWeighWhatTheyCost() {
+    void countsOverheadOfShortMessages() {
         for (int i = 0; i < 100; i++) {
             post("m");
         }
-        assertTrue(mailbox.waitingBytes() >= 100 * 200, mailbox.waitingBytes() + " bytes");
+        assertTrue(mailbox.queuedBytes() >= 100 * 200, mailbox.queuedBytes() + " bytes");
     }
 
     @Test
-    void callThatIsNotPostedKeepsTheOrder() {
+    void directCallKeepsOrder() {
         post("posted");
         assertFalse(mailbox.enter(), "something waits");
         run();
@@ -64,7 +64,7 @@ class MailboxTest {
     }
 
     @Test
-    void lastCallIsTheLast() {
+    void ignoresCallsAfterLastCall() {
         post("first");
         mailbox.postLast(() -> log.add("last"));
         post("late");
@@ -74,18 +74,18 @@ class MailboxTest {
     }
 
     @Test
-    void replacedCallsAreForgotten() {
+    void discardsReplacedCalls() {
         post("first");
         post("second");
-        mailbox.replaceBy(() -> log.add("instead"));
+        mailbox.replaceWith(() -> log.add("instead"));
         post("late");
         run();
         assertEquals(List.of("instead", "drained"), log);
-        assertEquals(0, mailbox.waitingBytes());
+        assertEquals(0, mailbox.queuedBytes());
     }
 
     @Test
-    void closedMailboxSaysWhatWaitsAndAClearedOneNothing() {
+    void closeDeliversQueuedCallsAndClearDiscardsThem() {
         post("first");
         mailbox.close();
         post("late");
@@ -96,26 +96,26 @@ class MailboxTest {
         cleared.clear();
         run();
         assertEquals(List.of("first", "drained"), log);
-        assertEquals(0, cleared.waitingBytes());
+        assertEquals(0, cleared.queuedBytes());
     }
 
     @Test
-    void refusingExecutorIsToldOnce() {
-        Mailbox refusing = new Mailbox(
+    void reportsRejectingExecutorOnce() {
+        Mailbox rejecting = new Mailbox(
                 task -> {
                     throw new RejectedExecutionException();
                 },
                 new Backlog(1 << 20),
                 () -> log.add("drained"),
                 () -> log.add("refused"));
-        refusing.post(7, () -> log.add("never"));
-        refusing.post(7, () -> log.add("never"));
+        rejecting.post(7, () -> log.add("never"));
+        rejecting.post(7, () -> log.add("never"));
         assertEquals(List.of("refused"), log);
-        assertEquals(0, refusing.waitingBytes());
+        assertEquals(0, rejecting.queuedBytes());
     }
 
     @Test
-    void callsOfOneLetterGoOnBehindAFailureAndEndWhenItIsCleared() {
+    void batchContinuesAfterFailureAndStopsWhenCleared() {
         mailbox.post(0, 5, number -> {
             log.add("call " + number);
             if (number == 0) {
@@ -125,6 +125,6 @@ class MailboxTest {
         });
         run();
         assertEquals(List.of("call 0", "call 1", "drained"), log);
-        assertEquals(0, mailbox.waitingBytes());
+        assertEquals(0, mailbox.queuedBytes());
     }
 }

@@ -19,7 +19,7 @@ class MembersTest {
     }
 
     @Test
-    void isASortedSet() {
+    void behavesAsSortedSet() {
         Random random = new Random(1);
         Members members = new Members();
         TreeSet<GroupMember> expected = new TreeSet<>();
@@ -34,24 +34,24 @@ class MembersTest {
             assertEquals(expected.contains(asked), members.contains(asked));
             assertEquals(
                     expected.stream().anyMatch(other -> other.nodeId() == asked.nodeId()),
-                    members.hasOneOn(asked.nodeId()));
+                    members.hasMemberOn(asked.nodeId()));
             assertEquals(List.copyOf(expected), members.list());
         }
     }
 
     @Test
-    void whatWasToldStaysAsItWas() {
+    void snapshotsAreImmutable() {
         Members members = new Members();
         members.add(new GroupMember(1, 1));
-        List<GroupMember> told = members.list();
+        List<GroupMember> snapshots = members.list();
         members.add(new GroupMember(1, 0));
         members.clear();
-        assertEquals(List.of(new GroupMember(1, 1)), told);
-        assertThrows(UnsupportedOperationException.class, told::clear);
+        assertEquals(List.of(new GroupMember(1, 1)), snapshots);
+        assertThrows(UnsupportedOperationException.class, snapshots::clear);
     }
 
     @Test
-    void thousandsComeAndGoInAnyOrder() {
+    void addsAndRemovesThousandsInAnyOrder() {
         Random random = new Random(2);
         List<GroupMember> all = new ArrayList<>();
         random.ints().distinct().limit(1000).forEach(node -> all.add(new GroupMember(node, 7)));
@@ -59,14 +59,14 @@ class MembersTest {
         all.subList(0, 700).forEach(members::add);
         members.addAll(all.subList(700, 900));
         all.subList(900, 1000).forEach(members::add);
-        List<GroupMember> told = members.list();
+        List<GroupMember> snapshots = members.list();
         TreeSet<GroupMember> expected = new TreeSet<>(all);
         for (GroupMember member : all) {
             assertEquals(List.copyOf(expected), members.list());
-            assertTrue(members.hasOneOn(member.nodeId()) && members.remove(member) && expected.remove(member));
-            assertFalse(members.hasOneOn(member.nodeId()) || members.contains(member));
+            assertTrue(members.hasMemberOn(member.nodeId()) && members.remove(member) && expected.remove(member));
+            assertFalse(members.hasMemberOn(member.nodeId()) || members.contains(member));
         }
         assertTrue(members.isEmpty());
-        assertEquals(all.stream().sorted().toList(), told);
+        assertEquals(all.stream().sorted().toList(), snapshots);
     }
 }

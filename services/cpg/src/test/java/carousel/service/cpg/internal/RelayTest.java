@@ -27,8 +27,8 @@ class RelayTest {
     private final FakeRing.Node two = ring.attached(2);
     private final FakeSatellite.Carrier carrier = new FakeSatellite.Carrier();
     private final FakeSatellite satellite = new FakeSatellite(1001, one);
-    private final Notes inRing = new Notes();
-    private final Notes outside = new Notes();
+    private final RecordingListener inRing = new RecordingListener();
+    private final RecordingListener outside = new RecordingListener();
 
     /** In a group on node 2. */
     private final CpgSession member = two.join("g", inRing);
@@ -37,7 +37,7 @@ class RelayTest {
     private @Nullable CpgSession guest;
 
     private void begin() {
-        one.service.relay().carryBy(carrier);
+        one.service.relay().setListener(carrier);
         ring.form(one, two);
         ring.run();
         satellite.connect(one, carrier);
@@ -61,12 +61,12 @@ class RelayTest {
         return members.getNow(List.of(new GroupMember(0, 0)));
     }
 
-    private static String last(Notes notes) {
+    private static String last(RecordingListener notes) {
         return notes.lines.get(notes.lines.size() - 1);
     }
 
     @Test
-    void satelliteIsAMemberLikeAny() {
+    void satelliteIsAnOrdinaryMember() {
         begin();
         send(guest(), "from outside");
         send(member, "from the ring");
@@ -79,14 +79,14 @@ class RelayTest {
     }
 
     @Test
-    void satelliteKnowsAllGroupsButHearsOnlyItsOwn() {
+    void satelliteKnowsAllGroupsButReceivesOnlyItsOwn() {
         begin();
-        CpgSession other = two.join("other", new Notes());
+        CpgSession other = two.join("other", new RecordingListener());
         ring.run();
-        int before = satellite.heard;
+        int before = satellite.received;
         send(other, "not for it");
         ring.run();
-        assertEquals(before, satellite.heard);
+        assertEquals(before, satellite.received);
         assertEquals(List.of(new GroupMember(2, other.self().processId())), members(satellite.service, "other"));
     }
 
@@ -100,7 +100,7 @@ class RelayTest {
         ring.run();
         assertEquals(List.of("ring 1.8 [1, 2, 3]"), inRing.lines);
         assertEquals(inRing.lines, outside.lines);
-        Notes late = new Notes();
+        RecordingListener late = new RecordingListener();
         three.join("g", late);
         ring.run();
         assertEquals(List.of("members [2, 3, 1001] left [] joined [3JOIN]"), late.lines);
@@ -109,14 +109,14 @@ class RelayTest {
     }
 
     @Test
-    void satelliteGoesWithItsParentAndComesBackByAnother() {
+    void satelliteLeavesWithItsParentAndRejoinsThroughAnother() {
         begin();
         outside.lines.clear();
         ring.form(two);
         assertEquals("members [2] left [1001PROCDOWN] joined []", inRing.lines.get(2));
         satellite.loseParent();
         FakeSatellite.Carrier next = new FakeSatellite.Carrier();
-        two.service.relay().carryBy(next);
+        two.service.relay().setListener(next);
         satellite.connect(two, next);
         ring.run();
         assertEquals("members [2, 1001] left [] joined [1001JOIN]", last(inRing));
@@ -135,8 +135,8 @@ class RelayTest {
 
     /** What is said before the ring knows its processes is not for them, and all that is said afterwards is. */
     @Test
-    void whoComesWithProcessesHearsAllFromTheirJoinsOn() {
-        one.service.relay().carryBy(carrier);
+    void admittedSatelliteReceivesEverythingAfterItsJoins() {
+        one.service.relay().setListener(carrier);
         ring.form(one, two);
         guest = satellite.join("g", outside);
         ring.run();
@@ -160,10 +160,10 @@ class RelayTest {
 
     /** The next parent is behind the one before: what it is still to be told, the satellite has heard. */
     @Test
-    void joinByTheParentBeforeIsNotTakenForTheNextOnes() {
+    void ignoresJoinSentByPreviousParent() {
         begin();
         FakeSatellite.Carrier next = new FakeSatellite.Carrier();
-        two.service.relay().carryBy(next);
+        two.service.relay().setListener(next);
         satellite.loseParent();
         satellite.connect(two, next);
         outside.lines.clear();
@@ -178,23 +178,23 @@ class RelayTest {
     }
 
     @Test
-    void satelliteThatIsCutLeavesByNodeDown() {
+    void disconnectedSatelliteLeavesWithNodedown() {
         begin();
         satellite.cut();
         ring.run();
         assertEquals("members [2] left [1001NODEDOWN] joined []", last(inRing));
-        int heard = satellite.heard;
+        int received = satellite.received;
         send(member, "nobody listens");
         ring.run();
-        assertEquals(heard, satellite.heard);
+        assertEquals(received, satellite.received);
     }
 
     @Test
-    void whoIsHandedOverStaysInItsGroups() {
+    void handedOverSatelliteStaysInItsGroups() {
         begin();
         List<String> before = List.copyOf(inRing.lines);
         FakeSatellite.Carrier next = new FakeSatellite.Carrier();
-        two.service.relay().carryBy(next);
+        two.service.relay().setListener(next);
         satellite.loseParent();
         satellite.connect(two, next);
         ring.run();
@@ -209,9 +209,9 @@ class RelayTest {
 
     /** Its join is on its way when the satellite is lost: nobody may keep it for a member. */
     @Test
-    void joinOfALostSatelliteIsTakenBack() {
+    void undoesJoinOfLostSatellite() {
         begin();
-        satellite.join("h", new Notes());
+        satellite.join("h", new RecordingListener());
         ring.runTasks(one);
         one.service.relay().dismiss(1001, Reason.NODEDOWN);
         ring.run();
@@ -220,7 +220,7 @@ class RelayTest {
 
     /** A parent of before was apart, and takes its leave when another has the satellite; what it says meanwhile is not lost. */
     @Test
-    void whoeverIsSaidToHaveLeftComesBackWhileItIsThere() {
+    void rejoinsSatelliteWronglyReportedAsLeft() {
         begin();
         int process = guest().self().processId();
         two.multicastAs(
@@ -253,7 +253,7 @@ class RelayTest {
     }
 
     @Test
-    void partsComeTogetherAgainWithTheirSatellites() {
+    void partitionsMergeWithTheirSatellites() {
         begin();
         ring.form(one);
         ring.form(two);
@@ -267,17 +267,17 @@ class RelayTest {
     }
 
     @Test
-    void nothingButItsGroupsGetsIntoTheRing() {
+    void rejectsMessagesOtherThanGroupMessages() {
         begin();
         ByteBuffer shutdown = ByteBuffer.allocate(16).order(ByteOrder.LITTLE_ENDIAN);
         RequestHeader.put(shutdown, RequestHeader.id(1, 2), 16);
-        ByteBuffer joinList = CpgMessages.joinList(List.of(new CpgMessages.Listed(7, GroupName.of("g"))));
+        ByteBuffer joinList = CpgMessages.joinList(List.of(new CpgMessages.GroupProcess(7, GroupName.of("g"))));
         ByteBuffer cut = CpgMessages.process(CpgMessages.PROCJOIN, GroupName.of("g"), 7, Reason.JOIN);
         cut.limit(100);
         for (ByteBuffer message : List.of(shutdown, joinList, cut, ByteBuffer.allocate(3))) {
-            CorosyncException refusal = assertThrows(
+            CorosyncException failureStatus = assertThrows(
                     CorosyncException.class, () -> one.service.relay().multicast(1001, message));
-            assertEquals(CorosyncStatus.MESSAGE_ERROR, refusal.status());
+            assertEquals(CorosyncStatus.MESSAGE_ERROR, failureStatus.status());
         }
     }
 }

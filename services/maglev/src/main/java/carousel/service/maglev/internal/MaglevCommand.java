@@ -45,20 +45,20 @@ public final class MaglevCommand {
     }
 
     /** Runs the command and returns its output. {@code USAGE} describes the arguments. */
-    public String maglev(String[] words) throws IOException, InterruptedException, ExecutionException {
-        Arguments arguments = Arguments.of(words);
-        String what = arguments.word(0, "state");
-        int count = Math.max(1, arguments.words().size());
-        if (what.equals("--help") || what.equals("-h")) {
+    public String maglev(String[] commandLine) throws IOException, InterruptedException, ExecutionException {
+        MaglevArguments arguments = MaglevArguments.of(commandLine);
+        String subcommand = arguments.operand(0, "state");
+        int count = Math.max(1, arguments.operands().size());
+        if (subcommand.equals("--help") || subcommand.equals("-h")) {
             return USAGE;
         }
-        boolean isUnderstood = switch (what) {
+        boolean isValid = switch (subcommand) {
             case "state", "table", "flows" -> count == 1;
             case "way" -> count == 3 || count == 4;
             case "replay" -> count == 3 && !arguments.json();
             default -> false;
         };
-        if (!isUnderstood) {
+        if (!isValid) {
             throw new IllegalArgumentException("That is not understood. These are:\n" + USAGE);
         }
         ForwardingState state = installer.current();
@@ -69,7 +69,7 @@ public final class MaglevCommand {
                             ? "Nothing is balanced: there is no key maglev. in this node's map."
                             : "None of this node's keys holds yet. " + report.problem());
         }
-        return switch (what) {
+        return switch (subcommand) {
             case "table" ->
                 arguments.json() ? Json.line(TableView.json(installer.pools())) : TableView.text(installer.pools());
             case "flows" -> {
@@ -77,12 +77,12 @@ public final class MaglevCommand {
                 yield arguments.json() ? Json.line(view.json()) : view.text();
             }
             case "way" -> {
-                Question question =
-                        Question.parse(arguments.word(1, ""), arguments.word(2, ""), arguments.word(3, "tcp"));
-                WayView view = way(question.packet(), state);
+                FlowQuery query = FlowQuery.parse(
+                        arguments.operand(1, ""), arguments.operand(2, ""), arguments.operand(3, "tcp"));
+                LookupView view = lookup(query.packet(), state);
                 yield arguments.json() ? Json.line(view.json()) : view.text();
             }
-            case "replay" -> Replay.run(arguments.word(1, ""), arguments.word(2, ""), state);
+            case "replay" -> Replay.run(arguments.operand(1, ""), arguments.operand(2, ""), state);
             default -> {
                 StateView view = new StateView(state, report, installer.problems(), installer.counters());
                 yield arguments.json() ? Json.line(view.json()) : view.text();
@@ -91,14 +91,14 @@ public final class MaglevCommand {
     }
 
     /** Queries the data planes in the order in which a packet passes through them. */
-    private WayView way(ByteBuffer packet, ForwardingState state) {
+    private LookupView lookup(ByteBuffer packet, ForwardingState state) {
         List<DataPlane> planes = installer.planes();
         for (int i = planes.size() - 1; i >= 0 && !state.addresses().isEmpty(); i--) {
             Verdict verdict = planes.get(i).trace(packet);
             if (!(verdict instanceof Verdict.Passed)) {
-                return new WayView(verdict, planes.get(i).name(), state);
+                return new LookupView(verdict, planes.get(i).name(), state);
             }
         }
-        return new WayView(new Verdict.Passed(), "", state);
+        return new LookupView(new Verdict.Passed(), "", state);
     }
 }

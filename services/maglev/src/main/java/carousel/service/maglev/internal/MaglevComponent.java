@@ -5,9 +5,9 @@ import carousel.api.cpg.Cpg;
 import carousel.api.maglev.DataPlane;
 import carousel.api.quorum.Quorum;
 import carousel.api.service.ClusterService;
-import carousel.service.maglev.internal.control.Announcer;
 import carousel.service.maglev.internal.control.Installer;
 import carousel.service.maglev.internal.control.MaglevService;
+import carousel.service.maglev.internal.control.RouteAnnouncer;
 import carousel.service.maglev.internal.plane.TunPlane;
 import java.time.Duration;
 import java.util.Map;
@@ -34,17 +34,17 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 @Capability(namespace = ClusterService.NAMESPACE, attribute = "name=maglev")
 public final class MaglevComponent {
     /** The plane that works everywhere decides what others leave. */
-    private static final int LOWEST = -100;
+    private static final int TUN_RANKING = -100;
 
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long STOP_TIMEOUT_SECONDS = 30;
 
     /** How long the administrator's program may take for an address. */
-    private static final Duration HOOK_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration HOOK_TIMEOUT = Duration.ofSeconds(10);
 
     private final ExecutorService thread = thread("maglev-tables");
     private final ExecutorService hookThread = thread("maglev-hook");
     private final Installer installer =
-            new Installer(thread, new Announcer(hookThread, System::nanoTime, HOOK_PATIENCE));
+            new Installer(thread, new RouteAnnouncer(hookThread, System::nanoTime, HOOK_TIMEOUT));
     private final MaglevService service = new MaglevService(installer, ForkJoinPool.commonPool());
     private final TunPlane tun = new TunPlane(System::nanoTime);
     private final ServiceRegistration<ClusterService> registration;
@@ -54,15 +54,15 @@ public final class MaglevComponent {
     @Activate
     public MaglevComponent(BundleContext bundle) {
         plane = bundle.registerService(
-                DataPlane.class, tun, FrameworkUtil.asDictionary(Map.of(Constants.SERVICE_RANKING, LOWEST)));
+                DataPlane.class, tun, FrameworkUtil.asDictionary(Map.of(Constants.SERVICE_RANKING, TUN_RANKING)));
         registration = bundle.registerService(ClusterService.class, service, null);
     }
 
     private static ExecutorService thread(String name) {
         return Executors.newSingleThreadExecutor(task -> {
-            Thread made = new Thread(task, name);
-            made.setDaemon(true);
-            return made;
+            Thread created = new Thread(task, name);
+            created.setDaemon(true);
+            return created;
         });
     }
 
@@ -72,7 +72,7 @@ public final class MaglevComponent {
         registration.unregister();
         installer.stop();
         thread.shutdown();
-        if (!thread.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+        if (!thread.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
             thread.shutdownNow();
         }
         hookThread.shutdownNow();
@@ -107,11 +107,11 @@ public final class MaglevComponent {
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.OPTIONAL)
     void bindMap(Icmap map) {
-        service.map(map);
+        service.bindMap(map);
     }
 
     void unbindMap(Icmap map) {
-        service.mapGone(map);
+        service.unbindMap(map);
     }
 
     @Reference(
@@ -119,11 +119,11 @@ public final class MaglevComponent {
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.OPTIONAL)
     void bindCpg(Cpg cpg) {
-        service.cpg(cpg);
+        service.bindCpg(cpg);
     }
 
     void unbindCpg(Cpg cpg) {
-        service.cpgGone(cpg);
+        service.unbindCpg(cpg);
     }
 
     @Reference(
@@ -131,10 +131,10 @@ public final class MaglevComponent {
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.OPTIONAL)
     void bindQuorum(Quorum quorum) {
-        service.quorum(quorum);
+        service.bindQuorum(quorum);
     }
 
     void unbindQuorum(Quorum quorum) {
-        service.quorumGone(quorum);
+        service.unbindQuorum(quorum);
     }
 }

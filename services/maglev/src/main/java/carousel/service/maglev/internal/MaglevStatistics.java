@@ -52,11 +52,11 @@ public final class MaglevStatistics implements StatisticsSource {
         values.put(PREFIX + "epoch", CmapValue.unsigned64(state.epoch()));
         installer.pools().forEach((name, pool) -> put(values, PREFIX + "pool." + name + ".", pool));
         return service.report().thenApply(report -> {
-            report.answers().forEach((check, answers) -> {
+            report.probes().forEach((check, results) -> {
                 String prefix = PREFIX + "check." + check.replace(' ', '.') + ".";
-                values.put(prefix + "probe_ok", CmapValue.unsigned64(answers.good()));
-                values.put(prefix + "probe_fail", CmapValue.unsigned64(answers.bad()));
-                values.put(prefix + "probe_rtt_us", CmapValue.unsigned64(answers.lastMicros()));
+                values.put(prefix + "probe_ok", CmapValue.unsigned64(results.successes()));
+                values.put(prefix + "probe_fail", CmapValue.unsigned64(results.failures()));
+                values.put(prefix + "probe_rtt_us", CmapValue.unsigned64(results.lastMicros()));
             });
             for (Pool pool : state.pools().values()) {
                 for (Backend backend : pool.backends()) {
@@ -74,11 +74,11 @@ public final class MaglevStatistics implements StatisticsSource {
 
     private static void put(Map<String, CmapValue> values, String prefix, PoolReport pool) {
         values.put(prefix + "table_size", CmapValue.unsigned32(pool.size()));
-        values.put(prefix + "min_slots", CmapValue.unsigned32(pool.fewest()));
-        values.put(prefix + "max_slots", CmapValue.unsigned32(pool.most()));
+        values.put(prefix + "min_slots", CmapValue.unsigned32(pool.minSlots()));
+        values.put(prefix + "max_slots", CmapValue.unsigned32(pool.maxSlots()));
         values.put(prefix + "changed_slots_last", CmapValue.unsigned32(pool.changed()));
-        values.put(prefix + "rebuilds", CmapValue.unsigned64(pool.fills()));
-        values.put(prefix + "build_us", CmapValue.unsigned64(pool.fillMicros()));
+        values.put(prefix + "rebuilds", CmapValue.unsigned64(pool.rebuilds()));
+        values.put(prefix + "build_us", CmapValue.unsigned64(pool.buildMicros()));
         values.put(prefix + "digest", CmapValue.of(pool.digest()));
     }
 

@@ -28,19 +28,19 @@ final class Replay {
         plane.install(state);
         Path input = path(from);
         Path output = path(to);
-        Path folder = output.getParent();
-        if (folder == null || Files.isDirectory(output)) {
+        Path directory = output.getParent();
+        if (directory == null || Files.isDirectory(output)) {
             throw new IOException(to + " cannot be written: Is a directory.");
         }
         try (InputStream packets = open(input)) {
-            Path part = create(folder, to);
+            Path temporaryFile = create(directory, to);
             try {
-                try (OutputStream forwarded = Files.newOutputStream(part)) {
+                try (OutputStream forwarded = Files.newOutputStream(temporaryFile)) {
                     plane.run(packets, forwarded);
                 }
-                Files.move(part, output, StandardCopyOption.REPLACE_EXISTING);
+                Files.move(temporaryFile, output, StandardCopyOption.REPLACE_EXISTING);
             } finally {
-                Files.deleteIfExists(part);
+                Files.deleteIfExists(temporaryFile);
             }
         }
         return plane.counters().entrySet().stream()
@@ -70,9 +70,9 @@ final class Replay {
         }
     }
 
-    private static Path create(Path folder, String to) throws IOException {
+    private static Path create(Path directory, String to) throws IOException {
         try {
-            return Files.createTempFile(folder, "replay", ".pcap");
+            return Files.createTempFile(directory, "replay", ".pcap");
         } catch (FileSystemException e) {
             throw new IOException(to + " cannot be written: " + FileErrors.reason(e) + ".", e);
         }

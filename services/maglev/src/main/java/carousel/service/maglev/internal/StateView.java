@@ -21,8 +21,8 @@ record StateView(ForwardingState state, Report report, Map<String, String> probl
             text.append("This node forwards nothing: it has no key maglev.tunnel.ID, or there is no address.\n");
         }
         problems()
-                .forEach((plane, sentence) ->
-                        text.append(plane).append(": ").append(sentence).append('\n'));
+                .forEach((plane, message) ->
+                        text.append(plane).append(": ").append(message).append('\n'));
         if (!report.problem().isEmpty()) {
             text.append("Not followed: ").append(report.problem()).append('\n');
         }

@@ -6,7 +6,7 @@ import java.util.Map;
 
 /** Formats a summary of the lookup tables. Equal digests on two nodes mean equal tables. */
 final class TableView {
-    private static final int DIGEST_LETTERS = 16;
+    private static final int DIGEST_LENGTH = 16;
 
     private TableView() {}
 
@@ -16,12 +16,12 @@ final class TableView {
         pools.forEach((name, pool) -> table.add(
                 name,
                 pool.size(),
-                pool.fewest(),
-                pool.most(),
+                pool.minSlots(),
+                pool.maxSlots(),
                 pool.changed(),
-                pool.fills(),
-                pool.fillMicros(),
-                pool.digest().substring(0, DIGEST_LETTERS)));
+                pool.rebuilds(),
+                pool.buildMicros(),
+                pool.digest().substring(0, DIGEST_LENGTH)));
         return table.text();
     }
 
@@ -30,11 +30,11 @@ final class TableView {
         pools.forEach((name, pool) -> {
             Map<String, Object> one = new LinkedHashMap<>();
             one.put("table_size", pool.size());
-            one.put("min_slots", pool.fewest());
-            one.put("max_slots", pool.most());
+            one.put("min_slots", pool.minSlots());
+            one.put("max_slots", pool.maxSlots());
             one.put("changed_slots_last", pool.changed());
-            one.put("rebuilds", pool.fills());
-            one.put("build_us", pool.fillMicros());
+            one.put("rebuilds", pool.rebuilds());
+            one.put("build_us", pool.buildMicros());
             one.put("digest", pool.digest());
             json.put(name, one);
         });

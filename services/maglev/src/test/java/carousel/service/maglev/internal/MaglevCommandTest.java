@@ -21,7 +21,7 @@ class MaglevCommandTest {
     private static final int ACK = 0x10;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final TestBalancer balancer = new TestBalancer();
     private final MaglevCommand command = new MaglevCommand(balancer.installer, balancer.service);
@@ -31,13 +31,13 @@ class MaglevCommandTest {
         balancer.close();
     }
 
-    private String run(String... words) throws Exception {
-        return command.maglev(words);
+    private String run(String... arguments) throws Exception {
+        return command.maglev(arguments);
     }
 
     /** Lines with one blank between words. */
-    private List<String> lines(String... words) throws Exception {
-        return run(words)
+    private List<String> lines(String... arguments) throws Exception {
+        return run(arguments)
                 .lines()
                 .map(line -> line.strip().replaceAll(" +", " "))
                 .toList();
@@ -48,7 +48,7 @@ class MaglevCommandTest {
     }
 
     @Test
-    void stateHasAddressesAndBackends() throws Exception {
+    void listsAddressesAndBackends() throws Exception {
         balancer.configure();
         balancer.plane.accept(packet(51_000));
         assertEquals(
@@ -66,7 +66,7 @@ class MaglevCommandTest {
     }
 
     @Test
-    void mistakeIsShownAsText() throws Exception {
+    void escapesControlCharactersInErrors() throws Exception {
         balancer.configure();
         balancer.set("mtu", "\u001b[31m9\n9");
         balancer.node.loop.advanceMillis(500);
@@ -74,7 +74,7 @@ class MaglevCommandTest {
     }
 
     @Test
-    void wayIsToldWithItsReason() throws Exception {
+    void lookupShowsBackendAndReason() throws Exception {
         balancer.configure();
         String end = " (hash 04e6586fe4e287cd, decided by memory)";
         assertEquals(
@@ -90,7 +90,7 @@ class MaglevCommandTest {
     }
 
     @Test
-    void tablesAndFlowsAreListed() throws Exception {
+    void listsTablesAndFlows() throws Exception {
         balancer.configure();
         balancer.plane.accept(packet(51_000));
         balancer.node.loop.advanceMillis(20_000);
@@ -102,7 +102,7 @@ class MaglevCommandTest {
     }
 
     @Test
-    void nodeWithoutKeysSaysSo() {
+    void reportsMissingConfiguration() {
         assertEquals(
                 "Nothing is balanced: there is no key maglev. in this node's map.",
                 assertThrows(IllegalStateException.class, () -> run()).getMessage());
@@ -120,11 +120,11 @@ class MaglevCommandTest {
                 "way 10.9.1.5:1 192.0.2.10:80 icmp | The protocol is \"icmp\", expected tcp or udp.",
                 "way 10.9.1.5:1 [2001:db8::1]:80 | 10.9.1.5:1 and [2001:db8::1]:80 are of different address families.",
             })
-    void wrongUseIsNamed(String words, String sentence) {
+    void reportsUsageErrors(String arguments, String expected) {
         balancer.configure();
-        String message = assertThrows(IllegalArgumentException.class, () -> run(words.split(" ", -1)))
+        String message = assertThrows(IllegalArgumentException.class, () -> run(arguments.split(" ", -1)))
                 .getMessage();
-        assertEquals(sentence, String.valueOf(message).lines().findFirst().orElse(""));
+        assertEquals(expected, String.valueOf(message).lines().findFirst().orElse(""));
     }
 
     /** As {@code tcpdump} writes it, with one packet. */
@@ -140,14 +140,14 @@ class MaglevCommandTest {
                 .putInt(length)
                 .putInt(length)
                 .put(packet);
-        return Files.write(folder.resolve("in.pcap"), bytes.array());
+        return Files.write(directory.resolve("in.pcap"), bytes.array());
     }
 
     @Test
-    void captureIsForwardedIntoAnother() throws Exception {
+    void replaysCaptureIntoFile() throws Exception {
         balancer.configure();
         Path in = capture(packet(51_000));
-        Path out = folder.resolve("out.pcap");
+        Path out = directory.resolve("out.pcap");
         assertTrue(lines("replay", in.toString(), out.toString()).contains("1 vip.web.packets"));
         assertEquals(Files.size(in) + 24, Files.size(out), "one tunnel header more");
         assertTrue(lines("replay", in.toString(), in.toString()).contains("1 vip.web.packets"));
@@ -155,26 +155,28 @@ class MaglevCommandTest {
     }
 
     @Test
-    void fileThatIsNoCaptureHarmsNone() throws Exception {
+    void failedReplayLeavesFilesUnchanged() throws Exception {
         balancer.configure();
-        Path text = Files.writeString(folder.resolve("text"), "x".repeat(100));
-        Path out = Files.writeString(folder.resolve("out.pcap"), "precious");
-        assertRefused("The file is no capture in the format pcap; ", text, out);
+        Path text = Files.writeString(directory.resolve("text"), "x".repeat(100));
+        Path out = Files.writeString(directory.resolve("out.pcap"), "precious");
+        assertReplayFails("The file is no capture in the format pcap; ", text, out);
         assertEquals("precious", Files.readString(out));
-        assertRefused(
-                folder.resolve("none") + " cannot be read: No such file or directory.", folder.resolve("none"), out);
-        Path nowhere = folder.resolve("none/out.pcap");
-        assertRefused(nowhere + " cannot be written: No such file or directory.", text, nowhere);
-        assertRefused(folder + " cannot be written: Is a directory.", text, folder);
-        assertRefused("\"in.pcap\" is no absolute path, such as /tmp/in.pcap.", Path.of("in.pcap"), out);
-        try (Stream<Path> files = Files.list(folder)) {
+        assertReplayFails(
+                directory.resolve("none") + " cannot be read: No such file or directory.",
+                directory.resolve("none"),
+                out);
+        Path nowhere = directory.resolve("none/out.pcap");
+        assertReplayFails(nowhere + " cannot be written: No such file or directory.", text, nowhere);
+        assertReplayFails(directory + " cannot be written: Is a directory.", text, directory);
+        assertReplayFails("\"in.pcap\" is no absolute path, such as /tmp/in.pcap.", Path.of("in.pcap"), out);
+        try (Stream<Path> files = Files.list(directory)) {
             assertEquals(2, files.count(), "nothing is left behind");
         }
     }
 
-    private void assertRefused(String sentence, Path in, Path out) {
+    private void assertReplayFails(String expected, Path in, Path out) {
         String message = assertThrows(IOException.class, () -> run("replay", in.toString(), out.toString()))
                 .getMessage();
-        assertTrue(String.valueOf(message).startsWith(sentence), message);
+        assertTrue(String.valueOf(message).startsWith(expected), message);
     }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class MaglevStatisticsTest {
     @Test
-    void countersHaveKeys() {
+    void publishesCountersAsKeys() {
         try (TestBalancer balancer = new TestBalancer()) {
             MaglevStatistics statistics = new MaglevStatistics(balancer.installer, balancer.service);
             assertEquals(Map.of(), read(statistics), "a node that does not balance shows nothing");

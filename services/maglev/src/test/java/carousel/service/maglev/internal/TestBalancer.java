@@ -3,11 +3,11 @@ package carousel.service.maglev.internal;
 import carousel.api.cmap.CmapValue;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.FakeNode;
-import carousel.itest.doubles.KeysAlone;
-import carousel.service.maglev.internal.control.Announcer;
+import carousel.itest.doubles.KeyOnlyConfiguration;
+import carousel.service.maglev.internal.control.FakeGroupNetwork;
 import carousel.service.maglev.internal.control.Installer;
 import carousel.service.maglev.internal.control.MaglevService;
-import carousel.service.maglev.internal.control.Network;
+import carousel.service.maglev.internal.control.RouteAnnouncer;
 import carousel.service.maglev.internal.plane.MemoryPlane;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +15,7 @@ import java.util.Map;
 
 /** The service of a node that is alone, with a plane in memory. */
 final class TestBalancer implements AutoCloseable {
-    final FakeNode node = new FakeNode(1, KeysAlone.of(Path.of("corosync.conf"), Map.of())) {
+    final FakeNode node = new FakeNode(1, KeyOnlyConfiguration.of(Path.of("corosync.conf"), Map.of())) {
         @Override
         public Path stateDirectory() {
             return Path.of("/nonexistent"); // the tests set the hash key
@@ -23,15 +23,15 @@ final class TestBalancer implements AutoCloseable {
     };
     final FakeIcmap map = new FakeIcmap();
     final MemoryPlane plane = new MemoryPlane(node.loop::nanoTime);
-    final Installer installer =
-            new Installer(Runnable::run, new Announcer(Runnable::run, node.loop::nanoTime, Duration.ofSeconds(10)));
+    final Installer installer = new Installer(
+            Runnable::run, new RouteAnnouncer(Runnable::run, node.loop::nanoTime, Duration.ofSeconds(10)));
     final MaglevService service = new MaglevService(installer, Runnable::run);
 
     TestBalancer() {
         installer.add(plane, 0, 1);
         service.attach(node);
-        service.map(map);
-        service.cpg(new Network(node.loop).at(1));
+        service.bindMap(map);
+        service.bindCpg(new FakeGroupNetwork(node.loop).at(1));
     }
 
     /** One address and three backends, with the hash key of the reference's examples. */

@@ -27,9 +27,9 @@ final class MachineReadings {
     double memoryUsedPercent() throws IOException {
         Map<String, Long> kibibytes = new HashMap<>();
         for (String line : Files.readAllLines(proc.resolve("meminfo"))) {
-            String[] words = line.split("[: ]+", -1);
-            if (words.length > 1 && !words[1].isEmpty()) {
-                kibibytes.put(words[0], number(words[1]));
+            String[] fields = line.split("[: ]+", -1);
+            if (fields.length > 1 && !fields[1].isEmpty()) {
+                kibibytes.put(fields[0], number(fields[1]));
             }
         }
         double total = get(kibibytes, "MemTotal") + get(kibibytes, "SwapTotal");
@@ -45,8 +45,8 @@ final class MachineReadings {
         return value;
     }
 
-    private static long number(String word) {
-        return word.chars().allMatch(Character::isDigit) ? Long.parseLong(word) : -1;
+    private static long number(String field) {
+        return field.chars().allMatch(Character::isDigit) ? Long.parseLong(field) : -1;
     }
 
     /**
@@ -56,9 +56,9 @@ final class MachineReadings {
      */
     double load15Minutes() throws IOException {
         String text = Files.readString(proc.resolve("loadavg"));
-        String[] words = text.split(" ", -1);
+        String[] fields = text.split(" ", -1);
         try {
-            return Double.parseDouble(words[LOAD_15_MINUTES]);
+            return Double.parseDouble(fields[LOAD_15_MINUTES]);
         } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
             throw new IOException("/proc/loadavg is " + text.strip() + ", expected three numbers", e);
         }

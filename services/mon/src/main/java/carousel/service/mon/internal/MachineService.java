@@ -20,12 +20,12 @@ abstract class MachineService implements ClusterService {
     }
 
     /** There is a node and its map; on the loop. */
-    abstract void begin(ServiceContext node, Icmap keys);
+    abstract void start(ServiceContext node, Icmap keys);
 
     /** One of them goes, or another comes; on the loop. Called also when nothing was begun. */
-    abstract void end();
+    abstract void stop();
 
-    /** Called on the loop after {@link #end}, when the service leaves its node. */
+    /** Called on the loop after {@link #stop}, when the service leaves its node. */
     void detached() {
         // Most state depends on the map and is released in end().
     }
@@ -52,11 +52,11 @@ abstract class MachineService implements ClusterService {
 
     /** What the service works with may be another one: it begins again. On the loop. */
     final void restart() {
-        end();
+        stop();
         Icmap keys = map;
         ServiceContext node = context;
         if (keys != null && node != null) {
-            begin(node, keys);
+            start(node, keys);
         }
     }
 
@@ -69,7 +69,7 @@ abstract class MachineService implements ClusterService {
     @Override
     public final void detach() {
         context = null;
-        end();
+        stop();
         detached();
     }
 

@@ -19,7 +19,7 @@ final class MonService extends MachineService {
     private final MachineReadings machine;
 
     /** Empty while there is no map or no node. This field and the next are confined to the loop. */
-    private List<Resource> resources = List.of();
+    private List<MonitoredResource> resources = List.of();
 
     private @Nullable CmapTrack track;
 
@@ -29,19 +29,19 @@ final class MonService extends MachineService {
     }
 
     @Override
-    void begin(ServiceContext node, Icmap keys) {
+    void start(ServiceContext node, Icmap keys) {
         EventLoop loop = node.loop();
         resources = List.of(
-                new Resource(
+                new MonitoredResource(
                         "memory_used",
                         CmapValue.signed32(0),
                         machine::memoryUsedPercent,
                         percent -> CmapValue.unsigned32((long) percent),
                         keys,
                         loop),
-                new Resource("load_15min", load(0), machine::load15Minutes, MonService::load, keys, loop));
-        resources.forEach(Resource::start);
-        track = keys.trackAll(Resource.PREFIX, EnumSet.allOf(CmapEvent.Kind.class), loop, this::changed);
+                new MonitoredResource("load_15min", load(0), machine::load15Minutes, MonService::load, keys, loop));
+        resources.forEach(MonitoredResource::start);
+        track = keys.trackAll(MonitoredResource.PREFIX, EnumSet.allOf(CmapEvent.Kind.class), loop, this::changed);
     }
 
     private static CmapValue load(double value) {
@@ -53,13 +53,13 @@ final class MonService extends MachineService {
     }
 
     @Override
-    void end() {
-        resources.forEach(Resource::stop);
+    void stop() {
+        resources.forEach(MonitoredResource::stop);
         resources = List.of();
-        CmapTrack following = track;
+        CmapTrack activeTrack = track;
         track = null;
-        if (following != null) {
-            following.close();
+        if (activeTrack != null) {
+            activeTrack.close();
         }
     }
 

@@ -22,15 +22,15 @@ public final class ResourcesValidator implements SectionValidator {
             problems.add(timeoutProblem);
         }
         for (String resource : RESOURCES) {
-            String prefix = Resource.PREFIX + resource + ".";
+            String prefix = MonitoredResource.PREFIX + resource + ".";
             String max = keys.get(prefix + "max");
-            if (max != null && Resource.limit(CmapValue.of(max)) == null) {
+            if (max != null && MonitoredResource.limit(CmapValue.of(max)) == null) {
                 problems.add(prefix + "max is " + max + ", expected a number; the resource is not monitored.");
             }
             if (values.get(prefix + "poll_period") instanceof CmapValue.IntegerValue period
-                    && !Resource.isValidPeriod(period.number())) {
+                    && !MonitoredResource.isValidPeriod(period.number())) {
                 problems.add(prefix + "poll_period is " + period.number() + ", expected "
-                        + Resource.MIN_PERIOD_MILLIS + " to " + Resource.MAX_PERIOD_MILLIS
+                        + MonitoredResource.MIN_PERIOD_MILLIS + " to " + MonitoredResource.MAX_PERIOD_MILLIS
                         + " ms; the default is used.");
             }
             validateRecovery(prefix, keys, problems);

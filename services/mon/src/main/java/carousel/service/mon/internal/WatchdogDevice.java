@@ -139,7 +139,7 @@ final class WatchdogDevice {
             LOG.error(Priority.ALERT, "NOT tickling the watchdog!");
         } else {
             try {
-                device.tickle();
+                device.keepAlive();
             } catch (IOException e) {
                 LOG.error("The watchdog cannot be tickled: {}", e.getMessage());
             }

@@ -70,7 +70,7 @@ final class WatchdogService extends MachineService implements NodeFailureListene
     }
 
     @Override
-    void begin(ServiceContext node, Icmap keys) {
+    void start(ServiceContext node, Icmap keys) {
         EventLoop loop = node.loop();
         WatchdogSettings settings = WatchdogSettings.read(keys);
         String path = settings.device();
@@ -136,41 +136,41 @@ final class WatchdogService extends MachineService implements NodeFailureListene
         return recovery.equals("watchdog") || recovery.equals("quit");
     }
 
-    private void recover(String how) {
+    private void recover(String recovery) {
         WatchdogDevice started = device;
-        if (started != null && stopsKeepalives(how)) {
+        if (started != null && stopsKeepalives(recovery)) {
             process.expiry().compareAndSet(null, started::disarm);
-        } else if (how.equals("reboot") || how.equals("shutdown")) {
-            endMachine(how);
+        } else if (recovery.equals("reboot") || recovery.equals("shutdown")) {
+            rebootOrPowerOff(recovery);
         }
     }
 
-    private void endMachine(String how) {
+    private void rebootOrPowerOff(String recovery) {
         Watchdogs system = watchdogs;
         if (system == null) {
-            LOG.error("There is no {}: the bundle carousel.native does not run.", how);
+            LOG.error("There is no {}: the bundle carousel.native does not run.", recovery);
             return;
         }
         try {
-            if (how.equals("reboot")) {
+            if (recovery.equals("reboot")) {
                 system.restart();
             } else {
                 system.powerOff();
             }
         } catch (IOException e) {
-            LOG.error("The system refuses a {}: {}", how, e.getMessage());
+            LOG.error("The system refuses a {}: {}", recovery, e.getMessage());
         }
     }
 
     @Override
-    void end() {
+    void stop() {
         resources.values().forEach(WatchedResource::stop);
         resources.clear();
         isAwaitingSystem = false;
-        CmapTrack following = track;
+        CmapTrack activeTrack = track;
         track = null;
-        if (following != null) {
-            following.close();
+        if (activeTrack != null) {
+            activeTrack.close();
         }
     }
 

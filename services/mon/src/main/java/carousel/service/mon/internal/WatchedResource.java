@@ -63,11 +63,11 @@ final class WatchedResource {
     private void schedule(long delayMillis) {
         lastPeriodMillis = periodMillis();
         if (isWatched() && !IDLE_STATES.contains(text("state"))) {
-            to("running", "config_changed");
+            transitionTo("running", "config_changed");
             timer.start(TimeUnit.MILLISECONDS.toNanos(delayMillis));
         } else {
             timer.cancel();
-            to("stopped", "config_changed");
+            transitionTo("stopped", "config_changed");
         }
     }
 
@@ -92,13 +92,13 @@ final class WatchedResource {
 
     private long periodMillis() {
         long period = declaredPeriodMillis();
-        return Resource.isValidPeriod(period) ? period : DEFAULT_PERIOD_MILLIS;
+        return MonitoredResource.isValidPeriod(period) ? period : DEFAULT_PERIOD_MILLIS;
     }
 
     private void check() {
         if (isFailed()) {
             LOG.error(Priority.CRIT, "{} resource \"{}\" failed!", text("recovery"), name);
-            to("failed", "failure");
+            transitionTo("failed", "failure");
             recovery.accept(text("recovery"));
         } else {
             timer.start(TimeUnit.MILLISECONDS.toNanos(periodMillis()));
@@ -136,7 +136,7 @@ final class WatchedResource {
         return lateMillis > 0;
     }
 
-    private void to(String next, String event) {
+    private void transitionTo(String next, String event) {
         if (!next.equals(state)) {
             LOG.info("Fsm:{} event \"{}\", state \"{}\" --> \"{}\"", name, event, state, next);
             state = next;

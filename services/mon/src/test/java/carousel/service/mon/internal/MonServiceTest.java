@@ -72,7 +72,7 @@ class MonServiceTest {
     }
 
     @Test
-    void withoutALimitNothingIsRead() {
+    void readsNothingWithoutLimit() {
         node.loop.advanceMillis(10_000);
         assertEquals(CmapValue.signed32(0), map.keys.get(MEMORY + "current"));
         assertEquals(new CmapValue.DecimalValue(CmapType.DOUBLE, 0), map.keys.get(LOAD + "current"));
@@ -86,7 +86,7 @@ class MonServiceTest {
     }
 
     @Test
-    void aLimitIsWatchedAndAFailureStaysUntilItIsChanged() throws IOException {
+    void staysFailedUntilLimitChanges() throws IOException {
         map.set(MEMORY + "max", CmapValue.of("50"));
         assertEquals("running", state(MEMORY));
         assertEquals(CmapValue.unsigned32(25), map.keys.get(MEMORY + "current"));
@@ -109,7 +109,7 @@ class MonServiceTest {
     }
 
     @Test
-    void loadAboveTheLimitFailsAtOnce() {
+    void failsImmediatelyWhenLoadExceedsLimit() {
         map.set(LOAD + "max", CmapValue.of("9.9"));
         assertEquals(new CmapValue.DecimalValue(CmapType.DOUBLE, 9.985352), map.keys.get(LOAD + "current"));
         assertEquals("failed", state(LOAD));
@@ -117,7 +117,7 @@ class MonServiceTest {
     }
 
     @Test
-    void limitsThatAreNoTextOrNoNumberAreNone() {
+    void ignoresLimitsThatAreNotNumericStrings() {
         map.set(MEMORY + "max", CmapValue.signed32(1));
         assertEquals("stopped", state(MEMORY));
         map.set(MEMORY + "max", CmapValue.of("abc"));
@@ -125,7 +125,7 @@ class MonServiceTest {
     }
 
     @Test
-    void thePeriodIsANumberWithin500To120000() throws IOException {
+    void acceptsPeriodsFrom500To120000Millis() throws IOException {
         map.set(MEMORY + "poll_period", CmapValue.of("1000"));
         assertEquals(CmapValue.unsigned64(3000), map.keys.get(MEMORY + "poll_period"));
         map.set(MEMORY + "poll_period", CmapValue.unsigned64(500));
@@ -143,34 +143,34 @@ class MonServiceTest {
     }
 
     @Test
-    void theMapMayBeReplacedAndTheNodeMayEnd() {
+    void handlesMapReplacementAndNodeStop() {
         map.set(MEMORY + "max", CmapValue.of("50"));
         FakeIcmap other = new FakeIcmap();
         other.keys.put(MEMORY + "max", CmapValue.of("1"));
         service.bind(other);
         service.unbind(map);
-        assertEquals(0, map.followers());
-        assertEquals(1, other.followers());
+        assertEquals(0, map.listenerCount());
+        assertEquals(1, other.listenerCount());
         assertEquals("failed", String.valueOf(other.keys.get(MEMORY + "state")));
         service.unbind(other);
-        assertEquals(0, other.followers());
+        assertEquals(0, other.listenerCount());
         service.bind(map);
         service.detach();
-        assertEquals(0, map.followers());
+        assertEquals(0, map.listenerCount());
         assertEquals(0, node.loop.runningTimers());
     }
 
     /** What daemons of 3.1.7 and 3.1.10 make of the same numbers. */
     @ParameterizedTest
     @CsvSource({"1000, 1000, 2000, 10000, 4000, 65", "1000, 1000, 2000, 0, 0, 70", "1000, 9000, 0, 0, 0, 90"})
-    void usedIsAShareOfMemoryAndSwapWithoutTheCacheOfFiles(
+    void memoryUseIncludesSwapAndExcludesPageCache(
             int free, int buffers, int cached, int swap, int swapFree, int percent) throws IOException {
         memory(free, buffers, cached, swap, swapFree);
         assertEquals(percent, new MachineReadings(proc).memoryUsedPercent());
     }
 
     @Test
-    void systemThatDoesNotTellLeavesTheLastValue() throws IOException {
+    void keepsLastValueWhenReadFails() throws IOException {
         Files.writeString(proc.resolve("meminfo"), "MemTotal: 10 kB\n");
         Files.writeString(proc.resolve("loadavg"), "none\n");
         map.set(MEMORY + "max", CmapValue.of("50"));

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.ClusterConfiguration;
-import carousel.itest.doubles.KeysAlone;
+import carousel.itest.doubles.KeyOnlyConfiguration;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +29,7 @@ class ResourcesValidatorTest {
                 key.endsWith("_timeout") || key.endsWith("_period")
                         ? CmapValue.unsigned64(Long.parseLong(value))
                         : CmapValue.of(value)));
-        ClusterConfiguration file = KeysAlone.of(Path.of("corosync.conf"), keys);
+        ClusterConfiguration file = KeyOnlyConfiguration.of(Path.of("corosync.conf"), keys);
         return new ResourcesValidator()
                 .validate(new ClusterConfiguration(
                         file.file(),

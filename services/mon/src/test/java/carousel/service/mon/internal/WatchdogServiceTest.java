@@ -63,7 +63,7 @@ class WatchdogServiceTest {
         }
 
         @Override
-        public void tickle() {
+        public void keepAlive() {
             done.add("tickle");
         }
 
@@ -153,7 +153,7 @@ class WatchdogServiceTest {
     }
 
     @Test
-    void deviceIsTickledTwiceInItsTimeAndClosedInOrder() {
+    void sendsTwoKeepalivesPerTimeoutAndClosesCleanly() {
         start("/dev/fake");
         node.loop.advanceMillis(2000);
         service.detach();
@@ -162,7 +162,7 @@ class WatchdogServiceTest {
     }
 
     @Test
-    void systemMayComeLaterAndBeReplaced() {
+    void handlesLateOrReplacedNativeService() {
         service.unbindSystem(system);
         start("/dev/fake");
         node.loop.advanceMillis(2000);
@@ -175,7 +175,7 @@ class WatchdogServiceTest {
     }
 
     @Test
-    void withoutADeviceNothingIsOpened() {
+    void opensNothingWithoutDevice() {
         service.attach(node);
         service.detach();
         start("off");
@@ -187,7 +187,7 @@ class WatchdogServiceTest {
     }
 
     @Test
-    void silentApplicationStopsTheTickling() {
+    void silentApplicationStopsKeepalives() {
         start("/dev/fake");
         process("quit", "running");
         for (int i = 0; i < 10; i++) {
@@ -204,7 +204,7 @@ class WatchdogServiceTest {
     }
 
     @Test
-    void silenceOfOneThatDoesNotRunMeansNothing() {
+    void ignoresSilenceOfStoppedApplication() {
         start("/dev/fake");
         process("quit", "stopped");
         node.loop.advanceMillis(10_000);
@@ -212,7 +212,7 @@ class WatchdogServiceTest {
     }
 
     @Test
-    void systemIsAskedForWhatTheRecoverySays() {
+    void performsConfiguredRecovery() {
         start("off");
         process("reboot", "running");
         map.set(PROCESS + "state", CmapValue.of("failed"));

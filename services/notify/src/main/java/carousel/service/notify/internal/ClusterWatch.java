@@ -48,7 +48,7 @@ final class ClusterWatch implements AutoCloseable {
     private boolean isClosed;
 
     /** Ends when all before has been told: what is asked for meanwhile keeps its place. */
-    private CompletableFuture<Void> told = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> lastPublished = CompletableFuture.completedFuture(null);
 
     /**
      * Watches from now on.
@@ -70,21 +70,22 @@ final class ClusterWatch implements AutoCloseable {
         this.executor = executor;
         this.listener = listener;
         members = cmap.trackAll(CmapMap.ICMAP, MEMBERS, Set.of(Kind.ADD, Kind.MODIFY), this::memberChanged);
-        links = cmap.trackAll(CmapMap.STATS, "stats.knet.node", Set.of(Kind.ADD, Kind.DELETE), this::linkCame);
+        links = cmap.trackAll(
+                CmapMap.STATS, "stats.knet.node", Set.of(Kind.ADD, Kind.DELETE), this::linkAddedOrRemoved);
         clients = cmap.trackAll(CmapMap.STATS, "stats.ipcs.", Set.of(Kind.ADD, Kind.DELETE), this::clientChanged);
         var unused = cmap.entries(CmapMap.STATS, "stats.")
-                .thenAccept(entries -> entries.forEach((key, value) -> present(key, value)));
+                .thenAccept(entries -> entries.forEach((key, value) -> addExisting(key, value)));
         quorumTrack = quorum.track(this::quorumChanged);
     }
 
-    private synchronized void tell(ClusterEvent event) {
-        tell(CompletableFuture.completedFuture(event));
+    private synchronized void publish(ClusterEvent event) {
+        publish(CompletableFuture.completedFuture(event));
     }
 
-    private synchronized void tell(CompletableFuture<ClusterEvent> coming) {
+    private synchronized void publish(CompletableFuture<ClusterEvent> pending) {
         Instant time = Instant.now();
-        told = told.thenCombineAsync(
-                coming.handle((event, failure) -> event),
+        lastPublished = lastPublished.thenCombineAsync(
+                pending.handle((event, failure) -> event),
                 (nothing, event) -> {
                     if (event != null) {
                         listener.accept(event, time);
@@ -99,7 +100,7 @@ final class ClusterWatch implements AutoCloseable {
     private synchronized void quorumChanged(QuorumState state) {
         if (state.quorate() != isQuorate) {
             isQuorate = state.quorate();
-            tell(new ClusterEvent.Quorum(local, isQuorate));
+            publish(new ClusterEvent.Quorum(local, isQuorate));
         }
     }
 
@@ -111,7 +112,7 @@ final class ClusterWatch implements AutoCloseable {
         if (key.matches() && status != null && !status.equals(event.oldValue())) {
             int node = Integer.parseUnsignedInt(key.group(1));
             boolean isJoined = status.toString().equals("joined");
-            tell(cmap.get(CmapMap.ICMAP, MEMBERS + key.group(1) + ".ip")
+            publish(cmap.get(CmapMap.ICMAP, MEMBERS + key.group(1) + ".ip")
                     .thenComposeAsync(text -> member(node, address(text.toString()), isJoined), executor));
         }
     }
@@ -130,9 +131,9 @@ final class ClusterWatch implements AutoCloseable {
     // ---- links and programs
 
     /** What was there before. */
-    private void present(String key, CmapValue value) {
+    private void addExisting(String key, CmapValue value) {
         if (LINK.matcher(key).matches()) {
-            follow(key);
+            trackLink(key);
         } else if (CLIENT.matcher(key).matches()) {
             synchronized (this) {
                 names.put(key, value.toString());
@@ -140,25 +141,25 @@ final class ClusterWatch implements AutoCloseable {
         }
     }
 
-    private void linkCame(CmapEvent event) {
+    private void linkAddedOrRemoved(CmapEvent event) {
         if (!LINK.matcher(event.key()).matches()) {
             return;
         }
         if (event.kind() == Kind.ADD) {
-            follow(event.key());
+            trackLink(event.key());
         } else {
-            CmapTrack gone;
+            CmapTrack removed;
             synchronized (this) {
-                gone = linkTracks.remove(event.key());
+                removed = linkTracks.remove(event.key());
             }
-            if (gone != null) {
-                gone.close();
+            if (removed != null) {
+                removed.close();
             }
         }
     }
 
     /** Changed values of the statistics map are told for single keys only. */
-    private synchronized void follow(String key) {
+    private synchronized void trackLink(String key) {
         if (!isClosed) {
             linkTracks.computeIfAbsent(
                     key, name -> cmap.track(CmapMap.STATS, name, Set.of(Kind.MODIFY), this::linkChanged));
@@ -171,7 +172,7 @@ final class ClusterWatch implements AutoCloseable {
         if (key.matches() && value != null) {
             int node = Integer.parseUnsignedInt(key.group(1));
             int link = Integer.parseInt(key.group(2));
-            tell(new ClusterEvent.Link(local, node, link, !value.toString().equals("0")));
+            publish(new ClusterEvent.Link(local, node, link, !value.toString().equals("0")));
         }
     }
 
@@ -186,7 +187,7 @@ final class ClusterWatch implements AutoCloseable {
         if (isConnected) {
             names.put(event.key(), name);
         }
-        tell(new ClusterEvent.Application(local, key.group(2) + "." + key.group(1) + "." + name, isConnected));
+        publish(new ClusterEvent.Application(local, key.group(2) + "." + key.group(1) + "." + name, isConnected));
     }
 
     @Override

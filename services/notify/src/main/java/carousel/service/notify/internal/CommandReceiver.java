@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 final class CommandReceiver implements Receiver {
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final File NOTHING = new File("/dev/null");
+    private static final File DEV_NULL = new File("/dev/null");
 
     private final String program;
     private final Duration timeout;
@@ -52,7 +52,7 @@ final class CommandReceiver implements Receiver {
         try {
             ProcessBuilder builder = ChildProcesses.builder(
                             List.of(program, notification.event().line()))
-                    .redirectInput(NOTHING)
+                    .redirectInput(DEV_NULL)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .redirectError(ProcessBuilder.Redirect.DISCARD);
             notification

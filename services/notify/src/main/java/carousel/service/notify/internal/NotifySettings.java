@@ -44,7 +44,7 @@ record NotifySettings(
     private static final int MAX_PORT = 65_535;
 
     /** What SNMP asks of a password. */
-    private static final int SHORTEST_PASSWORD = 8;
+    private static final int MIN_PASSWORD_LENGTH = 8;
 
     private static final List<String> RECEIVERS = List.of("log", "stdout", "snmp", "dbus", "webhook", "command");
 
@@ -88,24 +88,24 @@ record NotifySettings(
 
     static NotifySettings of(Map<String, ?> properties) {
         List<String> problems = new ArrayList<>();
-        Map<String, String> texts = SettingsFile.texts(properties);
-        texts.keySet().stream()
+        Map<String, String> values = SettingsFile.texts(properties);
+        values.keySet().stream()
                 .filter(key -> !KEYS.contains(key))
                 .forEach(key -> problems.add(SettingsFile.unknownKey(key, KEYS)));
         return new NotifySettings(
-                SettingsFile.flag(texts, "log", true, problems::add),
-                SettingsFile.flag(texts, "stdout", false, problems::add),
+                SettingsFile.flag(values, "log", true, problems::add),
+                SettingsFile.flag(values, "stdout", false, problems::add),
                 new Snmp(
-                        managers(texts.getOrDefault("snmp.managers", ""), problems),
-                        texts.getOrDefault("snmp.community", "public"),
-                        user(texts, problems),
-                        SettingsFile.flag(texts, "snmp.inform", false, problems::add)),
-                texts.getOrDefault("dbus", ""),
-                webhook(texts.getOrDefault("webhook", ""), problems),
-                texts.getOrDefault("webhook.secret", ""),
-                texts.getOrDefault("command", ""),
-                events(texts, problems),
-                SettingsFile.flag(texts, "dns.lookup", true, problems::add),
+                        managers(values.getOrDefault("snmp.managers", ""), problems),
+                        values.getOrDefault("snmp.community", "public"),
+                        user(values, problems),
+                        SettingsFile.flag(values, "snmp.inform", false, problems::add)),
+                values.getOrDefault("dbus", ""),
+                webhook(values.getOrDefault("webhook", ""), problems),
+                values.getOrDefault("webhook.secret", ""),
+                values.getOrDefault("command", ""),
+                events(values, problems),
+                SettingsFile.flag(values, "dns.lookup", true, problems::add),
                 problems);
     }
 
@@ -116,25 +116,25 @@ record NotifySettings(
                 && !(receiver.equals("snmp") && type == EventType.APPLICATION);
     }
 
-    private static Map<String, Set<EventType>> events(Map<String, String> texts, List<String> problems) {
-        Set<EventType> common = types(texts, "events", EnumSet.allOf(EventType.class), problems);
+    private static Map<String, Set<EventType>> events(Map<String, String> values, List<String> problems) {
+        Set<EventType> common = types(values, "events", EnumSet.allOf(EventType.class), problems);
         Map<String, Set<EventType>> events = new HashMap<>();
-        RECEIVERS.forEach(receiver -> events.put(receiver, types(texts, receiver + ".events", common, problems)));
+        RECEIVERS.forEach(receiver -> events.put(receiver, types(values, receiver + ".events", common, problems)));
         return events;
     }
 
     /** A list with a mistake is ignored as a whole, so that a misspelt type is not lost. */
     private static Set<EventType> types(
-            Map<String, String> texts, String key, Set<EventType> defaults, List<String> problems) {
+            Map<String, String> values, String key, Set<EventType> defaults, List<String> problems) {
         List<String> labels =
                 Arrays.stream(EventType.values()).map(EventType::label).toList();
         Set<EventType> types = EnumSet.noneOf(EventType.class);
-        for (String word : texts.getOrDefault(key, "").split("[\\s,]+", -1)) {
-            if (labels.contains(word)) {
-                types.add(EventType.valueOf(word.toUpperCase(Locale.ROOT)));
-            } else if (!word.isEmpty()) {
+        for (String item : values.getOrDefault(key, "").split("[\\s,]+", -1)) {
+            if (labels.contains(item)) {
+                types.add(EventType.valueOf(item.toUpperCase(Locale.ROOT)));
+            } else if (!item.isEmpty()) {
                 problems.add(
-                        key + " is ignored because it has \"" + word + "\", expected " + String.join(", ", labels));
+                        key + " is ignored because it has \"" + item + "\", expected " + String.join(", ", labels));
                 return defaults;
             }
         }
@@ -143,12 +143,12 @@ record NotifySettings(
 
     private static List<Manager> managers(String text, List<String> problems) {
         List<Manager> managers = new ArrayList<>();
-        for (String word : text.split("[ ,]+", -1)) {
-            Manager manager = manager(word);
+        for (String item : text.split("[ ,]+", -1)) {
+            Manager manager = manager(item);
             if (manager != null) {
                 managers.add(manager);
-            } else if (!word.isEmpty()) {
-                String withoutCommunity = word.replaceFirst(".*@", "...@");
+            } else if (!item.isEmpty()) {
+                String withoutCommunity = item.replaceFirst(".*@", "...@");
                 problems.add("snmp.managers has \"" + withoutCommunity
                         + "\", expected a host, or host:port; [address]:port for IPv6");
             }
@@ -156,31 +156,31 @@ record NotifySettings(
         return managers;
     }
 
-    private static @Nullable Manager manager(String word) {
-        int colon = word.lastIndexOf(':');
-        boolean isBareIpv6 = colon != word.indexOf(':') && !word.startsWith("[");
-        if (word.isEmpty() || word.contains("@")) {
+    private static @Nullable Manager manager(String item) {
+        int colon = item.lastIndexOf(':');
+        boolean isBareIpv6 = colon != item.indexOf(':') && !item.startsWith("[");
+        if (item.isEmpty() || item.contains("@")) {
             return null;
         }
-        if (colon < 0 || isBareIpv6 || word.endsWith("]")) {
-            return new Manager(word, TRAP_PORT);
+        if (colon < 0 || isBareIpv6 || item.endsWith("]")) {
+            return new Manager(item, TRAP_PORT);
         }
-        String port = word.substring(colon + 1);
+        String port = item.substring(colon + 1);
         return colon > 0 && port.matches("[0-9]{1,5}") && Integer.parseInt(port) <= MAX_PORT
-                ? new Manager(word.substring(0, colon), Integer.parseInt(port))
+                ? new Manager(item.substring(0, colon), Integer.parseInt(port))
                 : null;
     }
 
-    private static @Nullable SnmpUser user(Map<String, String> texts, List<String> problems) {
-        String name = texts.getOrDefault("snmp.user", "");
+    private static @Nullable SnmpUser user(Map<String, String> values, List<String> problems) {
+        String name = values.getOrDefault("snmp.user", "");
         if (name.isEmpty()) {
             return null;
         }
-        String authentication = texts.getOrDefault("snmp.authentication", "");
-        String privacy = texts.getOrDefault("snmp.privacy", "");
-        if (Math.min(authentication.length(), privacy.length()) < SHORTEST_PASSWORD) {
+        String authentication = values.getOrDefault("snmp.authentication", "");
+        String privacy = values.getOrDefault("snmp.privacy", "");
+        if (Math.min(authentication.length(), privacy.length()) < MIN_PASSWORD_LENGTH) {
             problems.add("snmp.user " + name + " needs snmp.authentication and snmp.privacy, passwords of "
-                    + SHORTEST_PASSWORD + " characters or more; no traps are sent");
+                    + MIN_PASSWORD_LENGTH + " characters or more; no traps are sent");
             return new SnmpUser(name, "", "");
         }
         return new SnmpUser(name, authentication, privacy);

@@ -41,7 +41,7 @@ import org.snmp4j.transport.DefaultUdpTransportMapping;
  */
 final class SnmpReceiver implements Receiver {
     private static final Logger LOG = LoggerFactory.getLogger("NOTIFY");
-    private static final long ANSWER_MILLIS = 2000;
+    private static final long RESPONSE_TIMEOUT_MILLIS = 2000;
 
     /** RFC 3411: the first bit says that there is a format; format 4 is a text of at most 27 bytes. */
     private static final byte[] ENGINE = {(byte) 0x80, 0x00, (byte) 0x8a, (byte) 0xa0, 4};
@@ -58,7 +58,7 @@ final class SnmpReceiver implements Receiver {
     private final NotifySettings.Snmp settings;
     private final byte[] engineId;
     private final IntSupplier engineBoots;
-    private final long beganNanos = System.nanoTime();
+    private final long startNanos = System.nanoTime();
     private @Nullable Snmp session;
 
     /** @param engineBoots called on the receiver's thread, and only for version 3 */
@@ -88,7 +88,7 @@ final class SnmpReceiver implements Receiver {
         PDU pdu = settings.user() == null ? new PDU() : new ScopedPDU();
         pdu.setType(settings.isInform() ? PDU.INFORM : PDU.NOTIFICATION);
         pdu.setRequestID(new Integer32((int) (notification.sequence() & Integer.MAX_VALUE)));
-        SnmpTrap.fill(pdu, notification.event(), notification.queuedNanos() - beganNanos);
+        SnmpTrap.fill(pdu, notification.event(), notification.queuedNanos() - startNanos);
         ResponseEvent<UdpAddress> result;
         try {
             result = session().send(pdu, target(new UdpAddress(InetAddress.getByName(manager.host()), manager.port())));
@@ -106,7 +106,7 @@ final class SnmpReceiver implements Receiver {
             throw new DeliveryException(
                     Kind.UNAVAILABLE,
                     response == null
-                            ? "the manager did not respond within " + ANSWER_MILLIS + " ms"
+                            ? "the manager did not respond within " + RESPONSE_TIMEOUT_MILLIS + " ms"
                             : "the manager sent a Report: " + reason(response));
         }
         if (response.getErrorStatus() != PDU.noError) {
@@ -160,7 +160,7 @@ final class SnmpReceiver implements Receiver {
             target = new UserTarget<>(address, utf8(user.name()), authoritativeId, SecurityLevel.AUTH_PRIV);
             target.setVersion(SnmpConstants.version3);
         }
-        target.setTimeout(ANSWER_MILLIS);
+        target.setTimeout(RESPONSE_TIMEOUT_MILLIS);
         target.setRetries(0); // the outbox tries again
         return target;
     }

@@ -21,13 +21,13 @@ final class SnmpTrap {
     private static final String QUORUM_STATUS = "1.21";
     private static final String LINK_NUMBER = "1.60";
     private static final String LINK_STATUS = "1.61";
-    private static final long NANOS_A_TICK = 10_000_000;
+    private static final long NANOS_PER_TICK = 10_000_000;
 
     private SnmpTrap() {}
 
     /** Fills a message with an event. */
     static void fill(PDU pdu, ClusterEvent event, long upNanos) {
-        pdu.add(new VariableBinding(SnmpConstants.sysUpTime, new TimeTicks(upNanos / NANOS_A_TICK & 0xffff_ffffL)));
+        pdu.add(new VariableBinding(SnmpConstants.sysUpTime, new TimeTicks(upNanos / NANOS_PER_TICK & 0xffff_ffffL)));
         if (event instanceof ClusterEvent.Member member) {
             begin(pdu, "0.1");
             add(pdu, NODE_NAME, new OctetString(member.name()));

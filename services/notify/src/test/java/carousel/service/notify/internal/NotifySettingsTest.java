@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class NotifySettingsTest {
     @Test
-    void fileAsPeopleSaveIt() {
+    void ignoresByteOrderMarkAndWhitespace() {
         NotifySettings settings = NotifySettings.of(Map.of(
                 "\ufefflog", "False ",
                 "snmp.managers", " traps.example, 10.0.0.1:1162 fd00::1 [fd00::2]:99",
@@ -72,7 +72,7 @@ class NotifySettingsTest {
     }
 
     @Test
-    void whatIsWrongIsSaidAndTheRestHolds() {
+    void reportsInvalidSettingsAndAppliesTheRest() {
         NotifySettings settings = NotifySettings.of(Map.of(
                 "log", "perhaps",
                 "snmp.manager", "a",

@@ -62,7 +62,7 @@ class ReceiversTest {
     private static final SnmpUser USER = new SnmpUser("carousel", "authentication", "privacy word");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static DeliveryException failure(Receiver receiver) {
         return assertThrows(DeliveryException.class, () -> receiver.send(LEFT));
@@ -150,24 +150,25 @@ class ReceiversTest {
     }
 
     private CommandReceiver command(String script, Duration timeout) throws IOException {
-        Path program = Files.writeString(folder.resolve("told"), "#!/bin/sh\ncd " + folder + "\n" + script + "\n");
+        Path program =
+                Files.writeString(directory.resolve("told"), "#!/bin/sh\ncd " + directory + "\n" + script + "\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
         return new CommandReceiver(program.toString(), timeout);
     }
 
     @Test
-    void commandHasTheLineAndTheFields() throws Exception {
+    void passesLineAndFieldsToTheCommand() throws Exception {
         command(
                         "echo \"$1|$CAROUSEL_EVENT|$CAROUSEL_ADDRESS|$CAROUSEL_TIME|$CAROUSEL_SEQUENCE\" > out",
                         CommandReceiver.DEFAULT_TIMEOUT)
                 .send(LEFT);
         assertEquals(
                 "two.example[4294967295] ip:10.77.0.2 left|node|10.77.0.2|2026-01-02T03:04:05.000Z|7\n",
-                Files.readString(folder.resolve("out")));
+                Files.readString(directory.resolve("out")));
     }
 
     @Test
-    void commandThatFailsHangsOrIsMissing() throws Exception {
+    void classifiesFailingHangingAndMissingCommands() throws Exception {
         DeliveryException failed = failure(command("exit 3", CommandReceiver.DEFAULT_TIMEOUT));
         assertEquals(Kind.FAILED, failed.kind());
         assertEquals("it exited with status 3", failed.getMessage());
@@ -175,7 +176,7 @@ class ReceiversTest {
                 Kind.TIMED_OUT,
                 failure(command("exec sleep 50", Duration.ofMillis(50))).kind());
         DeliveryException missing =
-                failure(new CommandReceiver(folder + "/none --token S3CRET", CommandReceiver.DEFAULT_TIMEOUT));
+                failure(new CommandReceiver(directory + "/none --token S3CRET", CommandReceiver.DEFAULT_TIMEOUT));
         assertEquals(Kind.UNAVAILABLE, missing.kind());
         assertFalse(missing.toString().contains("S3CRET"), missing::toString);
     }
@@ -228,7 +229,7 @@ class ReceiversTest {
 
     /** By a manager who knows the engine and its user; the passwords are never sent. */
     @Test
-    void trapOfVersion3IsForItsUser() throws Exception {
+    void version3TrapUsesTheConfiguredUser() throws Exception {
         LinkedBlockingQueue<PDU> heard = new LinkedBlockingQueue<>();
         SecurityProtocols protocols = new SecurityProtocols(SecurityProtocols.SecurityProtocolSet.maxCompatibility);
         USM usm = new USM(protocols, new OctetString(SnmpReceiver.engineId("manager")), 1);
@@ -301,7 +302,7 @@ class ReceiversTest {
 
     @Test
     void engineBootsRiseWhenTheClockIsSetBack() {
-        Path file = folder.resolve(EngineBoots.FILE_NAME);
+        Path file = directory.resolve(EngineBoots.FILE_NAME);
         EngineBoots first = new EngineBoots(file, InstantSource.fixed(Instant.ofEpochSecond(6000)));
         assertEquals(101, first.getAsInt(), "above the minutes that version 0.2.0 sent");
         assertEquals(101, first.getAsInt(), "the same for every manager");

@@ -51,15 +51,15 @@ final class Nozzle implements AutoCloseable {
 
     private void run() {
         try {
-            ByteBuffer room = outgoing.room();
-            while (room != null) {
+            ByteBuffer buffer = outgoing.nextBuffer();
+            while (buffer != null) {
                 device.await();
-                while (room != null && device.read(room)) {
+                while (buffer != null && device.read(buffer)) {
                     outgoing.add(settings);
-                    room = outgoing.room();
+                    buffer = outgoing.nextBuffer();
                 }
-                outgoing.handOver();
-                room = outgoing.room();
+                outgoing.submit();
+                buffer = outgoing.nextBuffer();
             }
         } catch (IOException e) {
             if (!isClosed) {

@@ -21,7 +21,7 @@ import org.osgi.service.component.annotations.Reference;
         service = {})
 @Capability(namespace = ClusterService.NAMESPACE, attribute = "name=nozzle")
 public final class NozzleComponent {
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long STOP_TIMEOUT_SECONDS = 30;
 
     private final ExecutorService worker = Executors.newSingleThreadExecutor(task -> {
         Thread thread = new Thread(task, "carousel-nozzle");
@@ -41,7 +41,7 @@ public final class NozzleComponent {
     void deactivate() throws InterruptedException {
         registration.unregister();
         worker.shutdown();
-        if (!worker.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+        if (!worker.awaitTermination(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
             worker.shutdownNow();
         }
     }

@@ -83,7 +83,7 @@ final class NozzleService implements LocalService {
         EventLoop loop = newContext.loop();
         retry = loop.newTimer(() -> retry(loop));
         channel = newContext.control().openChannel(CHANNEL, (source, frame) -> received(frame));
-        follow(newContext, newContext.control().configuration());
+        apply(newContext, newContext.control().configuration());
     }
 
     @Override
@@ -110,17 +110,17 @@ final class NozzleService implements LocalService {
     public void configurationReread(ReloadPlan change) {
         ServiceContext node = context;
         if (node != null) {
-            follow(node, change.next());
+            apply(node, change.next());
         }
     }
 
-    private void follow(ServiceContext node, ClusterConfiguration configuration) {
+    private void apply(ServiceContext node, ClusterConfiguration configuration) {
         int nodeId = node.nodeId();
         EventLoop loop = node.loop();
         worker.execute(() -> {
             try {
                 wanted = NozzleSettings.read(configuration.keys(), nodeId); // may look up a host name
-            } catch (NozzleSettings.ProblemException e) {
+            } catch (NozzleSettings.InvalidSettingsException e) {
                 LOG.error("{}", e.getMessage());
                 return;
             }
@@ -157,15 +157,15 @@ final class NozzleService implements LocalService {
 
     /** A frame of this machine: the last bytes of the address that it is for name the node. */
     private void send(ByteBuffer frame) {
-        Channel way = channel;
-        if (way == null || frame.remaining() < ETHERNET_HEADER_BYTES) {
+        Channel current = channel;
+        if (current == null || frame.remaining() < ETHERNET_HEADER_BYTES) {
             return;
         }
-        boolean isForSeveral = (frame.get(frame.position()) & 1) != 0;
-        if (isForSeveral) {
-            way.broadcast(frame);
+        boolean isMulticast = (frame.get(frame.position()) & 1) != 0;
+        if (isMulticast) {
+            current.broadcast(frame);
         } else {
-            way.unicast(frame.getShort(frame.position() + NODE_ID_OFFSET) & 0xffff, frame);
+            current.unicast(frame.getShort(frame.position() + NODE_ID_OFFSET) & 0xffff, frame);
         }
     }
 
@@ -189,7 +189,7 @@ final class NozzleService implements LocalService {
             Nozzle nozzle = new Nozzle(settings, device, loop, this::send);
             nozzle.start();
             open = nozzle;
-            script("up", settings);
+            runScript("up", settings);
             LOG.info(
                     "The virtual interface {} has the address {}/{}",
                     settings.name(),
@@ -226,7 +226,7 @@ final class NozzleService implements LocalService {
             address.add("nodad"); // nobody else has the node's id, and the address is there at once
         }
         run(address.toArray(String[]::new));
-        script("pre-up", settings);
+        runScript("pre-up", settings);
         run("ip", "link", "set", "dev", name, "up");
     }
 
@@ -234,9 +234,9 @@ final class NozzleService implements LocalService {
         Nozzle nozzle = open;
         open = null;
         if (nozzle != null) {
-            script("down", nozzle.settings());
+            runScript("down", nozzle.settings());
             nozzle.close();
-            script("post-down", nozzle.settings());
+            runScript("post-down", nozzle.settings());
             LOG.info("The virtual interface {} is gone", nozzle.settings().name());
         }
     }
@@ -250,7 +250,7 @@ final class NozzleService implements LocalService {
     }
 
     /** One that fails changes nothing. */
-    private void script(String stage, NozzleSettings settings) {
+    private void runScript(String stage, NozzleSettings settings) {
         Path script = scripts.resolve(stage + ".d").resolve(settings.name());
         if (Files.exists(script)) {
             try {

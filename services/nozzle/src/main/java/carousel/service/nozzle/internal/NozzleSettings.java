@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param hardwareAddress that of the file, with the node's id in the last two bytes: by them a frame finds its node
  */
 record NozzleSettings(String name, String address, int prefixLength, String hardwareAddress) {
-    private static final String USUAL_HARDWARE_ADDRESS = "54:54:01:00:00:00";
+    private static final String DEFAULT_HARDWARE_ADDRESS = "54:54:01:00:00:00";
 
     /** The node id replaces the last five characters, so Corosync accepts any there. */
     private static final Pattern HARDWARE_ADDRESS = Pattern.compile("([0-9A-Fa-f]{2}:){4}.{5}");
@@ -26,15 +26,15 @@ record NozzleSettings(String name, String address, int prefixLength, String hard
     /** What the kernel takes for a name, and a file's name can be. */
     private static final Pattern NAME = Pattern.compile("(?!\\.\\.?$)[^/\\s\\p{Cntrl}]{1,15}");
 
-    private static final int LONGEST_IPV4_PREFIX = 30;
-    private static final int LONGEST_IPV6_PREFIX = 64;
-    private static final int SHORTEST_PREFIX = 8;
+    private static final int MAX_IPV4_PREFIX = 30;
+    private static final int MAX_IPV6_PREFIX = 64;
+    private static final int MIN_PREFIX = 8;
 
     /** The section cannot be used; the message is Corosync's, where it has one. */
-    static final class ProblemException extends Exception {
+    static final class InvalidSettingsException extends Exception {
         private static final long serialVersionUID = 1;
 
-        ProblemException(String message) {
+        InvalidSettingsException(String message) {
             super(message);
         }
     }
@@ -45,38 +45,39 @@ record NozzleSettings(String name, String address, int prefixLength, String hard
      * @param keys all keys of corosync.conf
      * @return null when the file has none
      */
-    static @Nullable NozzleSettings read(Map<String, String> keys, int nodeId) throws ProblemException {
+    static @Nullable NozzleSettings read(Map<String, String> keys, int nodeId) throws InvalidSettingsException {
         return read(keys, nodeId, InetAddress::getAllByName);
     }
 
     static @Nullable NozzleSettings read(Map<String, String> keys, int nodeId, Ipv4Addresses.Resolver resolver)
-            throws ProblemException {
+            throws InvalidSettingsException {
         String name = keys.get("nozzle.name");
         if (name == null || name.isEmpty()) {
             return null;
         }
         if (!NAME.matcher(name).matches()) {
-            throw new ProblemException("nozzle.name " + name
+            throw new InvalidSettingsException("nozzle.name " + name
                     + " is no name of an interface: it has at most 15 bytes and no slash or blank");
         }
-        String hardware = keys.getOrDefault("nozzle.macaddr", USUAL_HARDWARE_ADDRESS);
+        String hardware = keys.getOrDefault("nozzle.macaddr", DEFAULT_HARDWARE_ADDRESS);
         if (!HARDWARE_ADDRESS.matcher(hardware).matches()) {
-            throw new ProblemException("macaddr for nozzle device is not in the correct format '" + hardware + "'");
+            throw new InvalidSettingsException(
+                    "macaddr for nozzle device is not in the correct format '" + hardware + "'");
         }
         String address = keys.getOrDefault("nozzle.ipaddr", "");
         if (address.isEmpty()) {
-            throw new ProblemException("No IP address supplied for Nozzle device");
+            throw new InvalidSettingsException("No IP address supplied for Nozzle device");
         }
         String prefix = keys.getOrDefault("nozzle.ipprefix", "");
         if (prefix.isEmpty()) {
-            throw new ProblemException("No prefix supplied for Nozzle IP address");
+            throw new InvalidSettingsException("No prefix supplied for Nozzle IP address");
         }
         boolean isIpv6 = address.contains("::");
-        int longest = isIpv6 ? LONGEST_IPV6_PREFIX : LONGEST_IPV4_PREFIX;
+        int maxLength = isIpv6 ? MAX_IPV6_PREFIX : MAX_IPV4_PREFIX;
         int length = prefixLength(prefix);
-        if (length < SHORTEST_PREFIX || length > longest) {
-            throw new ProblemException("nozzle IP address prefix must be >= " + SHORTEST_PREFIX + " and <= " + longest
-                    + " (got " + length + ")");
+        if (length < MIN_PREFIX || length > maxLength) {
+            throw new InvalidSettingsException("nozzle IP address prefix must be >= " + MIN_PREFIX + " and <= "
+                    + maxLength + " (got " + length + ")");
         }
         return new NozzleSettings(
                 name,
@@ -93,19 +94,19 @@ record NozzleSettings(String name, String address, int prefixLength, String hard
     }
 
     /** As in Corosync, the node id replaces everything after the first "::". */
-    private static String ipv6(String address, int nodeId) throws ProblemException {
+    private static String ipv6(String address, int nodeId) throws InvalidSettingsException {
         String network = address.substring(0, address.indexOf("::"));
         if (!IPV6_NETWORK.matcher(network).matches()) {
-            throw new ProblemException("nozzle.ipaddr " + address
+            throw new InvalidSettingsException("nozzle.ipaddr " + address
                     + " is not an IPv6 network: expected up to 6 groups of hexadecimal digits before '::'");
         }
         return network + "::" + Integer.toHexString(nodeId);
     }
 
     private static String ipv4(String address, int prefixLength, int nodeId, Ipv4Addresses.Resolver resolver)
-            throws ProblemException {
+            throws InvalidSettingsException {
         int network = Ipv4Addresses.parse(address, resolver)
-                .orElseThrow(() -> new ProblemException("Failed to parse IPv4 nozzle IP address"));
+                .orElseThrow(() -> new InvalidSettingsException("Failed to parse IPv4 nozzle IP address"));
         int hostMask = -1 >>> prefixLength;
         return Ipv4Addresses.format((network & ~hostMask) | (nodeId & hostMask));
     }

@@ -15,7 +15,7 @@ public final class NozzleValidator implements SectionValidator {
                     configuration.keys(), configuration.local().nodeId());
             boolean hasSection = configuration.keys().keySet().stream().anyMatch(key -> key.startsWith("nozzle."));
             return settings == null && hasSection ? List.of(NOT_CREATED + "nozzle.name is missing") : List.of();
-        } catch (NozzleSettings.ProblemException e) {
+        } catch (NozzleSettings.InvalidSettingsException e) {
             return List.of(NOT_CREATED + e.getMessage());
         }
     }

@@ -10,7 +10,7 @@ import carousel.api.knet.Channel;
 import carousel.api.knet.ChannelListener;
 import carousel.api.os.VirtualInterfaces;
 import carousel.itest.doubles.FakeNode;
-import carousel.itest.doubles.KeysAlone;
+import carousel.itest.doubles.KeyOnlyConfiguration;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -34,13 +34,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** What is done to the machine, and where frames go. */
 class NozzleServiceTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<String> done = new ArrayList<>();
     private final BlockingQueue<String> frames = new LinkedBlockingQueue<>();
     private final List<Device> devices = new ArrayList<>();
     private @Nullable ChannelListener others;
-    private @Nullable String refusal;
+    private @Nullable String failure;
     private boolean isNameTaken;
     private final NozzleService service = new NozzleService(this::open, this::run, Runnable::run);
 
@@ -55,9 +55,9 @@ class NozzleServiceTest {
     }
 
     private void run(List<String> command) throws IOException {
-        String line = String.join(" ", command).replace(folder.toString(), "");
+        String line = String.join(" ", command).replace(directory.toString(), "");
         done.add(line);
-        if (refusal != null && line.contains(refusal)) {
+        if (failure != null && line.contains(failure)) {
             throw new IOException("status 2 No.");
         }
     }
@@ -145,7 +145,7 @@ class NozzleServiceTest {
         for (int i = 0; i < keys.length; i += 2) {
             section.put("nozzle." + keys[i], keys[i + 1]);
         }
-        return KeysAlone.of(folder.resolve("corosync.conf"), section);
+        return KeyOnlyConfiguration.of(directory.resolve("corosync.conf"), section);
     }
 
     private ClusterConfiguration usual() {
@@ -153,13 +153,13 @@ class NozzleServiceTest {
     }
 
     private void reload(ClusterConfiguration next) {
-        service.configurationReread(KeysAlone.reload(usual(), next));
+        service.configurationReread(KeyOnlyConfiguration.reload(usual(), next));
     }
 
     @BeforeEach
     void scripts() throws IOException {
         for (String stage : List.of("pre-up", "up", "down", "post-down")) {
-            Path script = folder.resolve("updown.d").resolve(stage + ".d").resolve("noz0");
+            Path script = directory.resolve("updown.d").resolve(stage + ".d").resolve("noz0");
             Files.createDirectories(script.getParent());
             Files.createFile(script);
         }
@@ -171,7 +171,7 @@ class NozzleServiceTest {
     }
 
     @Test
-    void theInterfaceIsSetUpAndTakenDownWithItsScripts() {
+    void runsScriptsAroundSetupAndTeardown() {
         service.attach(new Node(usual()));
         assertEquals(
                 List.of(
@@ -190,7 +190,7 @@ class NozzleServiceTest {
     }
 
     @Test
-    void aReloadRenamesItAndTakesItAway() {
+    void reloadRenamesAndRemovesInterface() {
         service.attach(new Node(usual()));
         done.clear();
         reload(usual());
@@ -204,7 +204,7 @@ class NozzleServiceTest {
     }
 
     @Test
-    void aSectionThatCannotBeUsedChangesNothing() {
+    void invalidSectionChangesNothing() {
         service.attach(new Node(usual()));
         reload(file("name", "noz1", "ipaddr", "10.9.0.0", "ipprefix", "31"));
         assertFalse(devices.get(0).isClosed);
@@ -212,11 +212,11 @@ class NozzleServiceTest {
     }
 
     @Test
-    void whatTheMachineRefusesIsTriedAgainAtTheNextReload() {
-        refusal = "address add";
+    void retriesFailedSetupOnReload() {
+        failure = "address add";
         service.attach(new Node(usual()));
         assertTrue(devices.get(0).isClosed);
-        refusal = null;
+        failure = null;
         reload(usual());
         assertFalse(devices.get(1).isClosed);
     }
@@ -273,7 +273,7 @@ class NozzleServiceTest {
     }
 
     @Test
-    void framesFindTheirNodeByTheirHardwareAddress() throws InterruptedException {
+    void routesFramesByHardwareAddress() throws InterruptedException {
         Node node = new Node(usual());
         service.attach(node);
         String toNode258 = "5454010001025454010000030800aabb";

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Addresses as libnozzle's users get them from a daemon, and its sentences. */
 class NozzleSettingsTest {
-    private static NozzleSettings read(int nodeId, String... others) throws NozzleSettings.ProblemException {
+    private static NozzleSettings read(int nodeId, String... others) throws NozzleSettings.InvalidSettingsException {
         Map<String, String> keys =
                 new TreeMap<>(Map.of("nozzle.name", "noz0", "nozzle.ipaddr", "192.168.10.0", "nozzle.ipprefix", "24"));
         for (int i = 0; i < others.length; i += 2) {
@@ -44,7 +44,9 @@ class NozzleSettingsTest {
         }
         assertEquals(
                 "nozzle IP address prefix must be >= 8 and <= 64 (got 65)",
-                assertThrows(NozzleSettings.ProblemException.class, () -> read(1, "ipaddr", "fd00::", "ipprefix", "65"))
+                assertThrows(
+                                NozzleSettings.InvalidSettingsException.class,
+                                () -> read(1, "ipaddr", "fd00::", "ipprefix", "65"))
                         .getMessage());
     }
 
@@ -63,14 +65,14 @@ class NozzleSettingsTest {
         "10.66048, 24, 3, 10.1.2.3",
         "network.test, 24, 3, 10.7.0.3",
     })
-    void theHostsPartIsTheNodesId(String address, String prefix, int nodeId, String expected) throws Exception {
+    void usesNodeIdAsHostPart(String address, String prefix, int nodeId, String expected) throws Exception {
         NozzleSettings settings = read(nodeId, "ipaddr", address, "ipprefix", prefix);
         assertEquals(expected, settings.address());
         assertEquals(Integer.parseInt(prefix), settings.prefixLength());
     }
 
     @Test
-    void theLastBytesOfTheHardwareAddressAreTheNodesId() throws Exception {
+    void putsNodeIdIntoHardwareAddress() throws Exception {
         assertEquals("54:54:01:00:01:02", read(258).hardwareAddress());
         assertEquals(
                 "02:00:00:00:00:07", read(7, "macaddr", "02:00:00:00:xx:xx").hardwareAddress());
@@ -79,7 +81,7 @@ class NozzleSettingsTest {
     }
 
     @Test
-    void aFileWithoutANameHasNone() throws Exception {
+    void returnsNullWithoutName() throws Exception {
         assertNull(NozzleSettings.read(Map.of("nozzle.name", ""), 1));
         assertNull(NozzleSettings.read(Map.of(), 1));
     }
@@ -102,10 +104,10 @@ class NozzleSettingsTest {
                 "name     | ../../bin/sh       | nozzle.name ../../bin/sh is no name of an interface: it has at most 15 bytes and no slash or blank",
                 "name     | aNameOfSixteenCh   | nozzle.name aNameOfSixteenCh is no name of an interface: it has at most 15 bytes and no slash or blank",
             })
-    void whatCannotBeUsedIsSaidSo(String key, String value, String sentence) {
+    void reportsInvalidSettings(String key, String value, String sentence) {
         assertEquals(
                 sentence,
-                assertThrows(NozzleSettings.ProblemException.class, () -> read(1, key, value))
+                assertThrows(NozzleSettings.InvalidSettingsException.class, () -> read(1, key, value))
                         .getMessage());
     }
 }

@@ -28,7 +28,7 @@ final class DeviceConflicts {
     /**
      * Returns whether the device overrides {@code two_node}. A registered device wins; otherwise {@code two_node} wins.
      */
-    boolean twoNodeGivesWay(boolean deviceRegistered) {
+    boolean overridesTwoNode(boolean deviceRegistered) {
         if (device == null || !quorum.twoNode()) {
             return false;
         }
@@ -53,21 +53,21 @@ final class DeviceConflicts {
         }
         Long expectedVotes = quorum.expectedVotes();
         Long votes = device.votes();
-        refuseIf(start.lastManStanding(), "quorum.device is not compatible with last_man_standing");
-        refuseIf(breaksTies, "quorum.device is not compatible with auto_tie_breaker");
-        refuseIf(start.allowDownscale(), "quorum.device is not compatible with allow_downscale");
-        refuseIf(
+        disableIf(start.lastManStanding(), "quorum.device is not compatible with last_man_standing");
+        disableIf(breaksTies, "quorum.device is not compatible with auto_tie_breaker");
+        disableIf(start.allowDownscale(), "quorum.device is not compatible with allow_downscale");
+        disableIf(
                 expectedVotes != null && votes == null,
                 "quorum.device.votes must be specified when quorum.expected_votes is set");
-        refuseIf(
+        disableIf(
                 votes == null && VoteRules.sum(quorum) != quorum.nodeVotes().size(),
                 "quorum.device.votes must be specified when not all nodes votes 1");
-        refuseIf(
+        disableIf(
                 votes != null && votes > 0 && expectedVotes != null && expectedVotes - votes < 2,
                 "quorum.device.votes is too high or expected_votes is too low");
     }
 
-    private void refuseIf(boolean isSet, String conflict) {
+    private void disableIf(boolean isSet, String conflict) {
         if (isSet) {
             problems.accept("configuration error: " + conflict);
             problems.accept("disabling quorum device operations");

@@ -12,14 +12,14 @@ final class Listeners<L> {
     private static final Logger LOG = LoggerFactory.getLogger("QUORUM");
 
     private final Executor threads;
-    private final IdentityHashMap<L, Line> lines = new IdentityHashMap<>();
+    private final IdentityHashMap<L, CallQueue> queues = new IdentityHashMap<>();
 
     Listeners(Executor threads) {
         this.threads = threads;
     }
 
     /** The queue of calls for one listener. */
-    private final class Line {
+    private final class CallQueue {
         private final L listener;
         private volatile boolean closed;
         /** Whether the call with the initial state has been queued. Guarded by the enclosing instance. */
@@ -27,15 +27,15 @@ final class Listeners<L> {
 
         private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
-        Line(L listener) {
+        CallQueue(L listener) {
             this.listener = listener;
         }
 
         void add(Consumer<? super L> call) {
-            last = last.thenRunAsync(() -> make(call), threads);
+            last = last.thenRunAsync(() -> invoke(call), threads);
         }
 
-        private void make(Consumer<? super L> call) {
+        private void invoke(Consumer<? super L> call) {
             if (closed) {
                 return;
             }
@@ -55,8 +55,8 @@ final class Listeners<L> {
 
     /** Registers a listener that gets no calls until {@link #begin}. It may be removed before then. */
     synchronized void expect(L listener) {
-        Line line = new Line(listener);
-        Line before = lines.put(listener, line);
+        CallQueue queue = new CallQueue(listener);
+        CallQueue before = queues.put(listener, queue);
         if (before != null) {
             before.closed = true;
         }
@@ -64,21 +64,21 @@ final class Listeners<L> {
 
     /** Gives an expected listener the current state and subscribes it to changes. Does nothing if it was removed. */
     synchronized void begin(L listener, Consumer<? super L> first) {
-        Line line = lines.get(listener);
-        if (line != null && !line.begun) {
-            line.begun = true;
-            line.add(first);
+        CallQueue queue = queues.get(listener);
+        if (queue != null && !queue.begun) {
+            queue.begun = true;
+            queue.add(first);
         }
     }
 
     synchronized void remove(L listener) {
-        Line line = lines.remove(listener);
-        if (line != null) {
-            line.closed = true;
+        CallQueue queue = queues.remove(listener);
+        if (queue != null) {
+            queue.closed = true;
         }
     }
 
-    synchronized void tell(Consumer<? super L> call) {
-        lines.values().stream().filter(line -> line.begun).forEach(line -> line.add(call));
+    synchronized void notifyEach(Consumer<? super L> call) {
+        queues.values().stream().filter(queue -> queue.begun).forEach(queue -> queue.add(call));
     }
 }

@@ -50,7 +50,7 @@ public final class QuorumComponent implements Quorum, Votequorum {
     private final QuorumService quorum = new QuorumService(ForkJoinPool.commonPool());
     private final VotequorumKeys keys = new VotequorumKeys();
     private final Listeners<VotequorumListener> voteListeners = new Listeners<>(ForkJoinPool.commonPool());
-    private final LoopCalls loopCalls = new LoopCalls(ForkJoinPool.commonPool(), VotequorumCalls.ABSENCE);
+    private final LoopCalls loopCalls = new LoopCalls(ForkJoinPool.commonPool(), VotequorumCalls.NOT_RUNNING);
     private final VotequorumService votequorum = new VotequorumService(
             loopCalls,
             voteListeners,
@@ -130,11 +130,11 @@ public final class QuorumComponent implements Quorum, Votequorum {
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.MULTIPLE)
     void bindQuorumListener(QuorumListener listener) {
-        quorum.follow(listener);
+        quorum.addListener(listener);
     }
 
     void unbindQuorumListener(QuorumListener listener) {
-        quorum.unfollow(listener);
+        quorum.removeListener(listener);
     }
 
     @Reference(
@@ -142,11 +142,11 @@ public final class QuorumComponent implements Quorum, Votequorum {
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.MULTIPLE)
     void bindVotequorumListener(VotequorumListener listener) {
-        calls.follow(listener);
+        calls.addListener(listener);
     }
 
     void unbindVotequorumListener(VotequorumListener listener) {
-        calls.unfollow(listener);
+        calls.removeListener(listener);
     }
 
     // ---- Quorum
@@ -158,8 +158,8 @@ public final class QuorumComponent implements Quorum, Votequorum {
 
     @Override
     public QuorumTrack track(QuorumListener listener) {
-        quorum.follow(listener);
-        return () -> quorum.unfollow(listener);
+        quorum.addListener(listener);
+        return () -> quorum.removeListener(listener);
     }
 
     // ---- Votequorum
@@ -211,7 +211,7 @@ public final class QuorumComponent implements Quorum, Votequorum {
 
     @Override
     public QuorumTrack track(VotequorumListener listener) {
-        calls.follow(listener);
-        return () -> calls.unfollow(listener);
+        calls.addListener(listener);
+        return () -> calls.removeListener(listener);
     }
 }

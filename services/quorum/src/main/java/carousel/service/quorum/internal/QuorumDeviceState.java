@@ -24,7 +24,7 @@ final class QuorumDeviceState {
     /** What is asked of the cluster. */
     interface Cluster {
         /** Sends a message when the ring takes it. */
-        void say(ByteBuffer message);
+        void send(ByteBuffer message);
 
         /** The others, and this node in turn, learn how this node and its device stand. */
         void announce();
@@ -35,7 +35,7 @@ final class QuorumDeviceState {
 
     private final Cluster cluster;
     private final VoteCount count;
-    private final LoopTimer silence;
+    private final LoopTimer pollTimeout;
     private final LoopCalls calls;
 
     /** The device's name, the same on all nodes; empty while none has a device. */
@@ -44,7 +44,7 @@ final class QuorumDeviceState {
     /** Answers the program whose registration is on its way round the ring. */
     private @Nullable CompletableFuture<@Nullable Void> registration;
     /** The synchronisation waits for the device's vote. */
-    private boolean awaited;
+    private boolean isPollAwaited;
     /** The device has voted since the ring was formed. */
     private boolean polledForRing;
 
@@ -52,7 +52,7 @@ final class QuorumDeviceState {
         this.cluster = cluster;
         this.count = count;
         this.calls = calls;
-        silence = timers.newTimer(this::lost);
+        pollTimeout = timers.newTimer(this::pollTimedOut);
     }
 
     /** Makes a timer of the loop. */
@@ -70,7 +70,7 @@ final class QuorumDeviceState {
 
     /** The node has left its ring. */
     void close() {
-        silence.cancel();
+        pollTimeout.cancel();
         CompletableFuture<@Nullable Void> waiting = registration;
         registration = null;
         if (waiting != null) {
@@ -97,7 +97,7 @@ final class QuorumDeviceState {
             calls.fail(result, CorosyncStatus.TRY_AGAIN, "A quorum device is just being registered.");
         } else {
             registration = result;
-            cluster.say(VoteMessages.deviceRegistration(true, newName));
+            cluster.send(VoteMessages.deviceRegistration(true, newName));
         }
     }
 
@@ -106,11 +106,11 @@ final class QuorumDeviceState {
         if (count.own().has(VoterFlags.EXTRA_INFORMATION)) {
             cluster.setExtraInformation(new byte[0]);
         }
-        silence.cancel();
-        awaited = false;
+        pollTimeout.cancel();
+        isPollAwaited = false;
         setFlags(count.own().flags
                 & ~VoterFlags.DEVICE); // first: daemons forget the name only when nobody has the device
-        cluster.say(VoteMessages.deviceRegistration(false, oldName));
+        cluster.send(VoteMessages.deviceRegistration(false, oldName));
     }
 
     void rename(String oldName, String newName) {
@@ -119,7 +119,7 @@ final class QuorumDeviceState {
         if (error != null) {
             throw new CorosyncException(CorosyncStatus.INVALID_PARAM, error);
         }
-        cluster.say(VoteMessages.deviceRename(oldName, newName));
+        cluster.send(VoteMessages.deviceRename(oldName, newName));
     }
 
     private static @Nullable String nameError(String name) {
@@ -139,8 +139,8 @@ final class QuorumDeviceState {
                     "The device judged ring " + ring + ", the present one is " + count.ring() + ".");
         }
         polledForRing = true;
-        awaited = false;
-        silence.start(TimeUnit.MILLISECONDS.toNanos(count.rules().device().timeoutMillis()));
+        isPollAwaited = false;
+        pollTimeout.start(TimeUnit.MILLISECONDS.toNanos(count.rules().device().timeoutMillis()));
         int flags = count.own().flags | VoterFlags.DEVICE_ALIVE;
         setFlags(VoterFlags.with(flags, VoterFlags.DEVICE_CASTS_VOTE, castVote));
     }
@@ -180,9 +180,9 @@ final class QuorumDeviceState {
         }
     }
 
-    private void lost() {
+    private void pollTimedOut() {
         LOG.warn("lost contact with quorum device {}", name);
-        awaited = false;
+        isPollAwaited = false;
         setFlags(count.own().flags & ~(VoterFlags.DEVICE_ALIVE | VoterFlags.DEVICE_CASTS_VOTE));
     }
 
@@ -247,7 +247,7 @@ final class QuorumDeviceState {
     /** A ring was formed, for which the device has not voted yet. */
     void ringFormed() {
         polledForRing = false;
-        awaited = false;
+        isPollAwaited = false;
     }
 
     /** Makes the synchronisation wait for the vote of a device that is alive, unless it has voted for this ring already. */
@@ -256,12 +256,12 @@ final class QuorumDeviceState {
         boolean isAlive = count.own().has(VoterFlags.DEVICE_REGISTERED | VoterFlags.DEVICE_ALIVE);
         if (isAlive && !polledForRing && !rules.disabled()) {
             LOG.info("waiting for quorum device {} poll (but maximum for {} ms)", name, rules.syncTimeoutMillis());
-            awaited = true;
-            silence.start(TimeUnit.MILLISECONDS.toNanos(rules.syncTimeoutMillis()));
+            isPollAwaited = true;
+            pollTimeout.start(TimeUnit.MILLISECONDS.toNanos(rules.syncTimeoutMillis()));
         }
     }
 
     boolean isAwaited() {
-        return awaited;
+        return isPollAwaited;
     }
 }

@@ -45,20 +45,20 @@ final class QuorumService implements GroupService {
         return state;
     }
 
-    void follow(QuorumListener listener) {
+    void addListener(QuorumListener listener) {
         synchronized (listeners) {
             QuorumState present = state;
             MembershipChange ring = new MembershipChange(membership.ring(), membership.members(), List.of(), List.of());
-            listeners.add(listener, follower -> {
+            listeners.add(listener, added -> {
                 if (!ring.ring().equals(RingId.NONE)) {
-                    follower.membershipChanged(ring);
+                    added.membershipChanged(ring);
                 }
-                follower.quorumChanged(present);
+                added.quorumChanged(present);
             });
         }
     }
 
-    void unfollow(QuorumListener listener) {
+    void removeListener(QuorumListener listener) {
         listeners.remove(listener);
     }
 
@@ -84,7 +84,7 @@ final class QuorumService implements GroupService {
     private void publish(QuorumState next) {
         synchronized (listeners) {
             state = next;
-            listeners.tell(listener -> listener.quorumChanged(next));
+            listeners.notifyEach(listener -> listener.quorumChanged(next));
         }
     }
 
@@ -165,7 +165,7 @@ final class QuorumService implements GroupService {
             MembershipChange change =
                     new MembershipChange(ring, List.copyOf(members), without(members, stayed), without(before, stayed));
             membership = change;
-            listeners.tell(listener -> listener.membershipChanged(change));
+            listeners.notifyEach(listener -> listener.membershipChanged(change));
         }
         if (ykd != null) {
             ykd.ringFormed(members, ring);

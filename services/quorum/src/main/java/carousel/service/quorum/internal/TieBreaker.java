@@ -16,15 +16,15 @@ final class TieBreaker {
      *
      * @param isCounted tests whether a node is a member that has reported its votes
      */
-    static boolean isHere(TieBreakerNode node, Partition partition, IntPredicate isCounted) {
+    static boolean isInPartition(TieBreakerNode node, Partition partition, IntPredicate isCounted) {
         return switch (node.choice()) {
             case LOWEST -> isCounted.test(partition.lowestOfQuorate());
             case HIGHEST -> isCounted.test(partition.highestOfQuorate());
-            case LIST -> isListedHere(node, partition);
+            case LIST -> isListedInPartition(node, partition);
         };
     }
 
-    private static boolean isListedHere(TieBreakerNode node, Partition partition) {
+    private static boolean isListedInPartition(TieBreakerNode node, Partition partition) {
         for (int nodeId : node.nodeIds()) {
             if (partition.has(nodeId)) {
                 return true;

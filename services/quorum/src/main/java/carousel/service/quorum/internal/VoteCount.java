@@ -41,7 +41,7 @@ final class VoteCount {
     /** Why votes are counted again. */
     private enum Reason {
         /** Somebody told something: more votes may be needed than before, fewer may not. */
-        TOLD,
+        NODE_INFO,
         /** An administrator or a quorate node set numbers, which may lower quorum. */
         RECONFIGURED,
         /** Some have left for good: the members are all that is expected. */
@@ -81,11 +81,11 @@ final class VoteCount {
         voters.put(nodeId, own);
         waitsForAll = rules.waitForAll();
         hasWaitStatus = waitsForAll;
-        takeVotes();
+        applyConfiguredVotes();
     }
 
     /** Takes this node's votes, the device's and the expected ones from the file. */
-    private void takeVotes() {
+    private void applyConfiguredVotes() {
         VoteRules.Votes votes = rules.votes();
         if (votes == null) {
             return;
@@ -135,7 +135,7 @@ final class VoteCount {
     }
 
     /** The last men have stood long enough: if they may go on, they are all that is expected. */
-    void lastMenStood() {
+    void lastManStandingWindowElapsed() {
         if (quorate && isLastManStanding()) {
             recalculate(Reason.LEFT);
         }
@@ -145,12 +145,12 @@ final class VoteCount {
     void nodeInfo(int nodeId, long votes, long expectedVotes, int flags) {
         if (nodeId == own.nodeId) {
             checkLastManStanding(own);
-            recalculate(Reason.TOLD);
+            recalculate(Reason.NODE_INFO);
             return;
         }
         boolean isNew = !voters.containsKey(nodeId);
         Voter voter = voters.computeIfAbsent(nodeId, Voter::new);
-        Voter.Known before = voter.known();
+        Voter.Values before = voter.values();
         voter.votes = votes;
         voter.flags = flags;
         if (!voter.has(VoterFlags.EXTRA_INFORMATION)) {
@@ -158,15 +158,15 @@ final class VoteCount {
         }
         boolean isLeaving = voter.has(VoterFlags.LEAVING);
         voter.state = isLeaving ? NodeVotes.State.LEAVING : NodeVotes.State.MEMBER;
-        boolean knowsBetter = voter.has(VoterFlags.QUORATE) && !quorate;
-        if (knowsBetter) {
+        boolean isAuthoritative = voter.has(VoterFlags.QUORATE) && !quorate;
+        if (isAuthoritative) {
             own.expectedVotes = expectedVotes;
         }
         voter.expectedVotes =
                 voter.has(VoterFlags.QUORATE) || rules.start().tracking() ? expectedVotes : own.expectedVotes;
         checkLastManStanding(voter);
-        if (isNew || voter.has(VoterFlags.FIRST) || !voter.known().equals(before)) {
-            recalculate(isLeaving ? Reason.LEFT : knowsBetter ? Reason.RECONFIGURED : Reason.TOLD);
+        if (isNew || voter.has(VoterFlags.FIRST) || !voter.values().equals(before)) {
+            recalculate(isLeaving ? Reason.LEFT : isAuthoritative ? Reason.RECONFIGURED : Reason.NODE_INFO);
         }
         if (voter.has(VoterFlags.QUORATE) && !voter.has(VoterFlags.WAIT_FOR_ALL_STATUS)) {
             waitsForAll = false; // takes effect with the next count, at the latest when the round is over
@@ -183,7 +183,7 @@ final class VoteCount {
 
     /** All members have told of themselves: the round's decision. */
     void recount() {
-        recalculate(Reason.TOLD);
+        recalculate(Reason.NODE_INFO);
     }
 
     /** A node's device is gone. */
@@ -202,11 +202,11 @@ final class VoteCount {
     /** Takes the votes that a node tells of its quorum device. */
     void deviceInfo(int senderNodeId, long votes) {
         Voter sender = voters.get(senderNodeId);
-        boolean knowsBetter = sender != null && sender.has(VoterFlags.QUORATE) && !quorate;
+        boolean isAuthoritative = sender != null && sender.has(VoterFlags.QUORATE) && !quorate;
         long before = deviceVotes;
-        deviceVotes = knowsBetter ? votes : Math.max(deviceVotes, votes);
+        deviceVotes = isAuthoritative ? votes : Math.max(deviceVotes, votes);
         if (deviceVotes != before) {
-            recalculate(Reason.TOLD);
+            recalculate(Reason.NODE_INFO);
         }
     }
 
@@ -236,7 +236,7 @@ final class VoteCount {
     void cancelWaitForAll() {
         waitsForAll = false;
         hasWaitStatus = true;
-        recalculate(Reason.TOLD);
+        recalculate(Reason.NODE_INFO);
     }
 
     /** What this node's device does. A count follows when the node's own {@link #nodeInfo} has come round. */
@@ -256,7 +256,7 @@ final class VoteCount {
     void rulesChanged(VoteRules next) {
         rules = next;
         waitsForAll &= next.waitForAll();
-        takeVotes();
+        applyConfiguredVotes();
         observer.stateChanged();
     }
 
@@ -277,10 +277,10 @@ final class VoteCount {
 
     /** With the device's when it votes for this node. */
     long totalVotes() {
-        return memberVotes() + (devicesVote() ? deviceVotes : 0);
+        return memberVotes() + (deviceCastsVote() ? deviceVotes : 0);
     }
 
-    private boolean devicesVote() {
+    private boolean deviceCastsVote() {
         return own.has(VoterFlags.DEVICE_CASTS_VOTE);
     }
 
@@ -308,20 +308,20 @@ final class VoteCount {
                 observer.expectedVotesChanged(expected);
             }
         }
-        long needed = needed(highestExpected());
-        quorum = reason == Reason.TOLD && !isOneEnough() ? Math.max(needed, quorum) : needed;
+        long needed = requiredVotes(highestExpected());
+        quorum = reason == Reason.NODE_INFO && !isOneVoteEnough() ? Math.max(needed, quorum) : needed;
         decide(totalVotes());
         observer.stateChanged();
     }
 
     /** More than half of what is expected, and of what is here. */
-    private long needed(long expected) {
-        return isOneEnough() ? 1 : Math.max((expected + 2) / 2, (totalVotes() + 2) / 2);
+    private long requiredVotes(long expected) {
+        return isOneVoteEnough() ? 1 : Math.max((expected + 2) / 2, (totalVotes() + 2) / 2);
     }
 
     /** With {@code two_node} each of two goes on alone; a device that votes is one of them. */
-    private boolean isOneEnough() {
-        return rules.twoNode() && members().size() + (devicesVote() ? 1 : 0) <= 2;
+    private boolean isOneVoteEnough() {
+        return rules.twoNode() && members().size() + (deviceCastsVote() ? 1 : 0) <= 2;
     }
 
     private void decide(long total) {
@@ -340,7 +340,7 @@ final class VoteCount {
         if (enough) {
             partition.quorate(members().stream().map(voter -> voter.nodeId).toList());
         }
-        boolean decision = enough || winsTie(total) || (masterWins && isMasterHere());
+        boolean decision = enough || winsTie(total) || (masterWins && hasMasterDeviceVote());
         if (rules.waitForAll()) {
             waitsForAll = !decision;
             hasWaitStatus = true;
@@ -357,10 +357,10 @@ final class VoteCount {
         return tieBreaker != null
                 && total == own.expectedVotes / 2
                 && partition.shrunkBy() < quorum
-                && TieBreaker.isHere(tieBreaker, partition, this::isCounted);
+                && TieBreaker.isInPartition(tieBreaker, partition, this::isCounted);
     }
 
-    private boolean isMasterHere() {
+    private boolean hasMasterDeviceVote() {
         return members().stream()
                 .anyMatch(voter -> voter.has(VoterFlags.DEVICE_MASTER_WINS | VoterFlags.DEVICE_CASTS_VOTE));
     }
@@ -368,18 +368,18 @@ final class VoteCount {
     // ---- what may be asked of all
 
     /** Whether the cluster could go on with this many expected votes. */
-    boolean mayExpect(long expectedVotes) {
+    boolean isValidExpectedVotes(long expectedVotes) {
         long total = totalVotes();
-        return expectedVotes >= total && (!quorate || needed(expectedVotes) <= total);
+        return expectedVotes >= total && (!quorate || requiredVotes(expectedVotes) <= total);
     }
 
     /** Whether a node (0 for the device) may have this many votes. */
-    boolean mayHave(int nodeId, long votes) {
+    boolean isValidNodeVotes(int nodeId, long votes) {
         Voter voter = voters.get(nodeId);
         long before = voter == null ? deviceVotes : voter.votes;
         try {
             putVotes(voter, votes);
-            long needed = needed(highestExpected());
+            long needed = requiredVotes(highestExpected());
             return needed >= quorum / 2 && needed <= totalVotes();
         } finally {
             putVotes(voter, before);

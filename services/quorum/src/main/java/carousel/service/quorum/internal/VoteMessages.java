@@ -120,12 +120,14 @@ final class VoteMessages {
     }
 
     private static @Nullable String extraError(ByteBuffer message) {
-        int room = message.remaining() - EXTRA_OFFSET;
-        if (room < 0) {
+        int availableBytes = message.remaining() - EXTRA_OFFSET;
+        if (availableBytes < 0) {
             return message.remaining() + " bytes instead of " + EXTRA_OFFSET;
         }
         long length = message.getInt(message.position() + EXTRA_LENGTH_OFFSET) & UNSIGNED;
-        return length > Math.min(room, MAX_EXTRA_BYTES) ? length + " bytes of information in " + room : null;
+        return length > Math.min(availableBytes, MAX_EXTRA_BYTES)
+                ? length + " bytes of information in " + availableBytes
+                : null;
     }
 
     static byte[] extraInformation(ByteBuffer message) {

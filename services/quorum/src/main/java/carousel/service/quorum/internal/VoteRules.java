@@ -76,7 +76,7 @@ record VoteRules(
             boolean deviceRegistered,
             Consumer<String> problems) {
         DeviceConflicts conflicts = new DeviceConflicts(quorum, problems);
-        boolean twoNode = quorum.twoNode() && !conflicts.twoNodeGivesWay(deviceRegistered);
+        boolean twoNode = quorum.twoNode() && !conflicts.overridesTwoNode(deviceRegistered);
         boolean waitForAll = start.waitForAll() == null ? twoNode : start.waitForAll();
         TieBreakerNode tieBreaker = start.tieBreaker();
         if (twoNode && tieBreaker != null) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** What programs ask of votequorum, from any thread (services reference 4.5 and 4.6). */
 final class VotequorumCalls implements QuorumDevice {
     /** What programs are told while there is no node. */
-    static final String ABSENCE = "No node runs that counts votes.";
+    static final String NOT_RUNNING = "No node runs that counts votes.";
 
     private static final long MAX_VOTES = 0xffff_ffffL;
 
@@ -38,30 +38,30 @@ final class VotequorumCalls implements QuorumDevice {
     }
 
     /** Runs a question on the loop; what it throws is the result, too. */
-    private <T> CompletableFuture<T> ask(Function<VotequorumService.Session, T> question) {
+    private <T> CompletableFuture<T> query(Function<VotequorumService.Session, T> query) {
         return calls.call((ring, result) -> {
             VotequorumService.Session session = service.session();
             if (session == null) {
-                calls.fail(result, CorosyncStatus.LIBRARY, ABSENCE);
+                calls.fail(result, CorosyncStatus.LIBRARY, NOT_RUNNING);
                 return;
             }
             try {
-                calls.complete(result, question.apply(session));
+                calls.complete(result, query.apply(session));
             } catch (CorosyncException e) {
                 calls.fail(result, e.status(), String.valueOf(e.getMessage()));
             }
         });
     }
 
-    private CompletableFuture<@Nullable Void> order(Consumer<VotequorumService.Session> order) {
-        return ask(session -> {
+    private CompletableFuture<@Nullable Void> execute(Consumer<VotequorumService.Session> order) {
+        return query(session -> {
             order.accept(session);
             return null;
         });
     }
 
     CompletableFuture<VotequorumInfo> info(int nodeId) {
-        return ask(session -> {
+        return query(session -> {
             VoteCount count = session.count();
             Voter voter = nodeId == 0 ? count.own() : count.voter(nodeId);
             if (voter == null) {
@@ -101,11 +101,11 @@ final class VotequorumCalls implements QuorumDevice {
     }
 
     CompletableFuture<List<NodeVotes>> nodes() {
-        return ask(session -> session.count().snapshot());
+        return query(session -> session.count().snapshot());
     }
 
     CompletableFuture<byte[]> extraInformation(int nodeId) {
-        return ask(session -> {
+        return query(session -> {
             Voter voter = nodeId == 0 ? session.count().own() : session.count().voter(nodeId);
             if (voter == null) {
                 throw new CorosyncException(CorosyncStatus.NOT_EXIST, unknown(nodeId));
@@ -124,7 +124,7 @@ final class VotequorumCalls implements QuorumDevice {
 
     private CompletableFuture<@Nullable Void> setExtraInformation(byte[] information, boolean needsDevice) {
         byte[] copy = information.clone();
-        return order(session -> {
+        return execute(session -> {
             if (copy.length > VoteMessages.MAX_EXTRA_BYTES) {
                 throw new CorosyncException(
                         CorosyncStatus.INVALID_PARAM,
@@ -134,15 +134,15 @@ final class VotequorumCalls implements QuorumDevice {
             if (needsDevice) {
                 session.device().requireRegistered();
             }
-            requireRoom();
+            requireCapacity();
             service.setExtraInformation(copy);
         });
     }
 
     CompletableFuture<@Nullable Void> setExpectedVotes(long expectedVotes) {
-        return order(session -> {
+        return execute(session -> {
             VoteCount count = session.count();
-            if (expectedVotes < 1 || expectedVotes > MAX_VOTES || !count.mayExpect(expectedVotes)) {
+            if (expectedVotes < 1 || expectedVotes > MAX_VOTES || !count.isValidExpectedVotes(expectedVotes)) {
                 throw new CorosyncException(
                         CorosyncStatus.INVALID_PARAM,
                         "Expected votes of " + expectedVotes + ", expected at least the " + count.totalVotes()
@@ -153,12 +153,12 @@ final class VotequorumCalls implements QuorumDevice {
     }
 
     CompletableFuture<@Nullable Void> setVotes(int nodeId, long votes) {
-        return order(session -> {
+        return execute(session -> {
             VoteCount count = session.count();
             if (nodeId != 0 && count.voter(nodeId) == null) {
                 throw new CorosyncException(CorosyncStatus.NAME_NOT_FOUND, unknown(nodeId));
             }
-            if (votes < 0 || votes > MAX_VOTES || !count.mayHave(nodeId, votes)) {
+            if (votes < 0 || votes > MAX_VOTES || !count.isValidNodeVotes(nodeId, votes)) {
                 throw new CorosyncException(
                         CorosyncStatus.INVALID_PARAM,
                         "Votes of " + votes + " for node " + Integer.toUnsignedString(nodeId)
@@ -169,16 +169,16 @@ final class VotequorumCalls implements QuorumDevice {
     }
 
     CompletableFuture<@Nullable Void> cancelWaitForAll() {
-        return order(session -> send(VoteMessages.reconfigure(
+        return execute(session -> send(VoteMessages.reconfigure(
                 VoteMessages.PARAM_CANCEL_WAIT_FOR_ALL, session.count().own().nodeId, 0)));
     }
 
     private void send(ByteBuffer message) {
-        requireRoom();
-        service.say(message);
+        requireCapacity();
+        service.send(message);
     }
 
-    private void requireRoom() {
+    private void requireCapacity() {
         if (service.outbox().isFull()) {
             throw new CorosyncException(CorosyncStatus.TRY_AGAIN, "Too many requests wait for the ring already.");
         }
@@ -193,37 +193,37 @@ final class VotequorumCalls implements QuorumDevice {
             if (session != null) {
                 session.device().register(name, result);
             } else {
-                calls.fail(result, CorosyncStatus.LIBRARY, ABSENCE);
+                calls.fail(result, CorosyncStatus.LIBRARY, NOT_RUNNING);
             }
         });
     }
 
     @Override
     public CompletableFuture<Void> unregister(String name) {
-        return order(session -> session.device().unregister(name));
+        return execute(session -> session.device().unregister(name));
     }
 
     @Override
     public CompletableFuture<Void> rename(String oldName, String newName) {
-        return order(session -> session.device().rename(oldName, newName));
+        return execute(session -> session.device().rename(oldName, newName));
     }
 
     @Override
     public CompletableFuture<Void> poll(String name, boolean castVote, RingId ring) {
-        return order(session -> session.device().poll(name, castVote, ring));
+        return execute(session -> session.device().poll(name, castVote, ring));
     }
 
     @Override
     public CompletableFuture<Void> masterWins(String name, boolean wins) {
-        return order(session -> session.device().masterWins(name, wins));
+        return execute(session -> session.device().masterWins(name, wins));
     }
 
     // ---- who follows
 
     /** Taken on the loop, where all is told: the listener misses nothing and hears nothing twice. */
-    void follow(VotequorumListener listener) {
+    void addListener(VotequorumListener listener) {
         listeners.expect(listener);
-        CompletableFuture<@Nullable Void> added = order(session -> {
+        CompletableFuture<@Nullable Void> added = execute(session -> {
             RingId ring = session.count().ring();
             List<Integer> members = List.copyOf(session.count().partition().members());
             boolean quorate = session.count().isQuorate();
@@ -234,21 +234,21 @@ final class VotequorumCalls implements QuorumDevice {
                     extras.put(voter.nodeId, voter.extraInformation().clone());
                 }
             }
-            listeners.begin(listener, follower -> {
+            listeners.begin(listener, target -> {
                 if (!ring.equals(RingId.NONE)) {
-                    follower.nodesChanged(ring, members);
+                    target.nodesChanged(ring, members);
                 }
-                extras.forEach(follower::extraInformationChanged);
-                follower.quorumChanged(quorate, nodes);
+                extras.forEach(target::extraInformationChanged);
+                target.quorumChanged(quorate, nodes);
             });
         });
         var unused = added.exceptionally(absent -> {
-            listeners.begin(listener, follower -> {}); // the first ring is still to come
+            listeners.begin(listener, target -> {}); // the first ring is still to come
             return null;
         });
     }
 
-    void unfollow(VotequorumListener listener) {
+    void removeListener(VotequorumListener listener) {
         listeners.remove(listener);
     }
 }

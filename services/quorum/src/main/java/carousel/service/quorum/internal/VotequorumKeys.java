@@ -17,14 +17,14 @@ final class VotequorumKeys {
     /** Guarded by this. */
     private @Nullable Icmap map;
     /** Guarded by this; empty while votes are not counted. */
-    private Map<String, CmapValue> shown = Map.of();
+    private Map<String, CmapValue> published = Map.of();
     /** On the loop only. */
     private boolean reloaded;
 
     synchronized void bind(Icmap newMap) {
         map = newMap;
-        if (!shown.isEmpty()) {
-            newMap.setAll(shown);
+        if (!published.isEmpty()) {
+            newMap.setAll(published);
         }
     }
 
@@ -43,7 +43,7 @@ final class VotequorumKeys {
      * Publishes the vote state. As in Corosync, keys of unconfigured features are absent, and the lowest and highest
      * node ids appear once this node has been quorate.
      */
-    void show(VoteCount count) {
+    void update(VoteCount count) {
         VoteRules rules = count.rules();
         Map<String, CmapValue> next = new TreeMap<>();
         put(next, "this_node_id", unsigned(count.own().nodeId));
@@ -94,21 +94,21 @@ final class VotequorumKeys {
     }
 
     private synchronized void publish(Map<String, CmapValue> next) {
-        if (next.equals(shown)) {
+        if (next.equals(published)) {
             return;
         }
         Icmap target = map;
         if (target != null) {
-            shown.keySet().stream().filter(key -> !next.containsKey(key)).forEach(target::delete);
+            published.keySet().stream().filter(key -> !next.containsKey(key)).forEach(target::delete);
             target.setAll(next);
         }
-        shown = next;
+        published = next;
     }
 
     /** Deletes the keys when votequorum stops. */
-    synchronized void hide() {
+    synchronized void deleteAll() {
         reloaded = false;
-        shown = Map.of();
+        published = Map.of();
         if (map != null) {
             map.deleteAll(PREFIX);
         }

@@ -39,7 +39,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
             ServiceContext ring,
             VoteCount count,
             QuorumDeviceState device,
-            LoopTimer lastMen,
+            LoopTimer lastManStandingTimer,
             @Nullable TrackingFile tracking) {}
 
     private final LoopCalls calls;
@@ -52,7 +52,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
     private @Nullable Session session;
     private boolean synchronising;
     /** What this node has to tell in this round. */
-    private boolean told;
+    private boolean isStateSent;
     /** This node is different from what the others know. */
     private boolean changed;
 
@@ -112,10 +112,10 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
         TrackingFile file = rules.start().tracking() ? tracking.open(context) : null;
         VoteCount count = new VoteCount(context.nodeId(), rules, file == null ? 0 : file.load(), this);
         QuorumDeviceState device = new QuorumDeviceState(this, count, context.loop()::newTimer, calls);
-        LoopTimer lastMen = context.loop().newTimer(count::lastMenStood);
-        session = new Session(context, count, device, lastMen, file);
+        LoopTimer lastManStandingTimer = context.loop().newTimer(count::lastManStandingWindowElapsed);
+        session = new Session(context, count, device, lastManStandingTimer, file);
         changed = false;
-        keys.show(count);
+        keys.update(count);
         calls.attach(context);
     }
 
@@ -125,14 +125,14 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
         calls.detach();
         if (running != null) {
             if (running.count.rules().start().allowDownscale()) {
-                Outbox.sayNow(running.ring, ownInfo(running.count, VoterFlags.LEAVING));
+                Outbox.sendNow(running.ring, ownInfo(running.count, VoterFlags.LEAVING));
             }
-            running.lastMen.cancel();
+            running.lastManStandingTimer.cancel();
             running.device.close();
         }
         session = null;
         outbox.clear();
-        keys.hide();
+        keys.deleteAll();
     }
 
     @Override
@@ -166,7 +166,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
 
     private void reportExtraInformation(int nodeId, byte[] before, byte[] after) {
         if (!Arrays.equals(before, after)) {
-            listeners.tell(listener -> listener.extraInformationChanged(nodeId, after.clone()));
+            listeners.notifyEach(listener -> listener.extraInformationChanged(nodeId, after.clone()));
         }
     }
 
@@ -208,7 +208,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
             own.setExtraInformation(information);
             reportExtraInformation(own.nodeId, before, information);
             announce();
-            say(VoteMessages.extraInformation(own.nodeId, information));
+            send(VoteMessages.extraInformation(own.nodeId, information));
         }
     }
 
@@ -238,14 +238,14 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
             return;
         }
         synchronising = true;
-        told = false;
+        isStateSent = false;
         running.device.ringFormed();
         if (running.count.ringFormed(members, ring)) {
-            running.lastMen.start(
+            running.lastManStandingTimer.start(
                     TimeUnit.MILLISECONDS.toNanos(running.count.rules().start().lastManStandingWindowMillis()));
         }
         List<Integer> nodes = List.copyOf(members);
-        listeners.tell(listener -> listener.nodesChanged(ring, nodes));
+        listeners.notifyEach(listener -> listener.nodesChanged(ring, nodes));
     }
 
     @Override
@@ -254,13 +254,13 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
         if (running == null) {
             return true;
         }
-        if (!told || (changed && !running.device.isAwaited())) {
-            if (!tell(running)) {
+        if (!isStateSent || (changed && !running.device.isAwaited())) {
+            if (!sendState(running)) {
                 return false;
             }
             changed = false;
-            if (!told) {
-                told = true;
+            if (!isStateSent) {
+                isStateSent = true;
                 running.device.awaitPoll();
             }
         }
@@ -268,18 +268,18 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
     }
 
     /** Sends all that others need to know of this node. When the ring refuses a part, all is sent again: hearing it twice changes nothing. */
-    private static boolean tell(Session running) {
-        return Outbox.sayNow(running.ring, ownInfo(running.count, 0))
-                && Outbox.sayNow(running.ring, deviceInfo(running.count))
+    private static boolean sendState(Session running) {
+        return Outbox.sendNow(running.ring, ownInfo(running.count, 0))
+                && Outbox.sendNow(running.ring, deviceInfo(running.count))
                 && (running.device.name().isEmpty()
-                        || Outbox.sayNow(running.ring, VoteMessages.deviceRegistration(true, running.device.name())))
-                && tellExtra(running);
+                        || Outbox.sendNow(running.ring, VoteMessages.deviceRegistration(true, running.device.name())))
+                && sendExtraInformation(running);
     }
 
-    private static boolean tellExtra(Session running) {
+    private static boolean sendExtraInformation(Session running) {
         Voter own = running.count.own();
         return !own.has(VoterFlags.EXTRA_INFORMATION)
-                || Outbox.sayNow(running.ring, VoteMessages.extraInformation(own.nodeId, own.extraInformation()));
+                || Outbox.sendNow(running.ring, VoteMessages.extraInformation(own.nodeId, own.extraInformation()));
     }
 
     private static ByteBuffer ownInfo(VoteCount count, int moreFlags) {
@@ -297,7 +297,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
         if (running != null) {
             running.count.recount();
             synchronising = false;
-            tellDecision(running);
+            publishDecision(running);
         }
     }
 
@@ -313,7 +313,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
             if (changed) {
                 announce();
             }
-            outbox.sendWaiting(running.ring);
+            outbox.sendQueued(running.ring);
         }
     }
 
@@ -350,10 +350,10 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
                 count.rules().reloaded(quorum, running.ring.nodeId(), running.device.isRegistered(), LOG::error));
         announce();
         if (own.votes != votes) {
-            say(VoteMessages.reconfigure(VoteMessages.PARAM_NODE_VOTES, own.nodeId, own.votes));
+            send(VoteMessages.reconfigure(VoteMessages.PARAM_NODE_VOTES, own.nodeId, own.votes));
         }
         if (own.expectedVotes != expectedVotes) {
-            say(VoteMessages.reconfigure(VoteMessages.PARAM_EXPECTED_VOTES, own.nodeId, own.expectedVotes));
+            send(VoteMessages.reconfigure(VoteMessages.PARAM_EXPECTED_VOTES, own.nodeId, own.expectedVotes));
         }
     }
 
@@ -363,16 +363,16 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
     public void quorumChanged() {
         Session running = session;
         if (running != null && !synchronising) {
-            tellDecision(running);
+            publishDecision(running);
         }
     }
 
-    private void tellDecision(Session running) {
+    private void publishDecision(Session running) {
         VoteCount count = running.count;
         List<NodeVotes> nodes = nodesAndDevice(running);
         boolean quorate = count.isQuorate();
         decision.decided(quorate, count.ring(), List.copyOf(count.partition().members()));
-        listeners.tell(listener -> listener.quorumChanged(quorate, nodes));
+        listeners.notifyEach(listener -> listener.quorumChanged(quorate, nodes));
     }
 
     /** The nodes, and the device when there is one, as {@link VotequorumListener#quorumChanged} tells them. */
@@ -393,14 +393,14 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
     @Override
     public void expectedVotesChanged(long expectedVotes) {
         LOG.debug("Sending expected votes callback");
-        listeners.tell(listener -> listener.expectedVotesChanged(expectedVotes));
+        listeners.notifyEach(listener -> listener.expectedVotesChanged(expectedVotes));
     }
 
     @Override
     public void stateChanged() {
         Session running = session;
         if (running != null) {
-            keys.show(running.count);
+            keys.update(running.count);
         }
     }
 
@@ -413,10 +413,10 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
     }
 
     @Override
-    public void say(ByteBuffer message) {
+    public void send(ByteBuffer message) {
         Session running = session;
         if (running != null) {
-            outbox.say(running.ring, message);
+            outbox.send(running.ring, message);
         }
     }
 
@@ -428,7 +428,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
             return;
         }
         changed = !(running.ring.isSynchronised()
-                && Outbox.sayNow(running.ring, ownInfo(running.count, 0))
-                && Outbox.sayNow(running.ring, deviceInfo(running.count)));
+                && Outbox.sendNow(running.ring, ownInfo(running.count, 0))
+                && Outbox.sendNow(running.ring, deviceInfo(running.count)));
     }
 }

@@ -4,7 +4,7 @@ import carousel.api.quorum.NodeVotes;
 
 /** A node as this one knows it. */
 final class Voter {
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY = {};
 
     final int nodeId;
     NodeVotes.State state = NodeVotes.State.MEMBER;
@@ -13,7 +13,7 @@ final class Voter {
     /** {@link VoterFlags}. */
     int flags;
     /** What a program attached to the node for all to see; empty while {@link VoterFlags#EXTRA_INFORMATION} is not set. */
-    private byte[] extraInformation = NOTHING;
+    private byte[] extraInformation = EMPTY;
 
     Voter(int nodeId) {
         this.nodeId = nodeId;
@@ -28,11 +28,11 @@ final class Voter {
     }
 
     byte[] extraInformation() {
-        return has(VoterFlags.EXTRA_INFORMATION) ? extraInformation : NOTHING;
+        return has(VoterFlags.EXTRA_INFORMATION) ? extraInformation : EMPTY;
     }
 
     void clearExtraInformation() {
-        setExtraInformation(NOTHING);
+        setExtraInformation(EMPTY);
     }
 
     void setExtraInformation(byte[] information) {
@@ -41,12 +41,12 @@ final class Voter {
     }
 
     /** All that is known of it, to see whether it becomes another. */
-    Known known() {
-        return new Known(state, votes, expectedVotes, flags);
+    Values values() {
+        return new Values(state, votes, expectedVotes, flags);
     }
 
     /** What is known of a node at one moment. */
-    record Known(NodeVotes.State state, long votes, long expectedVotes, int flags) {}
+    record Values(NodeVotes.State state, long votes, long expectedVotes, int flags) {}
 
     NodeVotes snapshot() {
         return new NodeVotes(nodeId, state, votes, expectedVotes, VoterFlags.device(flags));

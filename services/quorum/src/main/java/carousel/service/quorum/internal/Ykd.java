@@ -62,8 +62,11 @@ final class Ykd {
         unsent.clear();
         step = Step.STATES;
         decision.decided(false, ring, newMembers);
-        if (newMembers.size() > YkdMessages.MOST) {
-            LOG.error("corosync_ykd counts {} members at most, this ring has {}", YkdMessages.MOST, newMembers.size());
+        if (newMembers.size() > YkdMessages.MAX_ENTRIES) {
+            LOG.error(
+                    "corosync_ykd counts {} members at most, this ring has {}",
+                    YkdMessages.MAX_ENTRIES,
+                    newMembers.size());
             step = Step.DECIDED;
             return;
         }
@@ -86,22 +89,22 @@ final class Ykd {
         } else if (!members.contains(senderNodeId)) {
             LOG.debug("Dropped a message of node {}, which is no member", Integer.toUnsignedString(senderNodeId));
         } else if (YkdMessages.kind(read) == YkdMessages.STATE) {
-            stateCame(senderNodeId, YkdMessages.read(read));
+            stateReceived(senderNodeId, YkdMessages.read(read));
         } else {
-            attemptCame(senderNodeId);
+            attemptReceived(senderNodeId);
         }
     }
 
-    private void stateCame(int senderNodeId, YkdState state) {
+    private void stateReceived(int senderNodeId, YkdState state) {
         if (step == Step.STATES) {
             states.put(senderNodeId, state);
             if (states.keySet().containsAll(members)) {
-                judge(states.values());
+                evaluate(states.values());
             }
         }
     }
 
-    private void judge(Collection<YkdState> all) {
+    private void evaluate(Collection<YkdState> all) {
         int last =
                 all.stream().mapToInt(state -> state.lastPrimary().id()).max().orElseThrow();
         // Both halves of an even split may have formed a component with the same id. Both must allow the new one.
@@ -120,7 +123,7 @@ final class Ykd {
         int next = all.stream().mapToInt(YkdState::sessionId).max().orElseThrow() + 1;
         List<Session> ambiguous = new ArrayList<>(own.ambiguous());
         ambiguous.removeIf(session -> session.id() <= last);
-        if (ambiguous.size() == YkdMessages.MOST) {
+        if (ambiguous.size() == YkdMessages.MAX_ENTRIES) {
             ambiguous.remove(0); // the message is full; the newest sessions are the strictest
         }
         ambiguous.add(new Session(members, next));
@@ -129,7 +132,7 @@ final class Ykd {
         send();
     }
 
-    private void attemptCame(int senderNodeId) {
+    private void attemptReceived(int senderNodeId) {
         if (step == Step.ATTEMPTS && attempts.add(senderNodeId) && attempts.containsAll(members)) {
             step = Step.DECIDED;
             own = new YkdState(new Session(members, own.sessionId()), List.of(), own.sessionId());

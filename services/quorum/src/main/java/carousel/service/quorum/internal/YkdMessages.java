@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class YkdMessages {
     /** The maximum number of members in a session, and of sessions in a list. */
-    static final int MOST = 32;
+    static final int MAX_ENTRIES = 32;
 
     static final int STATE = 0;
     static final int ATTEMPT = 1;
@@ -84,16 +84,16 @@ final class YkdMessages {
             return message.remaining() + " bytes instead of " + STATE_LENGTH;
         }
         int ambiguous = getInt(message, AMBIGUOUS_ENTRIES_OFFSET);
-        boolean isValid = ambiguous >= 0 && ambiguous <= MOST && hasValidEntries(message, LAST_PRIMARY_OFFSET);
+        boolean isValid = ambiguous >= 0 && ambiguous <= MAX_ENTRIES && hasValidEntries(message, LAST_PRIMARY_OFFSET);
         for (int i = 0; isValid && i < ambiguous; i++) {
             isValid = hasValidEntries(message, AMBIGUOUS_OFFSET + i * SESSION_LENGTH);
         }
-        return isValid ? null : "a list of more than " + MOST;
+        return isValid ? null : "a list of more than " + MAX_ENTRIES;
     }
 
     private static boolean hasValidEntries(ByteBuffer message, int offset) {
         int entries = getInt(message, offset + ENTRIES_OFFSET);
-        return entries >= 0 && entries <= MOST;
+        return entries >= 0 && entries <= MAX_ENTRIES;
     }
 
     private static int getInt(ByteBuffer message, int offset) {

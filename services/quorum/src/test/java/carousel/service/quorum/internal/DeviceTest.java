@@ -28,7 +28,7 @@ class DeviceTest {
 
     private final VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(2).device(1L));
 
-    private static CorosyncStatus refusal(CompletableFuture<?> result) {
+    private static CorosyncStatus failureStatus(CompletableFuture<?> result) {
         CompletionException e = assertThrows(CompletionException.class, result::join);
         return assertInstanceOf(CorosyncException.class, e.getCause()).status();
     }
@@ -67,7 +67,7 @@ class DeviceTest {
     }
 
     @Test
-    void registeredDeviceIsKnownToAll() {
+    void allNodesKnowRegisteredDevice() {
         CompletableFuture<Void> result = device(1).register(NAME);
         assertFalse(result.isDone(), "not before the cluster knows it");
         cluster.deliverAll();
@@ -79,35 +79,35 @@ class DeviceTest {
     }
 
     @Test
-    void sameNameAgainIsFineAnotherIsNot() {
+    void acceptsSameNameAgainButRejectsAnother() {
         register(cluster, 1, NAME).join();
         register(cluster, 1, NAME).join();
-        assertEquals(CorosyncStatus.EXIST, refusal(register(cluster, 1, "other")));
+        assertEquals(CorosyncStatus.EXIST, failureStatus(register(cluster, 1, "other")));
         register(cluster, 2, NAME).join();
     }
 
     @Test
     void anotherNodesDeviceMustHaveTheSameName() {
         register(cluster, 1, NAME).join();
-        assertEquals(CorosyncStatus.EXIST, refusal(register(cluster, 2, "other")));
+        assertEquals(CorosyncStatus.EXIST, failureStatus(register(cluster, 2, "other")));
         assertEquals(DeviceFlags.NONE, seen(1, 2));
     }
 
     @Test
-    void onlyOneOfTwoNamesRegisteredAtOnceIsTaken() {
+    void acceptsOnlyOneOfTwoConcurrentNames() {
         CompletableFuture<Void> first = device(1).register(NAME);
         CompletableFuture<Void> second = device(2).register("other");
         cluster.deliverAll();
         first.join();
-        assertEquals(CorosyncStatus.EXIST, refusal(second));
+        assertEquals(CorosyncStatus.EXIST, failureStatus(second));
         assertEquals(NAME, cluster.node(1).calls.info(0).join().deviceName());
         assertEquals(NAME, cluster.node(2).calls.info(0).join().deviceName());
     }
 
     @Test
     void namesHaveLessThan255Bytes() {
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal(register(cluster, 1, "x".repeat(255))));
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal(register(cluster, 1, "")));
+        assertEquals(CorosyncStatus.INVALID_PARAM, failureStatus(register(cluster, 1, "x".repeat(255))));
+        assertEquals(CorosyncStatus.INVALID_PARAM, failureStatus(register(cluster, 1, "")));
         register(cluster, 1, "x".repeat(254)).join();
         assertEquals("x".repeat(254), cluster.node(2).calls.info(0).join().deviceName());
     }
@@ -115,14 +115,14 @@ class DeviceTest {
     @Test
     void newNameHasLessThan255BytesToo() {
         register(cluster, 1, NAME).join();
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal(device(1).rename(NAME, "x".repeat(255))));
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal(device(1).rename(NAME, "")));
+        assertEquals(CorosyncStatus.INVALID_PARAM, failureStatus(device(1).rename(NAME, "x".repeat(255))));
+        assertEquals(CorosyncStatus.INVALID_PARAM, failureStatus(device(1).rename(NAME, "")));
         cluster.deliverAll();
         assertEquals(NAME, cluster.node(2).calls.info(0).join().deviceName());
     }
 
     @Test
-    void deviceThatIsNotConfiguredRegistersAndHasNoVotes() {
+    void unconfiguredDeviceRegistersWithoutVotes() {
         VoteCluster without = VoteCluster.allUp(VoteSettings.nodes(2));
         register(without, 1, NAME).join();
         poll(without, 1, true);
@@ -131,37 +131,37 @@ class DeviceTest {
     }
 
     @Test
-    void withoutRegistrationNothingWorks() {
+    void callsFailWithoutRegistration() {
         RingId ring = cluster.node(1).ringId();
-        assertEquals(CorosyncStatus.NOT_EXIST, refusal(device(1).poll(NAME, true, ring)));
-        assertEquals(CorosyncStatus.NOT_EXIST, refusal(device(1).unregister(NAME)));
-        assertEquals(CorosyncStatus.NOT_EXIST, refusal(device(1).rename(NAME, "other")));
-        assertEquals(CorosyncStatus.NOT_EXIST, refusal(device(1).masterWins(NAME, true)));
+        assertEquals(CorosyncStatus.NOT_EXIST, failureStatus(device(1).poll(NAME, true, ring)));
+        assertEquals(CorosyncStatus.NOT_EXIST, failureStatus(device(1).unregister(NAME)));
+        assertEquals(CorosyncStatus.NOT_EXIST, failureStatus(device(1).rename(NAME, "other")));
+        assertEquals(CorosyncStatus.NOT_EXIST, failureStatus(device(1).masterWins(NAME, true)));
     }
 
     @Test
-    void anotherNameIsInvalid() {
+    void rejectsWrongDeviceName() {
         register(cluster, 1, NAME).join();
         RingId ring = cluster.node(1).ringId();
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal(device(1).poll("other", true, ring)));
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal(device(1).unregister("other")));
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal(device(1).rename("other", NAME)));
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal(device(1).masterWins("other", true)));
+        assertEquals(CorosyncStatus.INVALID_PARAM, failureStatus(device(1).poll("other", true, ring)));
+        assertEquals(CorosyncStatus.INVALID_PARAM, failureStatus(device(1).unregister("other")));
+        assertEquals(CorosyncStatus.INVALID_PARAM, failureStatus(device(1).rename("other", NAME)));
+        assertEquals(CorosyncStatus.INVALID_PARAM, failureStatus(device(1).masterWins("other", true)));
     }
 
     @Test
-    void voteForARingThatIsGoneDoesNotCount() {
+    void ignoresVoteForOldRing() {
         register(cluster, 1, NAME).join();
         RingId gone = cluster.node(1).ringId();
         cluster.begin(List.of(1));
         cluster.begin(List.of(2));
         cluster.finish();
-        assertEquals(CorosyncStatus.MESSAGE_ERROR, refusal(device(1).poll(NAME, true, gone)));
+        assertEquals(CorosyncStatus.MESSAGE_ERROR, failureStatus(device(1).poll(NAME, true, gone)));
         assertEquals(SILENT, seen(1, 1));
     }
 
     @Test
-    void voteCountsUntilTheDeviceIsSilentForItsTimeout() {
+    void voteCountsUntilPollTimeout() {
         registerAndPoll(1);
         assertEquals(VOTES, seen(2, 1));
         assertEquals("3 3 2", cluster.numbers(1));
@@ -177,7 +177,7 @@ class DeviceTest {
     }
 
     @Test
-    void deviceThatIsThereNeedNotVote() {
+    void liveDeviceCanWithholdVote() {
         register(cluster, 1, NAME).join();
         poll(cluster, 1, false);
         assertEquals(new DeviceFlags(true, true, false, false), seen(2, 1));
@@ -217,7 +217,7 @@ class DeviceTest {
 
     /** Killed, or it hangs: it stays registered, and each ring would wait for it in vain. */
     @Test
-    void silentDeviceHoldsUpNoSynchronisation() {
+    void deadDeviceDoesNotDelaySynchronisation() {
         registerAndPoll(1);
         cluster.advance(TIMEOUT_MILLIS);
         assertEquals(SILENT, seen(2, 1));
@@ -240,7 +240,7 @@ class DeviceTest {
     }
 
     @Test
-    void deviceThatIsTakenAwayTakesItsVoteAndItsName() {
+    void unregisteringRemovesVoteAndName() {
         registerAndPoll(1);
         device(1).unregister(NAME).join();
         cluster.deliverAll();
@@ -257,24 +257,24 @@ class DeviceTest {
         register(cluster, 2, NAME).join();
         device(1).unregister(NAME).join();
         cluster.deliverAll();
-        assertEquals(CorosyncStatus.EXIST, refusal(register(cluster, 1, "other")));
+        assertEquals(CorosyncStatus.EXIST, failureStatus(register(cluster, 1, "other")));
     }
 
     @Test
-    void newNameHoldsOnAllNodes() {
+    void renameAppliesOnAllNodes() {
         register(cluster, 1, NAME).join();
         register(cluster, 2, NAME).join();
         device(1).rename(NAME, "new").join();
         cluster.deliverAll();
         RingId ring = cluster.node(2).ringId();
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal(device(2).poll(NAME, true, ring)));
+        assertEquals(CorosyncStatus.INVALID_PARAM, failureStatus(device(2).poll(NAME, true, ring)));
         device(2).poll("new", true, ring).join();
         cluster.deliverAll();
         assertEquals(VOTES, seen(1, 2));
     }
 
     @Test
-    void nodeThatComesLearnsTheName() {
+    void joiningNodeLearnsName() {
         VoteCluster three = new VoteCluster(VoteSettings.nodes(3).device(1L), Path.of("no-such-directory"));
         three.start(1);
         three.ring(List.of(1));
@@ -284,7 +284,7 @@ class DeviceTest {
         three.finish();
         poll(three, 1, true);
         three.finish();
-        assertEquals(CorosyncStatus.EXIST, refusal(register(three, 2, "other")));
+        assertEquals(CorosyncStatus.EXIST, failureStatus(register(three, 2, "other")));
         register(three, 2, NAME).join();
     }
 
@@ -319,7 +319,7 @@ class DeviceTest {
 
     /** The key is the device's own: corosync-qdevice asks by a call, or does not. */
     @Test
-    void masterWinsOfTheFileIsNoWishOfTheDevice() {
+    void masterWinsInFileHasNoEffectWithoutDeviceRequest() {
         VoteSettings settings = VoteSettings.nodes(2);
         settings.device = new QuorumConfiguration.Device("net", 1L, 10_000, 30_000, true);
         VoteCluster two = VoteCluster.allUp(settings);
@@ -328,7 +328,7 @@ class DeviceTest {
     }
 
     @Test
-    void masterWinsOnlyForNodesWhoseOwnDeviceAskedForIt() {
+    void masterWinsOnlyOnNodesWhoseDeviceRequestedIt() {
         VoteCluster five = VoteCluster.allUp(VoteSettings.nodes(5).device(1L));
         register(five, 1, NAME).join();
         register(five, 2, NAME).join();
@@ -350,7 +350,7 @@ class DeviceTest {
         cluster.node(1).full = true;
         CompletableFuture<Void> result = device(1).register(NAME);
         cluster.node(1).votequorum.detach();
-        assertEquals(CorosyncStatus.LIBRARY, refusal(result));
+        assertEquals(CorosyncStatus.LIBRARY, failureStatus(result));
     }
 
     @Test

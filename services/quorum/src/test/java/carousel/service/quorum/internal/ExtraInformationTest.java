@@ -27,7 +27,7 @@ class ExtraInformationTest {
         return cluster.node(by).calls.extraInformation(node).join();
     }
 
-    private static CorosyncStatus refusal(CompletableFuture<?> result) {
+    private static CorosyncStatus failureStatus(CompletableFuture<?> result) {
         CompletionException e = assertThrows(CompletionException.class, result::join);
         return assertInstanceOf(CorosyncException.class, e.getCause()).status();
     }
@@ -38,7 +38,7 @@ class ExtraInformationTest {
     }
 
     @Test
-    void allMembersKnowItUntilItIsTakenBack() {
+    void allMembersKnowInformationUntilRemoved() {
         set(2, INFORMATION);
         assertArrayEquals(INFORMATION, seen(2, 0));
         assertArrayEquals(INFORMATION, seen(1, 2));
@@ -60,7 +60,7 @@ class ExtraInformationTest {
 
     private List<String> changesSeenBy(int id) {
         List<String> changes = new ArrayList<>();
-        cluster.node(id).calls.follow(new VotequorumListener() {
+        cluster.node(id).calls.addListener(new VotequorumListener() {
             @Override
             public void extraInformationChanged(int nodeId, byte[] information) {
                 changes.add(nodeId + ": " + information.length + " bytes");
@@ -71,7 +71,8 @@ class ExtraInformationTest {
 
     @Test
     void informationOfADeviceNeedsItsRegistrationAndEndsWithIt() {
-        assertEquals(CorosyncStatus.NOT_EXIST, refusal(cluster.node(2).calls.setDeviceExtraInformation(INFORMATION)));
+        assertEquals(
+                CorosyncStatus.NOT_EXIST, failureStatus(cluster.node(2).calls.setDeviceExtraInformation(INFORMATION)));
         register(2);
         cluster.node(2).calls.setDeviceExtraInformation(INFORMATION).join();
         cluster.deliverAll();
@@ -96,7 +97,7 @@ class ExtraInformationTest {
     }
 
     @Test
-    void whoComesLearnsIt() {
+    void joiningNodeReceivesInformation() {
         set(1, INFORMATION);
         cluster.kill(3);
         cluster.start(3);
@@ -105,7 +106,7 @@ class ExtraInformationTest {
     }
 
     @Test
-    void whoComesBackHasNone() {
+    void restartedNodeHasNoInformation() {
         set(3, INFORMATION);
         cluster.kill(3);
         cluster.start(3);
@@ -114,15 +115,18 @@ class ExtraInformationTest {
     }
 
     @Test
-    void itIsSaidOfAKnownNodeAndIsNotLong() {
-        assertEquals(CorosyncStatus.NOT_EXIST, refusal(cluster.node(1).calls.extraInformation(9)));
+    void rejectsUnknownNodeAndOversizedInformation() {
+        assertEquals(
+                CorosyncStatus.NOT_EXIST, failureStatus(cluster.node(1).calls.extraInformation(9)));
         set(1, new byte[4096]);
         assertEquals(4096, seen(2, 1).length);
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal(cluster.node(1).calls.setExtraInformation(new byte[4097])));
+        assertEquals(
+                CorosyncStatus.INVALID_PARAM,
+                failureStatus(cluster.node(1).calls.setExtraInformation(new byte[4097])));
     }
 
     @Test
-    void messagesThatLieAreDropped() {
+    void dropsInconsistentMessages() {
         VotequorumService service = cluster.node(1).votequorum;
         ByteBuffer longer = VoteMessages.extraInformation(2, INFORMATION).putInt(20, 4);
         service.deliver(VoteMessages.EXTRA_INFORMATION, 2, longer);

@@ -12,21 +12,21 @@ class ListenersTest {
     private final List<String> listener = new ArrayList<>();
 
     @Test
-    void expectedListenerIsToldNothingBeforeHowThingsStand() {
+    void expectedListenerGetsNothingBeforeInitialState() {
         listeners.expect(listener);
-        listeners.tell(told -> told.add("change"));
+        listeners.notifyEach(told -> told.add("change"));
         listeners.begin(listener, told -> told.add("state"));
-        listeners.tell(told -> told.add("change"));
+        listeners.notifyEach(told -> told.add("change"));
         assertEquals(List.of("state", "change"), listener);
     }
 
     /** It once was added behind its back: the state is told by another thread. */
     @Test
-    void listenerThatLeftBeforeItWasToldStaysAway() {
+    void listenerRemovedBeforeInitialStateGetsNothing() {
         listeners.expect(listener);
         listeners.remove(listener);
         listeners.begin(listener, told -> told.add("state"));
-        listeners.tell(told -> told.add("change"));
+        listeners.notifyEach(told -> told.add("change"));
         assertEquals(List.of(), listener);
     }
 }

@@ -32,10 +32,10 @@ class QuorumServiceTest {
     }
 
     @Test
-    void membersAreToldWhenTheRingFormsAndQuorumWhenItIsSynchronised() {
+    void reportsMembershipOnNewRingAndQuorumAfterSync() {
         VoteCluster cluster = cluster(VoteSettings.nodes(3));
         VoteCluster.Node node = cluster.start(1);
-        node.quorum.follow(listener);
+        node.quorum.addListener(listener);
         assertEquals(List.of("not quorate 0.0 []"), log);
         log.clear();
         cluster.start(2);
@@ -50,9 +50,9 @@ class QuorumServiceTest {
     }
 
     @Test
-    void nodeThatWentAndCameBackIsToldAsBoth() {
+    void reportsRejoinedNodeAsLeftAndJoined() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(3));
-        cluster.node(1).quorum.follow(listener);
+        cluster.node(1).quorum.addListener(listener);
         log.clear();
         cluster.split("1,2/3");
         log.clear();
@@ -63,14 +63,14 @@ class QuorumServiceTest {
     }
 
     @Test
-    void listenerThatComesLaterIsToldHowThingsStand() {
+    void lateListenerReceivesCurrentState() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(2));
-        cluster.node(1).quorum.follow(listener);
+        cluster.node(1).quorum.addListener(listener);
         assertEquals(List.of("ring 1.4 [1, 2] joined [] left []", "quorate 1.4 [1, 2]"), log);
     }
 
     @Test
-    void withoutProviderEverybodyMayGoOn() {
+    void alwaysQuorateWithoutProvider() {
         VoteSettings settings = VoteSettings.nodes(3);
         settings.provider = QuorumConfiguration.Provider.NONE;
         VoteCluster cluster = cluster(settings);
@@ -80,28 +80,28 @@ class QuorumServiceTest {
     }
 
     @Test
-    void applicationMayNotGoOnWhenTheNodeStops() {
+    void losesQuorumWhenNodeStops() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(2));
-        cluster.node(1).quorum.follow(listener);
+        cluster.node(1).quorum.addListener(listener);
         log.clear();
         cluster.node(1).quorum.detach();
         assertEquals(List.of("not quorate 0.0 []"), log);
     }
 
     @Test
-    void listenerThatLeftHearsNothing() {
+    void removedListenerGetsNoCallbacks() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(2));
-        cluster.node(1).quorum.follow(listener);
-        cluster.node(1).quorum.unfollow(listener);
+        cluster.node(1).quorum.addListener(listener);
+        cluster.node(1).quorum.removeListener(listener);
         log.clear();
         cluster.kill(2);
         assertEquals(List.of(), log);
     }
 
     @Test
-    void listenerThatFailsHearsTheNextCall() {
+    void failingListenerGetsNextCallback() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(2));
-        cluster.node(1).quorum.follow(new QuorumListener() {
+        cluster.node(1).quorum.addListener(new QuorumListener() {
             @Override
             public void quorumChanged(QuorumState state) {
                 log.add(String.valueOf(state.quorate()));
@@ -113,11 +113,11 @@ class QuorumServiceTest {
     }
 
     @Test
-    void listenersAreToldAlsoByWhatIsNoNewRing() {
+    void reportsQuorumChangeWithoutNewRing() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(3));
         cluster.kill(3);
         cluster.kill(2);
-        cluster.node(1).quorum.follow(listener);
+        cluster.node(1).quorum.addListener(listener);
         log.clear();
         cluster.node(1).calls.setVotes(1, 3).join();
         cluster.deliverAll();

@@ -24,7 +24,7 @@ class ReloadVotesTest {
     }
 
     @Test
-    void tieBreakerIsOnWithAnEvenNumberOfVotesOnly() {
+    void tieBreakerRequiresEvenVotes() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(2).lowest());
         assertEquals(Set.of(Flag.QUORATE, Flag.AUTO_TIE_BREAKER), flags(cluster, 1));
         cluster.reload(VoteSettings.nodes(3));
@@ -35,7 +35,7 @@ class ReloadVotesTest {
 
     /** One of three that was cut off after another must not go on beside the two. */
     @Test
-    void clusterThatGrewToThreeHasNoTieToBreak() {
+    void growingToThreeNodesDisablesTieBreaker() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(2).lowest());
         cluster.reload(VoteSettings.nodes(3).lowest());
         cluster.start(3);
@@ -46,7 +46,7 @@ class ReloadVotesTest {
     }
 
     @Test
-    void whoWaitsForAllWaitsOnWithMoreVotes() {
+    void waitForAllContinuesAfterVotesIncrease() {
         VoteCluster cluster = up(VoteSettings.nodes(2).waitForAll(), 1);
         cluster.reload(VoteSettings.votes(2, 1).waitForAll());
         assertEquals("1-", cluster.quorate());
@@ -57,7 +57,7 @@ class ReloadVotesTest {
     }
 
     @Test
-    void votesOfADeviceThatIsGoneAreExpectedNoMore() {
+    void removedDeviceLowersExpectedVotes() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(3));
         cluster.reload(1, VoteSettings.nodes(3).device(1L));
         assertEquals("4 3 3", cluster.numbers(2), "one file has it");
@@ -68,7 +68,7 @@ class ReloadVotesTest {
 
     /** {@code two_node} yields to the tie breaker, and what it implies holds. */
     @Test
-    void twoNodeBesideATieBreakerMakesWaitForAll() {
+    void twoNodeWithTieBreakerEnablesWaitForAll() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(4).lowest());
         cluster.reload(VoteSettings.nodes(4).lowest().twoNode());
         assertEquals(Set.of(Flag.QUORATE, Flag.AUTO_TIE_BREAKER, Flag.WAIT_FOR_ALL), flags(cluster, 1));
@@ -88,7 +88,7 @@ class ReloadVotesTest {
     }
 
     @Test
-    void whoWaitedForTheOtherOfTwoWaitsNoMoreWhenThereIsAThird() {
+    void addingThirdNodeEndsImpliedWaitForAll() {
         VoteCluster cluster = up(VoteSettings.nodes(2).twoNode(), 1, 2);
         cluster.kill(2);
         assertEquals("1+", cluster.quorate());
@@ -102,7 +102,7 @@ class ReloadVotesTest {
 
     /** A start refuses last_man_standing beside the tie breaker of an odd cluster; a reload leaves the votes alone. */
     @Test
-    void votesStayWhileTheFileIsImpossible() {
+    void conflictingFileLeavesVotesUnchanged() {
         VoteSettings settings = VoteSettings.nodes(4).lowest().lastManStanding();
         VoteCluster cluster = up(settings, 1);
         cluster.reload(VoteSettings.nodes(3).lowest().lastManStanding());
@@ -114,7 +114,7 @@ class ReloadVotesTest {
     }
 
     @Test
-    void lastManStandingThatMoreVotesEndedDoesNotExcludeADevice() {
+    void disabledLastManStandingDoesNotConflictWithDevice() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(3).lastManStanding());
         cluster.reload(VoteSettings.nodes(3).device(1L));
         assertEquals(CmapValue.unsigned8(0), cluster.keys(1).get("runtime.votequorum.qdevice_can_operate"));
@@ -124,7 +124,7 @@ class ReloadVotesTest {
     }
 
     @Test
-    void whatWasSetByHandLastsUntilTheNextReload() {
+    void manualVotesLastUntilNextReload() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(3));
         cluster.node(1).calls.setExpectedVotes(5).join();
         cluster.deliverAll();
@@ -134,7 +134,7 @@ class ReloadVotesTest {
     }
 
     @Test
-    void trackingKeepsWhatWasOnceExpected() {
+    void trackingKeepsHighestExpectedVotes() {
         VoteSettings settings = VoteSettings.nodes(3);
         settings.tracking = true;
         VoteCluster cluster = up(settings, 1);
@@ -147,7 +147,7 @@ class ReloadVotesTest {
 
     /** Part of a cluster that may shrink is cut off, and its administrator reloads. */
     @Test
-    void reloadDoesNotLetTwoPartsOfAClusterThatMayShrinkGoOn() {
+    void reloadWithDownscaleDoesNotMakeBothPartitionsQuorate() {
         VoteSettings settings = VoteSettings.nodes(7).expectedVotes(3);
         settings.allowDownscale = true;
         VoteCluster cluster = VoteCluster.allUp(settings);

@@ -59,7 +59,7 @@ class TrackingTest {
 
     /** The manual page's use case, with 7 nodes and 3 expected votes. */
     @Test
-    void nodesThatLeaveInOrderAreExpectedNoMoreDownToWhatIsConfigured() {
+    void cleanLeavesLowerExpectedVotesToConfiguredMinimum() {
         VoteCluster cluster = allUp(downscaling(7, 3));
         assertEquals("7 7 4", cluster.numbers(1));
         for (int id = 7; id > 3; id--) {
@@ -94,7 +94,7 @@ class TrackingTest {
     }
 
     @Test
-    void nodeThatComesBackIsExpectedAgain() {
+    void rejoiningNodeIsExpectedAgain() {
         VoteCluster cluster = allUp(downscaling(5, 3));
         cluster.leave(5);
         cluster.start(5);
@@ -104,7 +104,7 @@ class TrackingTest {
     }
 
     @Test
-    void leavingVotesCountAsManyAsTheyAre() {
+    void downscaleCountsVotesOfLeavingNode() {
         VoteSettings settings = VoteSettings.votes(1, 1, 1, 3).expectedVotes(3);
         settings.allowDownscale = true;
         VoteCluster cluster = allUp(settings);
@@ -115,7 +115,7 @@ class TrackingTest {
     }
 
     @Test
-    void highestExpectedVotesOutliveTheNode() throws IOException {
+    void highestExpectedVotesSurviveRestart() throws IOException {
         VoteCluster cluster = allUp(tracking(VoteSettings.nodes(3)));
         cluster.node(1).calls.setExpectedVotes(5).join();
         cluster.deliverAll();
@@ -128,7 +128,7 @@ class TrackingTest {
 
     /** What tracking is for: a part that was cut off before it was all downscaled cannot start alone. */
     @Test
-    void fewThatWereManyDoNotStartAlone() throws IOException {
+    void minorityOfFormerClusterStartsWithoutQuorum() throws IOException {
         VoteCluster cluster = allUp(downscaling(7, 3));
         for (int id = 7; id > 4; id--) {
             cluster.leave(id);
@@ -156,7 +156,7 @@ class TrackingTest {
     }
 
     @Test
-    void damagedFileIsAsNone() throws IOException {
+    void ignoresDamagedFile() throws IOException {
         Files.write(state.resolve("ev_tracking"), new byte[] {9, 0});
         VoteCluster cluster = allUp(tracking(VoteSettings.nodes(3)));
         assertEquals("3 3 2", cluster.numbers(1));
@@ -171,7 +171,7 @@ class TrackingTest {
     }
 
     @Test
-    void barrierIsShown() throws IOException {
+    void publishesBarrier() throws IOException {
         Files.write(state.resolve("ev_tracking"), number(4));
         VoteCluster cluster = allUp(tracking(VoteSettings.nodes(3)));
         assertEquals(

@@ -241,7 +241,7 @@ final class VoteCluster {
     final class Node extends FakeNode {
         final QuorumService quorum = new QuorumService(Runnable::run);
         final Listeners<carousel.api.quorum.VotequorumListener> listeners = new Listeners<>(Runnable::run);
-        final LoopCalls loopCalls = new LoopCalls(Runnable::run, VotequorumCalls.ABSENCE);
+        final LoopCalls loopCalls = new LoopCalls(Runnable::run, VotequorumCalls.NOT_RUNNING);
         final FakeIcmap map = new FakeIcmap();
         final VotequorumKeys keys = new VotequorumKeys();
         final VotequorumService votequorum = new VotequorumService(

@@ -70,7 +70,7 @@ class VoteMessagesTest {
 
     @ParameterizedTest
     @MethodSource("recordings")
-    void recordedMessageIsReadAndWrittenAlike(Recording recording) {
+    void recordedMessageSurvivesRoundTrip(Recording recording) {
         ByteBuffer message = recording.message();
         int function = message.getInt(0) & 0xffff;
         assertNull(VoteMessages.validate(function, message));
@@ -138,7 +138,7 @@ class VoteMessagesTest {
 
     @ParameterizedTest
     @MethodSource("recordings")
-    void messageThatWasCutIsRefused(Recording recording) {
+    void rejectsTruncatedMessage(Recording recording) {
         ByteBuffer message = recording.message();
         int function = message.getInt(0) & 0xffff;
         for (int length = 0; length < message.capacity(); length++) {
@@ -150,21 +150,21 @@ class VoteMessagesTest {
 
     /** As a later version of the protocol may send it: what is known stands where it stood. */
     @Test
-    void longerMessageIsRead() {
+    void acceptsLongerMessage() {
         byte[] longer = Arrays.copyOf(VoteMessages.nodeInfo(7, 3, 9, 1).array(), 40);
         assertNull(VoteMessages.validate(VoteMessages.NODEINFO, littleEndian(longer)));
         assertEquals(3, VoteMessages.votes(littleEndian(longer)));
     }
 
     @Test
-    void functionOfALaterVersionIsRefused() {
+    void rejectsUnknownFunction() {
         for (int function : new int[] {5, 6, 0xffff}) {
             assertEquals("unknown", VoteMessages.validate(function, littleEndian(new byte[1024])));
         }
     }
 
     @Test
-    void extraInformationStandsBehindItsLength() {
+    void extraInformationFollowsItsLength() {
         ByteBuffer message = VoteMessages.extraInformation(3, new byte[] {9, 8});
         assertEquals(
                 littleEndian(HexFormat.of().parseHex("04000500000000001a0000000000000003000000020000000908")),
@@ -184,7 +184,7 @@ class VoteMessagesTest {
     }
 
     @Test
-    void nameWithoutZeroEndsWithItsField() {
+    void unterminatedNameEndsWithItsField() {
         byte[] bytes = new byte[528];
         Arrays.fill(bytes, (byte) 'x');
         String full = "x".repeat(NAME_LENGTH);
@@ -194,7 +194,7 @@ class VoteMessagesTest {
     }
 
     @Test
-    void messageNeedNotBeginWithItsBuffer() {
+    void readsMessageAtBufferOffset() {
         ByteBuffer rename = VoteMessages.deviceRename("before", "after");
         ByteBuffer shifted = ByteBuffer.allocate(rename.capacity() + 3)
                 .order(ByteOrder.LITTLE_ENDIAN)
@@ -207,7 +207,7 @@ class VoteMessagesTest {
 
     /** Whatever a node sends: it is dropped, or counted; nothing is thrown. */
     @Test
-    void damagedMessagesThrowNothing() {
+    void damagedMessagesDoNotThrow() {
         Random random = new Random(5);
         List<ByteBuffer> seeds = List.of(
                 VoteMessages.nodeInfo(2, 1, 3, 1),

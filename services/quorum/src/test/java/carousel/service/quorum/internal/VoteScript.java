@@ -39,21 +39,21 @@ final class VoteScript {
     }
 
     void play(String command) {
-        String[] words = command.split(" ", -1);
-        switch (words[0]) {
+        String[] tokens = command.split(" ", -1);
+        switch (tokens[0]) {
             case "split" -> {
-                places(words).forEach(place -> partitions.put(place.node, place.partition));
+                places(tokens).forEach(place -> partitions.put(place.node, place.partition));
                 formRings(partitions.values());
             }
             case "join" -> {
                 List<Integer> joined =
-                        Stream.of(words).skip(1).map(Integer::valueOf).toList();
+                        Stream.of(tokens).skip(1).map(Integer::valueOf).toList();
                 partitions.replaceAll((node, partition) -> joined.contains(partition) ? joined.get(0) : partition);
                 formRings(partitions.values());
             }
-            case "up" -> places(words).forEach(place -> up(place.node, place.partition));
+            case "up" -> places(tokens).forEach(place -> up(place.node, place.partition));
             case "down" -> {
-                int node = Integer.parseInt(words[1]);
+                int node = Integer.parseInt(tokens[1]);
                 Integer partition = partitions.remove(node);
                 cluster.remove(node);
                 formRings(partition == null ? List.of() : List.of(partition));
@@ -65,12 +65,12 @@ final class VoteScript {
 
     private record Place(int node, int partition) {}
 
-    private static List<Place> places(String[] words) {
+    private static List<Place> places(String[] tokens) {
         List<Place> places = new ArrayList<>();
-        for (int i = 1; i < words.length; i++) {
-            int colon = words[i].indexOf(':');
-            int partition = Integer.parseInt(words[i].substring(0, colon));
-            for (String node : words[i].substring(colon + 1).split(",", -1)) {
+        for (int i = 1; i < tokens.length; i++) {
+            int colon = tokens[i].indexOf(':');
+            int partition = Integer.parseInt(tokens[i].substring(0, colon));
+            for (String node : tokens[i].substring(colon + 1).split(",", -1)) {
                 places.add(new Place(Integer.parseInt(node), partition));
             }
         }

@@ -29,13 +29,13 @@ class VotequorumCasesTest {
         return cluster;
     }
 
-    private static CorosyncStatus refusal(CompletableFuture<?> result) {
+    private static CorosyncStatus failureStatus(CompletableFuture<?> result) {
         CompletionException e = assertThrows(CompletionException.class, result::join);
         return assertInstanceOf(CorosyncException.class, e.getCause()).status();
     }
 
     @Test
-    void q1_majorityGoesOn() {
+    void q1_majorityStaysQuorate() {
         assertEquals("1+ 2+ 3+ 4- 5-", split(VoteSettings.nodes(5), "1,2,3/4,5"));
     }
 
@@ -45,7 +45,7 @@ class VotequorumCasesTest {
     }
 
     @Test
-    void q3_evenSplitStopsBoth() {
+    void q3_evenSplitLosesQuorumOnBothSides() {
         assertEquals("1- 2- 3- 4-", split(VoteSettings.nodes(4), "1,2/3,4"));
     }
 
@@ -55,7 +55,7 @@ class VotequorumCasesTest {
     }
 
     @Test
-    void q5_tieBreakerAloneIsNoHalf() {
+    void q5_tieBreakerNodeAloneIsNotQuorate() {
         assertEquals("1- 2+ 3+ 4+", split(VoteSettings.nodes(4).lowest(), "1/2,3,4"));
     }
 
@@ -70,7 +70,7 @@ class VotequorumCasesTest {
     }
 
     @Test
-    void q8_secondOfTheListWhenTheFirstWasAwayBefore() {
+    void q8_secondOfListBreaksTieWhenFirstWasAbsent() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(4).listed(3, 2));
         cluster.kill(3);
         cluster.split("1,2/4");
@@ -78,7 +78,7 @@ class VotequorumCasesTest {
     }
 
     @Test
-    void q9_twoNodesBothGoOn() {
+    void q9_twoNodeKeepsBothQuorate() {
         assertEquals("1+ 2+", split(VoteSettings.nodes(2).twoNode(), "1/2"));
     }
 
@@ -88,13 +88,13 @@ class VotequorumCasesTest {
     }
 
     @Test
-    void q11_twoNodeWithThreeNodesIsADanger() {
+    void q11_twoNodeWithThreeNodesIsUnsafe() {
         assertEquals("1+ 2+ 3+", split(VoteSettings.nodes(3).twoNode(), "1,2/3"));
     }
 
     /** Seen with real daemons, which {@code corosync-vqsim} does not always follow. */
     @Test
-    void whoWaitsForAllGoesOnWithAQuoratePartAlthoughOneIsMissing() {
+    void joiningQuoratePartitionEndsWaitForAll() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(5).waitForAll());
         cluster.kill(5);
         cluster.split("1/2,3,4");
@@ -123,7 +123,7 @@ class VotequorumCasesTest {
     }
 
     @Test
-    void q13_lastMenStandingDownToTwo() {
+    void q13_lastManStandingDownToTwoNodes() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(8).lastManStanding());
         for (int id = 8; id > 2; id--) {
             cluster.kill(id);
@@ -135,7 +135,7 @@ class VotequorumCasesTest {
     }
 
     @Test
-    void q14_lastMenStandingAreAllThatIsExpected() {
+    void q14_lastManStandingLowersExpectedVotes() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(4).lastManStanding());
         assertEquals("4 4 3", cluster.numbers(1));
         cluster.kill(4);
@@ -151,7 +151,7 @@ class VotequorumCasesTest {
     }
 
     @Test
-    void q15_lastManStandsWithTheTieBreaker() {
+    void q15_lastManStandingWithTieBreakerDownToOneNode() {
         VoteCluster cluster =
                 VoteCluster.allUp(VoteSettings.nodes(4).lastManStanding().lowest());
         for (int id = 4; id > 1; id--) {
@@ -163,7 +163,7 @@ class VotequorumCasesTest {
 
     /** Seen with real daemons: with a tie breaker the window opens with any new ring, though nobody was lost. */
     @Test
-    void lastManIsAllThatIsExpectedAfterANewRingOfHisOwn() {
+    void lastManStandingLowersExpectedVotesAfterNewSingleNodeRing() {
         VoteSettings settings = VoteSettings.nodes(1).lowest().lastManStanding().waitForAll();
         VoteCluster cluster = VoteCluster.allUp(settings);
         cluster.reload(VoteSettings.nodes(2));
@@ -176,7 +176,7 @@ class VotequorumCasesTest {
     }
 
     @Test
-    void q16_withoutLastManStandingTwoOfFourStop() {
+    void q16_twoOfFourLoseQuorumWithoutLastManStanding() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(4));
         cluster.kill(4);
         cluster.advance(WINDOW_MILLIS);
@@ -211,7 +211,7 @@ class VotequorumCasesTest {
     }
 
     @Test
-    void q21_deviceOfAutomaticVotes() {
+    void q21_deviceWithAutomaticVotes() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(4).device(null));
         for (int id = 1; id <= 4; id++) {
             vote(cluster, id);
@@ -228,7 +228,7 @@ class VotequorumCasesTest {
     }
 
     @Test
-    void q22_deviceOfOneVoteRaisesWhatIsExpected() {
+    void q22_deviceVoteRaisesExpectedVotes() {
         VoteCluster cluster = new VoteCluster(VoteSettings.nodes(4).device(1L), Path.of("no-such-directory"));
         cluster.start(1);
         assertEquals("4", cluster.numbers(1).split(" ", -1)[0]);
@@ -252,7 +252,7 @@ class VotequorumCasesTest {
     }
 
     @Test
-    void q24_administratorExpectsMore() {
+    void q24_administratorRaisesExpectedVotes() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(2));
         cluster.node(1).calls.setExpectedVotes(3).join();
         cluster.deliverAll();
@@ -261,9 +261,11 @@ class VotequorumCasesTest {
     }
 
     @Test
-    void q25_administratorCannotExpectLessThanIsHere() {
+    void q25_expectedVotesCannotBeBelowTotalVotes() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(2));
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal(cluster.node(1).calls.setExpectedVotes(1)));
+        assertEquals(
+                CorosyncStatus.INVALID_PARAM,
+                failureStatus(cluster.node(1).calls.setExpectedVotes(1)));
         assertEquals("2 2 2", cluster.numbers(1));
     }
 
@@ -279,7 +281,7 @@ class VotequorumCasesTest {
     }
 
     @Test
-    void q27_reloadWithoutANode() {
+    void q27_reloadRemovesNode() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(3));
         cluster.kill(3);
         cluster.reload(VoteSettings.nodes(2));
@@ -289,7 +291,7 @@ class VotequorumCasesTest {
 
     /** Seen with real daemons: {@code two_node} is dropped for the tie-breaker, but what it implies stays. */
     @Test
-    void twoNodeThatYieldsToTheTieBreakerStillWaitsForAll() {
+    void twoNodeOverriddenByTieBreakerStillWaitsForAll() {
         VoteSettings settings = VoteSettings.nodes(3).twoNode().lowest();
         VoteCluster cluster = lone(settings, 1);
         cluster.start(2);

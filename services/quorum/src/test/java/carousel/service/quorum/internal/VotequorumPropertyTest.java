@@ -145,7 +145,7 @@ class VotequorumPropertyTest {
 
     /** "Only when a majority of the votes are present, cluster operations are allowed to proceed." */
     @Test
-    void withoutSpecialFeaturesTheMajorityGoesOnAndNobodyElse() {
+    void onlyMajorityIsQuorateByDefault() {
         holds(random -> {
             Life life = new Life(random, randomVotes(random)).allUp();
             for (int step = 0; step < STEPS; step++) {
@@ -158,7 +158,7 @@ class VotequorumPropertyTest {
 
     /** "The cluster will be quorate for the first time only after all nodes have been visible at least once at the same time." */
     @Test
-    void withWaitForAllNobodyGoesOnBeforeAllWereThereAtOnce() {
+    void waitForAllDeniesQuorumUntilAllNodesHaveJoined() {
         holds(random -> {
             Life life = new Life(random, randomVotes(random).waitForAll());
             boolean allWereThere = false;
@@ -174,7 +174,7 @@ class VotequorumPropertyTest {
     }
 
     @Test
-    void onceAllWereThereAMajorityThatStaysTogetherGoesOn() {
+    void stableMajorityIsQuorateAfterAllNodesHaveJoined() {
         holds(random -> {
             Life life = new Life(random, randomVotes(random).waitForAll());
             life.settings.expectedVotes = null;
@@ -191,7 +191,7 @@ class VotequorumPropertyTest {
 
     /** Whatever is configured but two_node, the tie-breaker and the last man standing, which has tests of its own. */
     @Test
-    void neverTwoPartsGoOn() {
+    void twoPartitionsAreNeverBothQuorate() {
         holds(random -> {
             VoteSettings settings = randomVotes(random);
             settings.waitForAll = random.nextBoolean();
@@ -227,7 +227,7 @@ class VotequorumPropertyTest {
 
     /** "The partition [...] that [is] still in contact with the node that has the lowest nodeid will remain quorate", and so on. */
     @Test
-    void exactlyTheHalfWithTheTieBreakerGoesOn() {
+    void onlyHalfWithTieBreakerIsQuorate() {
         holds(random -> {
             int nodes = 2 * (1 + random.nextInt(4));
             VoteSettings settings = VoteSettings.nodes(nodes);
@@ -264,7 +264,7 @@ class VotequorumPropertyTest {
 
     /** "Suffer up to 50 % of the nodes failing": what is not an even split is as without a tie-breaker. */
     @Test
-    void tieBreakerIsAskedInEvenSplitsOnly() {
+    void tieBreakerAppliesOnlyToEvenSplits() {
         holds(random -> {
             int nodes = 2 * (1 + random.nextInt(4));
             VoteSettings settings = VoteSettings.nodes(nodes);
@@ -281,7 +281,7 @@ class VotequorumPropertyTest {
 
     /** "After last_man_standing_window timer expires, expected_votes and quorum are recalculated", down to 2 nodes. */
     @Test
-    void lastMenStandingGoOnWhenNeverMoreThanAMinorityIsLostWithinAWindow() {
+    void lastManStandingKeepsQuorumWhenOnlyMinorityIsLostPerWindow() {
         holds(random -> {
             int nodes = 3 + random.nextInt(6);
             Life life = new Life(random, VoteSettings.nodes(nodes).lastManStanding()).allUp();
@@ -304,7 +304,7 @@ class VotequorumPropertyTest {
     }
 
     @Test
-    void whoMayNotGoOnExpectsNoLessHoweverLongItStands() {
+    void inquoratePartitionNeverLowersExpectedVotes() {
         holds(random -> {
             VoteSettings settings = VoteSettings.nodes(2 + random.nextInt(7)).lastManStanding();
             Life life = new Life(random, settings).allUp();

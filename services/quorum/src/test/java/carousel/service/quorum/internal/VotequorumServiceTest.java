@@ -46,7 +46,7 @@ class VotequorumServiceTest {
         }
     };
 
-    private static CorosyncStatus refusal(CompletableFuture<?> result) {
+    private static CorosyncStatus failureStatus(CompletableFuture<?> result) {
         CompletionException e = assertThrows(CompletionException.class, result::join);
         return assertInstanceOf(CorosyncException.class, e.getCause()).status();
     }
@@ -59,7 +59,7 @@ class VotequorumServiceTest {
     }
 
     @Test
-    void onlyWantedByItsProvider() {
+    void runsOnlyWhenConfiguredAsProvider() {
         VoteSettings settings = VoteSettings.nodes(2);
         VoteCluster.Node node = new VoteCluster(settings, Path.of("no-such-directory")).start(1);
         assertTrue(node.votequorum.isWanted(settings.configuration(1)));
@@ -70,7 +70,7 @@ class VotequorumServiceTest {
     }
 
     @Test
-    void infoOfThisNodeAndOfOthers() {
+    void reportsInfoOfLocalAndRemoteNodes() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.votes(1, 3));
         VotequorumInfo own = cluster.node(1).calls.info(0).join();
         assertEquals(1, own.node().nodeId());
@@ -78,11 +78,12 @@ class VotequorumServiceTest {
         assertEquals("4 4 3", own.highestExpected() + " " + own.totalVotes() + " " + own.quorum());
         NodeVotes other = cluster.node(1).calls.info(2).join().node();
         assertEquals(new NodeVotes(2, NodeVotes.State.MEMBER, 3, 4, NodeVotes.DeviceFlags.NONE), other);
-        assertEquals(CorosyncStatus.NOT_EXIST, refusal(cluster.node(1).calls.info(9)));
+        assertEquals(
+                CorosyncStatus.NOT_EXIST, failureStatus(cluster.node(1).calls.info(9)));
     }
 
     @Test
-    void nodeThatIsGoneIsStillKnown() {
+    void departedNodeIsStillKnown() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(3));
         cluster.kill(3);
         assertEquals(
@@ -92,35 +93,35 @@ class VotequorumServiceTest {
     }
 
     @Test
-    void withoutNodeNothingIsAnswered() {
+    void callsFailWithoutNode() {
         VoteCluster.Node node = new VoteCluster(VoteSettings.nodes(2), Path.of("no-such-directory")).start(1);
         node.votequorum.detach();
-        assertEquals(CorosyncStatus.LIBRARY, refusal(node.calls.info(0)));
-        assertEquals(CorosyncStatus.LIBRARY, refusal(node.calls.register("Qdevice")));
+        assertEquals(CorosyncStatus.LIBRARY, failureStatus(node.calls.info(0)));
+        assertEquals(CorosyncStatus.LIBRARY, failureStatus(node.calls.register("Qdevice")));
     }
 
     @Test
-    void setvotesRefusesWhatTheClusterCannotBear() {
+    void setVotesRejectsUnsafeValues() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.votes(10, 1, 1));
         VotequorumCalls calls = cluster.node(1).calls;
-        assertEquals(CorosyncStatus.NAME_NOT_FOUND, refusal(calls.setVotes(9, 1)));
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal(calls.setVotes(1, 1)), "7 needed, 3 there");
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal(calls.setVotes(1, -1)));
+        assertEquals(CorosyncStatus.NAME_NOT_FOUND, failureStatus(calls.setVotes(9, 1)));
+        assertEquals(CorosyncStatus.INVALID_PARAM, failureStatus(calls.setVotes(1, 1)), "7 needed, 3 there");
+        assertEquals(CorosyncStatus.INVALID_PARAM, failureStatus(calls.setVotes(1, -1)));
         assertEquals("12 12 7", cluster.numbers(1));
     }
 
     @Test
-    void setexpectedRefusesWhatWouldStopTheCluster() {
+    void setExpectedVotesRejectsLossOfQuorum() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(3));
         VotequorumCalls calls = cluster.node(1).calls;
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal(calls.setExpectedVotes(6)), "4 needed, 3 there");
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal(calls.setExpectedVotes(2)));
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal(calls.setExpectedVotes(0)));
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal(calls.setExpectedVotes(1L << 32)));
+        assertEquals(CorosyncStatus.INVALID_PARAM, failureStatus(calls.setExpectedVotes(6)), "4 needed, 3 there");
+        assertEquals(CorosyncStatus.INVALID_PARAM, failureStatus(calls.setExpectedVotes(2)));
+        assertEquals(CorosyncStatus.INVALID_PARAM, failureStatus(calls.setExpectedVotes(0)));
+        assertEquals(CorosyncStatus.INVALID_PARAM, failureStatus(calls.setExpectedVotes(1L << 32)));
     }
 
     @Test
-    void numberOfVotesIsNotCutToEightBits() {
+    void votesAreNotTruncatedToEightBits() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(2).expectedVotes(600));
         assertEquals("600 2 301", cluster.numbers(1));
         assertEquals("1- 2-", cluster.quorate());
@@ -140,7 +141,7 @@ class VotequorumServiceTest {
     }
 
     @Test
-    void requestsThatTheRingDoesNotTakeWaitInTheirOrder() {
+    void queuesRequestsInOrderWhenRingIsFull() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(2));
         VoteCluster.Node node = cluster.node(1);
         node.full = true;
@@ -155,20 +156,20 @@ class VotequorumServiceTest {
     }
 
     @Test
-    void requestsBeyondABoundAreRefused() {
+    void rejectsRequestsBeyondQueueLimit() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(2));
         VoteCluster.Node node = cluster.node(1);
         node.full = true;
         for (int i = 0; i < 64; i++) {
             node.calls.cancelWaitForAll().join();
         }
-        assertEquals(CorosyncStatus.TRY_AGAIN, refusal(node.calls.cancelWaitForAll()));
+        assertEquals(CorosyncStatus.TRY_AGAIN, failureStatus(node.calls.cancelWaitForAll()));
     }
 
     @Test
-    void listenerIsToldHowThingsStandAndWhatChanges() {
+    void listenerReceivesCurrentStateAndChanges() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(2));
-        cluster.node(1).calls.follow(listener);
+        cluster.node(1).calls.addListener(listener);
         assertEquals(List.of("nodes 1.4 [1, 2]", "quorate 1 MEMBER 1, 2 MEMBER 1"), log);
         log.clear();
         cluster.node(2).calls.setVotes(2, 2).join();
@@ -188,7 +189,7 @@ class VotequorumServiceTest {
     }
 
     @Test
-    void reloadDuringASynchronisationIsMadeKnownBehindIt() {
+    void reloadDuringSyncIsAnnouncedAfterIt() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(2));
         cluster.begin(List.of(1, 2));
         cluster.reload(VoteSettings.votes(2, 1));
@@ -198,7 +199,7 @@ class VotequorumServiceTest {
     }
 
     @Test
-    void reloadOfTwoNodeActsAtOnce() {
+    void reloadAppliesTwoNodeImmediately() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(2));
         cluster.kill(2);
         assertEquals("1-", cluster.quorate());
@@ -207,16 +208,16 @@ class VotequorumServiceTest {
     }
 
     @Test
-    void deviceThatComesWithAReloadGivesWayToWhatRuns() {
+    void conflictingDeviceAddedByReloadIsDisabled() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(4).lowest());
         cluster.reload(VoteSettings.nodes(4).device(1L));
-        assertEquals(CorosyncStatus.ACCESS, refusal(cluster.node(1).calls.register("Qdevice")));
+        assertEquals(CorosyncStatus.ACCESS, failureStatus(cluster.node(1).calls.register("Qdevice")));
         assertEquals("5 4 3", cluster.numbers(1), "its vote is expected all the same");
         assertTrue(keys(cluster, 1).contains("qdevice_can_operate u8 0"));
     }
 
     @Test
-    void twoNodeGivesWayToARegisteredDevice() {
+    void registeredDeviceOverridesTwoNode() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(2).device(1L));
         CompletableFuture<Void> registered = cluster.node(1).calls.register("Qdevice");
         cluster.deliverAll();
@@ -232,7 +233,7 @@ class VotequorumServiceTest {
     }
 
     @Test
-    void keysShowWhatIsConfigured() {
+    void keysReflectConfiguration() {
         VoteCluster plain = VoteCluster.allUp(VoteSettings.nodes(3));
         assertEquals(
                 "ev_barrier u32 3, highest_node_id u32 3, lowest_node_id u32 1, this_node_id u32 2, two_node u8 0",
@@ -249,7 +250,7 @@ class VotequorumServiceTest {
     }
 
     @Test
-    void barrierIsWhatWasAskedForLast() {
+    void barrierIsLastRequestedValue() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(3));
         cluster.node(1).calls.setVotes(2, 2).join();
         cluster.deliverAll();
@@ -262,7 +263,7 @@ class VotequorumServiceTest {
     }
 
     @Test
-    void whoWaitedForAllOnceHasTheKeyForGood() {
+    void waitForAllKeyRemainsOncePublished() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(2).twoNode());
         assertTrue(keys(cluster, 1).contains("wait_for_all_status"));
         cluster.reload(VoteSettings.nodes(2));
@@ -270,7 +271,7 @@ class VotequorumServiceTest {
     }
 
     @Test
-    void messagesThatMakeNoSenseAreDropped() {
+    void dropsInvalidMessages() {
         VoteCluster cluster = VoteCluster.allUp(VoteSettings.nodes(2));
         VotequorumService service = cluster.node(1).votequorum;
         service.deliver(7, 2, ByteBuffer.allocate(600).order(ByteOrder.LITTLE_ENDIAN));

@@ -61,11 +61,11 @@ final class VotequorumSimulator implements AutoCloseable {
         output = process.inputReader(StandardCharsets.US_ASCII);
         readNodes();
         awaitSettled();
-        String refusal = Files.readString(errors);
-        if (!refusal.isEmpty()) {
+        String rejection = Files.readString(errors);
+        if (!rejection.isEmpty()) {
             // the nodes go on then, with settings of nobody's choice
             close();
-            throw new IOException("corosync-vqsim: " + refusal);
+            throw new IOException("corosync-vqsim: " + rejection);
         }
     }
 
@@ -164,8 +164,8 @@ final class VotequorumSimulator implements AutoCloseable {
         long end = System.nanoTime() + SETTLED_WITHIN_NANOS;
         List<String> before = List.of();
         while (true) {
-            List<String> now = looks();
-            if (now.equals(before) && now.stream().allMatch(look -> look.contains("(sleeping)"))) {
+            List<String> now = snapshots();
+            if (now.equals(before) && now.stream().allMatch(snapshot -> snapshot.contains("(sleeping)"))) {
                 return;
             }
             if (System.nanoTime() > end) {
@@ -177,12 +177,12 @@ final class VotequorumSimulator implements AutoCloseable {
     }
 
     /** State and context switches of each process. */
-    private List<String> looks() throws IOException {
-        List<String> looks = new ArrayList<>(List.of(look(process.pid())));
+    private List<String> snapshots() throws IOException {
+        List<String> snapshots = new ArrayList<>(List.of(snapshot(process.pid())));
         for (long node : nodeProcesses()) {
-            looks.add(look(node));
+            snapshots.add(snapshot(node));
         }
-        return looks;
+        return snapshots;
     }
 
     private List<Long> nodeProcesses() throws IOException {
@@ -194,7 +194,7 @@ final class VotequorumSimulator implements AutoCloseable {
                 .toList();
     }
 
-    private static String look(long pid) throws IOException {
+    private static String snapshot(long pid) throws IOException {
         try {
             return pid
                     + Files.readString(Path.of("/proc", Long.toString(pid), "status"))
@@ -209,11 +209,11 @@ final class VotequorumSimulator implements AutoCloseable {
 
     /** Time passes until every node has been woken by a timer, or as much as no timer needs. */
     void awaitTimers(long windowMillis) throws IOException {
-        List<String> before = looks();
+        List<String> before = snapshots();
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(2 * windowMillis);
         boolean allWoken = false;
         while (!allWoken && System.nanoTime() < end) {
-            List<String> now = looks();
+            List<String> now = snapshots();
             allWoken = now.stream().skip(1).noneMatch(before::contains);
             Thread.onSpinWait();
         }

@@ -114,12 +114,12 @@ class VotequorumSimulatorTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void caseEndsAsWithCorosync(Life life) throws IOException {
+    void caseMatchesCorosync(Life life) throws IOException {
         assertEquals("", difference(life));
     }
 
     @Test
-    void randomLivesGoAsWithCorosync() throws IOException {
+    void randomHistoriesMatchCorosync() throws IOException {
         for (long seed = 1; seed <= SCRIPTS; seed++) {
             Life life = random(seed);
             String difference = difference(life);

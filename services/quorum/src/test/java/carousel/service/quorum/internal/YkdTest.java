@@ -32,13 +32,13 @@ class YkdTest {
         Queue<Sent> order = new ArrayDeque<>();
         boolean full;
         boolean quorate;
-        int told;
+        int decisions;
         final Ykd ykd;
 
         Node(int id) {
             ykd = new Ykd(message -> !full && order.add(new Sent(id, message)), (decided, ring, members) -> {
                 quorate = decided;
-                told++;
+                decisions++;
             });
         }
     }
@@ -83,7 +83,7 @@ class YkdTest {
     }
 
     @Test
-    void lifeOfFourNodesGoesAsWithRealDaemons() {
+    void fourNodeHistoryMatchesCorosync() {
         ring(1);
         assertEquals("1+", quorate());
         ring(2);
@@ -115,7 +115,7 @@ class YkdTest {
     }
 
     @Test
-    void ofThreeTwoGoOnAndTheSingleOneDoesNot() {
+    void twoOfThreeStayQuorate() {
         ring(1, 2, 3);
         ring(1, 3);
         ring(2);
@@ -123,7 +123,7 @@ class YkdTest {
     }
 
     @Test
-    void nobodyGoesOnBeforeAllHaveTried() {
+    void noQuorumBeforeAllAttemptsArrive() {
         begin(1, 2, 3);
         deliver(3 + 2, 1, 2, 3);
         assertEquals("1- 2- 3-", quorate());
@@ -132,7 +132,7 @@ class YkdTest {
     }
 
     @Test
-    void memberThatSaysNothingKeepsAllBack() {
+    void silentMemberBlocksQuorum() {
         node(2).full = true;
         ring(1, 2);
         assertEquals("1- 2-", quorate());
@@ -144,7 +144,7 @@ class YkdTest {
 
     /** Some of five may have formed what was tried: those who do not know ask for half of it. */
     @Test
-    void componentThatMayHaveBeenFormedCounts() {
+    void ambiguousComponentCounts() {
         ring(1, 2, 3, 4, 5);
         begin(1, 2, 3);
         deliver(4, 1, 2, 3);
@@ -158,7 +158,7 @@ class YkdTest {
     }
 
     @Test
-    void messagesOfStrangersAndDamagedOnesAreDropped() {
+    void dropsDamagedMessagesAndThoseOfNonMembers() {
         begin(1, 2);
         node(1).ykd.received(3, YkdMessages.state(YkdState.INITIAL));
         Random random = new Random(9);
@@ -177,8 +177,8 @@ class YkdTest {
     }
 
     @Test
-    void ringOfMoreThanAMessageHoldsDoesNotGoOn() {
-        Integer[] members = new Integer[YkdMessages.MOST + 1];
+    void oversizedRingIsNotQuorate() {
+        Integer[] members = new Integer[YkdMessages.MAX_ENTRIES + 1];
         for (int i = 0; i < members.length; i++) {
             members[i] = i + 1;
         }
@@ -188,7 +188,7 @@ class YkdTest {
 
     /** Offsets of totem-wire 12.7, behind the kind. */
     @Test
-    void stateIsWrittenAsDaemonsLayItOut() {
+    void stateLayoutMatchesCorosync() {
         YkdState state = new YkdState(
                 new Session(new TreeSet<>(Set.of(1, 7)), 4),
                 List.of(new Session(new TreeSet<>(Set.of(1, 2, 3)), 5), new Session(Set.of(1), 6)),
@@ -205,7 +205,7 @@ class YkdTest {
     }
 
     @Test
-    void badLengthsAndCountsAreRefused() {
+    void rejectsBadLengthsAndCounts() {
         ByteBuffer state = YkdMessages.state(YkdState.INITIAL);
         assertNull(YkdMessages.validate(state));
         assertNotNull(YkdMessages.validate(
@@ -214,7 +214,7 @@ class YkdTest {
         assertNotNull(YkdMessages.validate(
                 ByteBuffer.allocate(4).order(ByteOrder.LITTLE_ENDIAN).putInt(0, 2)));
         for (int entries : new int[] {4 + 128, 4 + 8844}) {
-            for (int value : new int[] {-1, YkdMessages.MOST + 1}) {
+            for (int value : new int[] {-1, YkdMessages.MAX_ENTRIES + 1}) {
                 assertNotNull(
                         YkdMessages.validate(YkdMessages.state(YkdState.INITIAL).putInt(entries, value)));
             }
@@ -222,12 +222,12 @@ class YkdTest {
     }
 
     @Test
-    void whoeverGoesOnIsToldOncePerRingThatItDoesNotYet() {
-        List<Integer> told = new ArrayList<>();
+    void reportsNoQuorumOncePerRingBeforeDeciding() {
+        List<Integer> decisions = new ArrayList<>();
         ring(1, 2);
-        told.add(node(1).told);
+        decisions.add(node(1).decisions);
         ring(1, 2, 3);
-        told.add(node(1).told);
-        assertEquals(List.of(2, 4), told);
+        decisions.add(node(1).decisions);
+        assertEquals(List.of(2, 4), decisions);
     }
 }

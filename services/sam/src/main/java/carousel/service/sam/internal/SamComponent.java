@@ -12,6 +12,12 @@ import carousel.api.quorum.QuorumTrack;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
+import carousel.service.sam.internal.application.SupervisorContext;
+import carousel.service.sam.internal.config.ConfigurationSection;
+import carousel.service.sam.internal.host.LocalHost;
+import carousel.service.sam.internal.host.LocalProbes;
+import carousel.service.sam.internal.io.ChildServer;
+import carousel.service.sam.internal.io.SupervisorLoop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -46,7 +52,7 @@ public final class SamComponent implements Sam {
     private static final String SECTION = "sam.";
 
     /** Less than what bundles have when the node ends. */
-    private static final long LAST_PATIENCE_MILLIS = 5000;
+    private static final long SHUTDOWN_TIMEOUT_MILLIS = 5000;
 
     /** The system bundle. */
     private final Bundle framework;
@@ -54,19 +60,19 @@ public final class SamComponent implements Sam {
     private final LocalHost host;
     private final SupervisorLoop loop;
     private final LocalProbes probes;
-    private final Surroundings surroundings;
+    private final SupervisorContext context;
     private final Supervisor supervisor;
     private final ChildServer server;
     private final ServiceRegistration<StatisticsSource> statistics;
 
     private volatile @Nullable Icmap map;
-    private volatile @Nullable Quorum deciding;
+    private volatile @Nullable Quorum quorumService;
     private volatile QuorumState quorum = QuorumState.UNDECIDED;
 
     /** Guarded by itself. */
     private final Map<Object, AutoCloseable> tracks = new HashMap<>();
 
-    private volatile @Nullable ConfigurationReading reading;
+    private volatile @Nullable ConfigurationReader configurationReader;
 
     /** Called by DS. */
     @Activate
@@ -78,20 +84,20 @@ public final class SamComponent implements Sam {
         host = new LocalHost(Path.of(state, "sam"));
         loop = new SupervisorLoop();
         probes = new LocalProbes(host);
-        surroundings = new Surroundings(loop, host, probes, () -> map, () -> quorum.quorate());
-        supervisor = new Supervisor(surroundings, host::javaCommand);
+        context = new SupervisorContext(loop, host, probes, () -> map, () -> quorum.quorate());
+        supervisor = new Supervisor(context, host::javaCommand);
         try {
-            server = new ChildServer(host.folder(), loop, supervisor);
+            server = new ChildServer(host.directory(), loop, supervisor);
         } catch (IOException e) {
             loop.close(() -> {});
             probes.close();
             throw e;
         }
-        loop.execute(() -> supervisor.resume(Estate.take(framework.getBundleContext())));
+        loop.execute(() -> supervisor.resume(HandoverStore.take(framework.getBundleContext())));
         statistics = bundle.registerService(StatisticsSource.class, new SamStatistics(this::applications), null);
     }
 
-    private boolean isNodeEnding() {
+    private boolean isNodeStopping() {
         return framework.getState() == Bundle.STOPPING;
     }
 
@@ -100,19 +106,19 @@ public final class SamComponent implements Sam {
     void deactivate() throws InterruptedException {
         statistics.unregister();
         server.close();
-        if (isNodeEnding()) {
-            endApplications();
+        if (isNodeStopping()) {
+            stopApplications();
             loop.close(() -> {});
         } else {
-            loop.close(() -> Estate.leave(framework.getBundleContext(), supervisor.leave()));
+            loop.close(() -> HandoverStore.put(framework.getBundleContext(), supervisor.handOver()));
         }
         probes.close();
     }
 
-    private void endApplications() throws InterruptedException {
+    private void stopApplications() throws InterruptedException {
         try {
-            loop.ask(() -> supervisor.stopAll(LAST_PATIENCE_MILLIS))
-                    .get(LAST_PATIENCE_MILLIS + 1000, TimeUnit.MILLISECONDS);
+            loop.call(() -> supervisor.stopAll(SHUTDOWN_TIMEOUT_MILLIS))
+                    .get(SHUTDOWN_TIMEOUT_MILLIS + 1000, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn("Applications do not end; their guards kill them now: {}", e.toString());
         }
@@ -125,25 +131,25 @@ public final class SamComponent implements Sam {
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.OPTIONAL)
     void bindNode(Node newNode) {
-        reading = new ConfigurationReading(
+        configurationReader = new ConfigurationReader(
                 newNode,
-                surroundings,
+                context,
                 configuration -> supervisor.configure(ConfigurationSection.read(configuration, host::javaCommand)));
-        surroundings.onLoop(this::readConfiguration);
+        context.onLoop(this::readConfiguration);
     }
 
     /** Applications go on without: another node comes, or the process ends. */
     void unbindNode(Node oldNode) {
-        ConfigurationReading present = reading;
-        if (present != null && present.isOf(oldNode)) {
-            reading = null;
+        ConfigurationReader present = configurationReader;
+        if (present != null && present.belongsTo(oldNode)) {
+            configurationReader = null;
         }
     }
 
     private void readConfiguration() {
-        ConfigurationReading present = reading;
+        ConfigurationReader present = configurationReader;
         if (present != null) {
-            present.begin();
+            present.read();
         }
     }
 
@@ -153,17 +159,17 @@ public final class SamComponent implements Sam {
             cardinality = ReferenceCardinality.OPTIONAL)
     void bindMap(Icmap newMap) {
         map = newMap;
-        surroundings.onLoop(supervisor::mapChanged);
+        context.onLoop(supervisor::mapChanged);
         CmapTrack track = newMap.trackAll(
-                SECTION, EnumSet.allOf(CmapEvent.Kind.class), surroundings::onLoop, event -> readConfiguration());
-        keep(newMap, track);
+                SECTION, EnumSet.allOf(CmapEvent.Kind.class), context::onLoop, event -> readConfiguration());
+        addTrack(newMap, track);
     }
 
     void unbindMap(Icmap oldMap) {
         if (oldMap.equals(map)) {
             map = null;
         }
-        release(oldMap);
+        closeTrack(oldMap);
     }
 
     @Reference(
@@ -171,42 +177,42 @@ public final class SamComponent implements Sam {
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.OPTIONAL)
     void bindQuorum(Quorum newQuorum) {
-        deciding = newQuorum;
+        quorumService = newQuorum;
         QuorumTrack track = newQuorum.track(new QuorumListener() {
             @Override
             public void quorumChanged(QuorumState state) {
-                surroundings.onLoop(() -> followQuorum(state));
+                context.onLoop(() -> applyQuorum(state));
             }
         });
-        keep(newQuorum, track);
+        addTrack(newQuorum, track);
     }
 
     /** With nobody to decide, nobody may go on who needs it. */
     void unbindQuorum(Quorum oldQuorum) {
-        release(oldQuorum);
-        if (oldQuorum.equals(deciding)) {
-            deciding = null;
-            surroundings.onLoop(() -> followQuorum(QuorumState.UNDECIDED));
+        closeTrack(oldQuorum);
+        if (oldQuorum.equals(quorumService)) {
+            quorumService = null;
+            context.onLoop(() -> applyQuorum(QuorumState.UNDECIDED));
         }
     }
 
-    private void followQuorum(QuorumState state) {
-        if (isNodeEnding()) {
+    private void applyQuorum(QuorumState state) {
+        if (isNodeStopping()) {
             var unused =
-                    supervisor.stopAll(LAST_PATIENCE_MILLIS); // it has left its ring, and they shall not start again
+                    supervisor.stopAll(SHUTDOWN_TIMEOUT_MILLIS); // it has left its ring, and they shall not start again
         } else {
             quorum = state;
             supervisor.quorumChanged(state.quorate());
         }
     }
 
-    private void keep(Object service, AutoCloseable track) {
+    private void addTrack(Object service, AutoCloseable track) {
         synchronized (tracks) {
             tracks.put(service, track);
         }
     }
 
-    private void release(Object service) {
+    private void closeTrack(Object service) {
         AutoCloseable track;
         synchronized (tracks) {
             track = tracks.remove(service);
@@ -222,40 +228,40 @@ public final class SamComponent implements Sam {
 
     // ---- Sam
 
-    private CompletableFuture<Void> tell(Runnable order) {
-        return loop.ask(() -> {
-            order.run();
+    private CompletableFuture<Void> runOnLoop(Runnable task) {
+        return loop.call(() -> {
+            task.run();
             return CompletableFuture.completedFuture(null);
         });
     }
 
     @Override
     public CompletableFuture<Void> add(Application application) {
-        return tell(() -> supervisor.add(application));
+        return runOnLoop(() -> supervisor.add(application));
     }
 
     @Override
     public CompletableFuture<Void> remove(String name) {
-        return loop.ask(() -> supervisor.remove(name));
+        return loop.call(() -> supervisor.remove(name));
     }
 
     @Override
     public CompletableFuture<List<ApplicationStatus>> applications() {
-        return loop.ask(() -> CompletableFuture.completedFuture(supervisor.status()));
+        return loop.call(() -> CompletableFuture.completedFuture(supervisor.status()));
     }
 
     @Override
     public CompletableFuture<Void> start(String name) {
-        return tell(() -> supervisor.start(name));
+        return runOnLoop(() -> supervisor.start(name));
     }
 
     @Override
     public CompletableFuture<Void> stop(String name) {
-        return loop.ask(() -> supervisor.stop(name));
+        return loop.call(() -> supervisor.stop(name));
     }
 
     @Override
     public CompletableFuture<Void> markFailed(String name) {
-        return loop.ask(() -> supervisor.markFailed(name));
+        return loop.call(() -> supervisor.markFailed(name));
     }
 }

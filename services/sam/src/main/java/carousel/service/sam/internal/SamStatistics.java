@@ -3,6 +3,7 @@ package carousel.service.sam.internal;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.StatisticsSource;
 import carousel.api.sam.ApplicationStatus;
+import carousel.service.sam.internal.config.ApplicationKeys;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;

@@ -6,6 +6,15 @@ import carousel.api.loop.LoopTimer;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
+import carousel.service.sam.internal.application.ApplicationSnapshot;
+import carousel.service.sam.internal.application.Instance;
+import carousel.service.sam.internal.application.SupervisedApplication;
+import carousel.service.sam.internal.application.SupervisorContext;
+import carousel.service.sam.internal.config.ApplicationKeys;
+import carousel.service.sam.internal.config.SamConfiguration;
+import carousel.service.sam.internal.io.Child;
+import carousel.service.sam.internal.io.ChildAcceptor;
+import carousel.service.sam.internal.io.ChildListener;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,13 +32,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Manages all supervised applications, whether from corosync.conf or added by clients. Use only on its loop. */
-final class Supervisor implements Children {
+final class Supervisor implements ChildAcceptor {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
     /** The interval at which output files are checked for size. */
-    private static final long OUTPUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long TRIM_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final Surroundings surroundings;
+    private final SupervisorContext context;
     private final ApplicationKeys.JavaCommand java;
     private final LoopTimer output;
     private final SortedMap<String, SupervisedApplication> applications = new TreeMap<>();
@@ -41,18 +50,18 @@ final class Supervisor implements Children {
     private final Set<String> configured = new HashSet<>();
 
     /** The error message for each rejected application in corosync.conf, by name. */
-    private SortedMap<String, String> refused = new TreeMap<>();
+    private SortedMap<String, String> rejected = new TreeMap<>();
 
-    Supervisor(Surroundings surroundings, ApplicationKeys.JavaCommand java) {
-        this.surroundings = surroundings;
+    Supervisor(SupervisorContext context, ApplicationKeys.JavaCommand java) {
+        this.context = context;
         this.java = java;
-        this.output = surroundings.loop().newTimer(this::trimOutput);
+        this.output = context.loop().newTimer(this::trimOutput);
     }
 
     private void trimOutput() {
-        applications.keySet().forEach(surroundings.host()::trimOutput);
+        applications.keySet().forEach(context.host()::trimOutput);
         if (!applications.isEmpty()) {
-            output.start(OUTPUT_NANOS);
+            output.start(TRIM_INTERVAL_NANOS);
         }
     }
 
@@ -63,32 +72,32 @@ final class Supervisor implements Children {
      * application whose new settings are rejected continues with its old settings.
      */
     void configure(SamConfiguration configuration) {
-        SortedMap<String, String> refusals = new TreeMap<>(configuration.refused());
-        Set<String> present = new HashSet<>(refusals.keySet());
+        SortedMap<String, String> rejections = new TreeMap<>(configuration.rejected());
+        Set<String> present = new HashSet<>(rejections.keySet());
         for (Application application : configuration.applications()) {
             present.add(application.name());
-            String problem = follow(application);
+            String problem = apply(application);
             if (problem != null) {
-                refusals.put(application.name(), problem);
+                rejections.put(application.name(), problem);
             }
         }
-        refusals.forEach((name, reason) -> {
-            if (!reason.equals(refused.get(name))) {
+        rejections.forEach((name, reason) -> {
+            if (!reason.equals(rejected.get(name))) {
                 LOG.error("The application {} is not run so: {}.", name, reason);
             }
         });
-        refused = refusals;
+        rejected = rejections;
         for (String name : List.copyOf(configured)) {
             if (!present.contains(name)) {
                 LOG.info("The application {} is not configured any more.", name);
                 configured.remove(name);
-                succeed(name, Optional.empty());
+                replace(name, Optional.empty());
             }
         }
     }
 
     /** Applies one application's settings. Returns why they are rejected, or null. */
-    private @Nullable String follow(Application application) {
+    private @Nullable String apply(Application application) {
         String name = application.name();
         SupervisedApplication running = applications.get(name);
         Optional<Application> successor = successors.get(name);
@@ -96,19 +105,19 @@ final class Supervisor implements Children {
             return "a program of this node runs another one of this name";
         }
         Optional<Application> wanted = Optional.of(application);
-        boolean isThere = successor == null
+        boolean isUnchanged = successor == null
                 ? running != null && running.settings().equals(application)
                 : successor.equals(wanted);
-        String problem = isThere ? null : surroundings.host().problem(application);
-        if (isThere || problem != null) {
+        String problem = isUnchanged ? null : context.host().problem(application);
+        if (isUnchanged || problem != null) {
             return problem;
         }
         configured.add(name);
         if (running == null) {
-            start(application, Memory.NONE);
+            start(application, ApplicationSnapshot.NONE);
         } else {
             LOG.info("The application {} is started again with new settings.", name);
-            succeed(name, wanted);
+            replace(name, wanted);
         }
         return null;
     }
@@ -117,27 +126,27 @@ final class Supervisor implements Children {
      * Stops an application, then starts its successor, if any. If called again before it has stopped, the last call
      * wins.
      */
-    private void succeed(String name, Optional<Application> successor) {
+    private void replace(String name, Optional<Application> successor) {
         SupervisedApplication running = applications.get(name);
-        boolean isEnding = successors.put(name, successor) != null;
-        if (running == null || isEnding) {
+        boolean isStopping = successors.put(name, successor) != null;
+        if (running == null || isStopping) {
             return;
         }
         var unused = running.stop().thenRun(() -> {
             applications.remove(name);
-            Memory memory = running.leave();
+            ApplicationSnapshot snapshot = running.handOver();
             Optional<Application> next = successors.remove(name);
             if (next != null && next.isPresent()) {
-                start(next.get(), memory);
+                start(next.get(), snapshot);
             }
         });
     }
 
-    private void start(Application application, Memory memory) {
-        SupervisedApplication added = new SupervisedApplication(application, surroundings, memory);
+    private void start(Application application, ApplicationSnapshot snapshot) {
+        SupervisedApplication added = new SupervisedApplication(application, context, snapshot);
         applications.put(application.name(), added);
         added.start();
-        output.start(OUTPUT_NANOS);
+        output.start(TRIM_INTERVAL_NANOS);
     }
 
     // ---- requests from clients and commands
@@ -151,20 +160,20 @@ final class Supervisor implements Children {
         try {
             checked = ApplicationKeys.parse(ApplicationKeys.of(application), java);
         } catch (IllegalArgumentException e) {
-            throw refusal(name, String.valueOf(e.getMessage()));
+            throw invalidApplication(name, String.valueOf(e.getMessage()));
         }
         check(checked);
-        start(checked, Memory.NONE);
+        start(checked, ApplicationSnapshot.NONE);
     }
 
     private void check(Application application) {
-        String problem = surroundings.host().problem(application);
+        String problem = context.host().problem(application);
         if (problem != null) {
-            throw refusal(application.name(), problem);
+            throw invalidApplication(application.name(), problem);
         }
     }
 
-    private static CorosyncException refusal(String name, String reason) {
+    private static CorosyncException invalidApplication(String name, String reason) {
         return new CorosyncException(
                 CorosyncStatus.INVALID_PARAM, "The application " + name + " cannot be run: " + reason + ".");
     }
@@ -176,7 +185,7 @@ final class Supervisor implements Children {
                     CorosyncStatus.INVALID_PARAM,
                     "The application " + name + " is in corosync.conf and goes when it is taken out there.");
         }
-        succeed(name, Optional.empty());
+        replace(name, Optional.empty());
         return application.stop();
     }
 
@@ -197,7 +206,7 @@ final class Supervisor implements Children {
     private SupervisedApplication find(String name) {
         SupervisedApplication application = applications.get(name);
         if (application == null) {
-            String reason = refused.get(name);
+            String reason = rejected.get(name);
             throw new CorosyncException(
                     CorosyncStatus.NOT_EXIST,
                     reason == null
@@ -209,9 +218,10 @@ final class Supervisor implements Children {
 
     List<ApplicationStatus> status() {
         SortedMap<String, ApplicationStatus> all = new TreeMap<>();
-        refused.forEach((name, reason) -> all.put(name, new ApplicationStatus(name, State.FAILED, 0, 0, 0, 0, reason)));
+        rejected.forEach(
+                (name, reason) -> all.put(name, new ApplicationStatus(name, State.FAILED, 0, 0, 0, 0, reason)));
         applications.forEach((name, application) -> {
-            String reason = refused.get(name);
+            String reason = rejected.get(name);
             ApplicationStatus status = application.status();
             all.put(
                     name,
@@ -236,54 +246,55 @@ final class Supervisor implements Children {
     @Override
     public ChildListener connected(String name, int instance, Child child) throws IOException {
         SupervisedApplication application = applications.get(name);
-        Instance speaker = application == null ? null : application.instance(instance);
-        if (speaker == null) {
+        Instance running = application == null ? null : application.instance(instance);
+        if (running == null) {
             throw new IOException("instance " + instance + " of " + name + " is not there any more");
         }
-        speaker.conversation().connected(child);
-        return speaker.conversation();
+        running.session().connected(child);
+        return running.session();
     }
 
     /** Stops all applications. The future completes when all their processes have exited. */
-    CompletableFuture<Void> stopAll(long patienceMillis) {
+    CompletableFuture<Void> stopAll(long timeoutMillis) {
         successors.replaceAll((name, next) -> Optional.empty());
-        List<CompletableFuture<Void>> ends = new ArrayList<>();
-        List.copyOf(applications.values()).forEach(application -> ends.add(application.stopWithin(patienceMillis)));
-        return CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new));
+        List<CompletableFuture<Void>> stops = new ArrayList<>();
+        List.copyOf(applications.values()).forEach(application -> stops.add(application.stopWithin(timeoutMillis)));
+        return CompletableFuture.allOf(stops.toArray(CompletableFuture<?>[]::new));
     }
 
     /** Releases all applications for the next supervisor. The returned state contains only JDK classes. */
-    Map<String, Map<String, Object>> leave() {
-        Map<String, Map<String, Object>> estate = new HashMap<>();
+    Map<String, Map<String, Object>> handOver() {
+        Map<String, Map<String, Object>> handover = new HashMap<>();
         applications.forEach((name, application) -> {
-            Map<String, Object> plain = application.leave().plain();
+            Map<String, Object> plain = application.handOver().plain();
             plain.put("settings", ApplicationKeys.of(application.settings()));
             // if it is being replaced or removed, the next supervisor decides its fate from corosync.conf
             plain.put("isConfigured", configured.contains(name) || successors.containsKey(name));
-            estate.put(name, plain);
+            handover.put(name, plain);
         });
         applications.clear();
         successors.clear();
-        return estate;
+        return handover;
     }
 
     /** Takes over the previous supervisor's applications. The map is empty for the node's first supervisor. */
-    void resume(Map<String, Map<String, Object>> estate) {
-        estate.forEach((name, plain) -> {
+    void resume(Map<String, Map<String, Object>> handover) {
+        handover.forEach((name, plain) -> {
             try {
                 Application settings = ApplicationKeys.parse(settings(plain), java);
-                SupervisedApplication application = new SupervisedApplication(settings, surroundings, Memory.of(plain));
+                SupervisedApplication application =
+                        new SupervisedApplication(settings, context, ApplicationSnapshot.of(plain));
                 applications.put(name, application);
                 if (Boolean.TRUE.equals(plain.get("isConfigured"))) {
                     configured.add(name);
                 }
-                application.resume(Memory.of(plain));
+                application.resume(ApplicationSnapshot.of(plain));
             } catch (IllegalArgumentException e) {
                 LOG.warn("The application {} ends with the supervisor that knew it: {}.", name, e.getMessage());
             }
         });
-        surroundings.host().endStrangers(applications.keySet());
-        output.start(OUTPUT_NANOS);
+        context.host().killOrphans(applications.keySet());
+        output.start(TRIM_INTERVAL_NANOS);
     }
 
     private static Map<String, String> settings(Map<String, Object> plain) {

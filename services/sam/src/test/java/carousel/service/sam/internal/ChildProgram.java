@@ -11,10 +11,10 @@ final class ChildProgram {
 
     private ChildProgram() {}
 
-    public static void main(String[] words) throws Exception {
+    public static void main(String[] steps) throws Exception {
         Sam sam = Sam.current();
-        for (String word : words) {
-            String[] parts = word.split("=", 2);
+        for (String step : steps) {
+            String[] parts = step.split("=", 2);
             String value = parts.length == 2 ? parts[1] : "";
             switch (parts[0]) {
                 case "first" -> { // what follows is for the first instance only
@@ -69,7 +69,7 @@ final class ChildProgram {
                 }
                 case "exit" -> Runtime.getRuntime().halt(Integer.parseInt(value));
                 case "misuse" -> misuse(sam);
-                default -> throw new IllegalArgumentException(word);
+                default -> throw new IllegalArgumentException(step);
             }
         }
         Thread.sleep(Long.MAX_VALUE);
@@ -81,21 +81,21 @@ final class ChildProgram {
 
     /** The same calls as of libsam's child, with the numbers that it gives. */
     private static void misuse(Sam sam) throws InterruptedException {
-        tell("stop", sam::stop);
-        tell("heartbeat", sam::heartbeat);
-        tell("start", sam::start);
-        tell("start", sam::start);
-        tell("check", () -> sam.onHealthCheck(() -> true));
-        tell("heartbeat", sam::heartbeat);
-        tell("stop", sam::stop);
-        tell("stop", sam::stop);
-        tell("check", () -> sam.onHealthCheck(() -> true));
-        tell("close", sam::close);
-        tell("close", sam::close);
-        tell("store", () -> sam.store(new byte[1]));
+        printStatus("stop", sam::stop);
+        printStatus("heartbeat", sam::heartbeat);
+        printStatus("start", sam::start);
+        printStatus("start", sam::start);
+        printStatus("check", () -> sam.onHealthCheck(() -> true));
+        printStatus("heartbeat", sam::heartbeat);
+        printStatus("stop", sam::stop);
+        printStatus("stop", sam::stop);
+        printStatus("check", () -> sam.onHealthCheck(() -> true));
+        printStatus("close", sam::close);
+        printStatus("close", sam::close);
+        printStatus("store", () -> sam.store(new byte[1]));
     }
 
-    private static void tell(String name, Call call) throws InterruptedException {
+    private static void printStatus(String name, Call call) throws InterruptedException {
         int status = 1;
         try {
             call.run();

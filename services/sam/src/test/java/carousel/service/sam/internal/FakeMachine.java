@@ -4,6 +4,10 @@ import carousel.api.sam.Application;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.ManualLoop;
 import carousel.sam.protocol.Frame;
+import carousel.service.sam.internal.application.SupervisorContext;
+import carousel.service.sam.internal.host.Host;
+import carousel.service.sam.internal.host.Probes;
+import carousel.service.sam.internal.io.Child;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,7 +33,7 @@ final class FakeMachine implements Host, Probes {
     final Set<Long> guards = new TreeSet<>();
 
     /** Processes that were told to begin. */
-    final List<Long> called = new ArrayList<>();
+    final List<Long> signalledToStart = new ArrayList<>();
 
     /** What was started last. */
     List<String> lastCommand = List.of();
@@ -38,15 +42,15 @@ final class FakeMachine implements Host, Probes {
     boolean isHealthy;
 
     /** How long applications take to say that they work. */
-    long answerMillis;
+    long probeMillis;
 
     /** Whether applications end at the warning signal. */
-    boolean isPolite = true;
+    boolean exitsOnWarning = true;
 
     private long lastPid = 100;
 
-    Surroundings surroundings() {
-        return new Surroundings(loop, this, this, () -> map, () -> isQuorate);
+    SupervisorContext context() {
+        return new SupervisorContext(loop, this, this, () -> map, () -> isQuorate);
     }
 
     private FakeProcess start(Consumer<String> reader) {
@@ -56,14 +60,14 @@ final class FakeMachine implements Host, Probes {
     }
 
     private void guardReads(String line) {
-        String[] words = line.split(" ", -1);
-        switch (words[0]) {
+        String[] fields = line.split(" ", -1);
+        switch (fields[0]) {
             case "group", "left", "end" -> {}
-            case "leave", "stay" -> signals.add(words[0]);
+            case "leave", "stay" -> signals.add(fields[0]);
             default -> {
-                signals.add(words[0]);
-                if (isPolite || words[0].equals("KILL")) {
-                    process(Long.parseLong(words[1])).end(words[0].equals("KILL") ? 137 : 143);
+                signals.add(fields[0]);
+                if (exitsOnWarning || fields[0].equals("KILL")) {
+                    process(Long.parseLong(fields[1])).exit(fields[0].equals("KILL") ? 137 : 143);
                 }
             }
         }
@@ -78,12 +82,12 @@ final class FakeMachine implements Host, Probes {
     }
 
     /** The instance that was started last ends; what follows at once has happened when this returns. */
-    void end(int status) {
+    void exitLastInstance(int status) {
         FakeProcess last = process(lastPid);
         if (guards.contains(lastPid)) {
             throw new AssertionError("the last process was a guard");
         }
-        last.end(status);
+        last.exit(status);
         loop.run();
     }
 
@@ -103,7 +107,7 @@ final class FakeMachine implements Host, Probes {
         }
         lastCommand = application.command();
         long pid = lastPid + 1;
-        return start(line -> called.add(pid));
+        return start(line -> signalledToStart.add(pid));
     }
 
     @Override
@@ -119,12 +123,12 @@ final class FakeMachine implements Host, Probes {
     }
 
     @Override
-    public int endLeftovers(String name, long spareId) {
+    public int killLeftovers(String name, long spareId) {
         return 0;
     }
 
     @Override
-    public void endStrangers(Set<String> names) {
+    public void killOrphans(Set<String> names) {
         // there are none
     }
 
@@ -139,26 +143,26 @@ final class FakeMachine implements Host, Probes {
     }
 
     @Override
-    public CompletableFuture<Boolean> ask(Application application, long guardId) {
-        if (answerMillis == 0) {
+    public CompletableFuture<Boolean> check(Application application, long guardId) {
+        if (probeMillis == 0) {
             return CompletableFuture.completedFuture(isHealthy);
         }
-        CompletableFuture<Boolean> answer = new CompletableFuture<>();
-        loop.newTimer(() -> answer.complete(isHealthy)).start(TimeUnit.MILLISECONDS.toNanos(answerMillis));
-        return answer;
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        loop.newTimer(() -> result.complete(isHealthy)).start(TimeUnit.MILLISECONDS.toNanos(probeMillis));
+        return result;
     }
 
     /** An instance's side of its connection. */
     static final class FakeChild implements Child {
-        final List<Frame> heard = new ArrayList<>();
+        final List<Frame> received = new ArrayList<>();
 
         List<Frame.Kind> kinds() {
-            return heard.stream().map(Frame::kind).toList();
+            return received.stream().map(Frame::kind).toList();
         }
 
         @Override
         public void send(Frame frame) {
-            heard.add(frame);
+            received.add(frame);
         }
 
         @Override

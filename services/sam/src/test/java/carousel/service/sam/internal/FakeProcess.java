@@ -27,7 +27,7 @@ final class FakeProcess extends Process {
         this.reader = reader;
     }
 
-    void end(int exitStatus) {
+    void exit(int exitStatus) {
         status.complete(exitStatus);
     }
 
@@ -73,12 +73,12 @@ final class FakeProcess extends Process {
 
     @Override
     public void destroy() {
-        end(143);
+        exit(143);
     }
 
     @Override
     public Process destroyForcibly() {
-        end(137);
+        exit(137);
         return this;
     }
 }

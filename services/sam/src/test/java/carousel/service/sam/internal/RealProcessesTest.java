@@ -11,6 +11,13 @@ import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.Health;
 import carousel.api.sam.Recovery;
 import carousel.api.sam.RestartRules;
+import carousel.service.sam.internal.application.ApplicationSnapshot;
+import carousel.service.sam.internal.application.SupervisorContext;
+import carousel.service.sam.internal.config.ApplicationKeys;
+import carousel.service.sam.internal.host.LocalHost;
+import carousel.service.sam.internal.host.LocalProbes;
+import carousel.service.sam.internal.io.ChildServer;
+import carousel.service.sam.internal.io.SupervisorLoop;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -41,26 +48,26 @@ import org.junit.jupiter.api.io.TempDir;
 /** Applications as processes of this machine, in Java and others. */
 @Timeout(120)
 class RealProcessesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private volatile boolean isQuorate;
     private LocalHost host;
-    private Watch watch;
+    private Fixture fixture;
 
     /** A supervisor with all that belongs to it. */
-    private final class Watch {
+    private final class Fixture {
         final SupervisorLoop loop = new SupervisorLoop();
         final LocalProbes probes = new LocalProbes(host);
         final Supervisor supervisor;
         final ChildServer server;
 
-        Watch() throws IOException {
+        Fixture() throws IOException {
             supervisor = new Supervisor(
-                    new Surroundings(loop, host, probes, () -> null, () -> isQuorate), host::javaCommand);
-            server = new ChildServer(host.folder(), loop, supervisor);
+                    new SupervisorContext(loop, host, probes, () -> null, () -> isQuorate), host::javaCommand);
+            server = new ChildServer(host.directory(), loop, supervisor);
         }
 
         void close(Runnable last) {
@@ -72,29 +79,29 @@ class RealProcessesTest {
 
     @BeforeEach
     void start() throws IOException {
-        host = new LocalHost(folder.resolve("sam"));
-        watch = new Watch();
+        host = new LocalHost(directory.resolve("sam"));
+        fixture = new Fixture();
     }
 
     @AfterEach
     void end() throws Exception {
-        ask(() -> watch.supervisor.stopAll(1000));
-        watch.close(() -> {});
+        onLoop(() -> fixture.supervisor.stopAll(1000));
+        fixture.close(() -> {});
     }
 
-    private <T> T ask(Supplier<CompletableFuture<T>> question) throws Exception {
-        return watch.loop.ask(question).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    private <T> T onLoop(Supplier<CompletableFuture<T>> operation) throws Exception {
+        return fixture.loop.call(operation).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private void add(Application application) throws Exception {
-        ask(() -> {
-            watch.supervisor.add(application);
+        onLoop(() -> {
+            fixture.supervisor.add(application);
             return CompletableFuture.completedFuture(true);
         });
     }
 
     /** In Java, watched by heartbeat, with an interval that a busy machine keeps. */
-    private Application program(String name, String... words) {
+    private Application program(String name, String... steps) {
         List<String> command = new ArrayList<>(host.javaCommand(
                 ChildProgram.class.getName(),
                 Path.of(ChildProgram.class
@@ -104,19 +111,20 @@ class RealProcessesTest {
                                 .getPath())
                         .toString(),
                 List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xshare:auto")));
-        command.addAll(List.of(words));
+        command.addAll(List.of(steps));
         return Application.of(name, command)
                 .withHealth(new Health.Heartbeat(), 30_000)
                 .withRestarts(new RestartRules(0, 0, 60_000, 0, Set.of()));
     }
 
     private ApplicationStatus await(String name, Predicate<ApplicationStatus> condition) throws Exception {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
-            ApplicationStatus status = ask(() -> CompletableFuture.completedFuture(watch.supervisor.status())).stream()
-                    .filter(application -> application.name().equals(name))
-                    .findFirst()
-                    .orElseThrow();
+            ApplicationStatus status =
+                    onLoop(() -> CompletableFuture.completedFuture(fixture.supervisor.status())).stream()
+                            .filter(application -> application.name().equals(name))
+                            .findFirst()
+                            .orElseThrow();
             if (condition.test(status)) {
                 return status;
             }
@@ -127,7 +135,7 @@ class RealProcessesTest {
 
     private String output(String name) {
         try {
-            return Files.readString(folder.resolve("sam").resolve(name).resolve("output.log"));
+            return Files.readString(directory.resolve("sam").resolve(name).resolve("output.log"));
         } catch (IOException e) {
             return e.toString();
         }
@@ -138,7 +146,7 @@ class RealProcessesTest {
     }
 
     @Test
-    void killedItComesBackWithItsDataAndTheNextNumber() throws Exception {
+    void restartsKilledApplicationWithItsData() throws Exception {
         add(program("app", "count", "tell", "check", "start"));
         long first = await("app", status -> status.state() == State.RUNNING).processId();
         assertTrue(ProcessHandle.of(first).orElseThrow().destroyForcibly());
@@ -148,14 +156,14 @@ class RealProcessesTest {
     }
 
     @Test
-    void oneWhoseHealthCheckIsStuckIsKilledAlthoughItsProcessLives() throws Exception {
+    void killsApplicationWithStuckHealthCheck() throws Exception {
         add(program("app", "stuck", "start").withHealth(new Health.Heartbeat(), 1000));
         ApplicationStatus next = await("app", status -> status.state() == State.RUNNING && status.instance() > 1);
         assertEquals("gave no sign of health for 1000 ms", next.lastFailure());
     }
 
     @Test
-    void dataOfNoByteAndOfAMegabyteAreKept() throws Exception {
+    void storesEmptyAndMaximumData() throws Exception {
         add(program("none", "tell", "store=0", "start", "first", "exit=1"));
         add(program("much", "tell", "store=1048576", "start", "first", "exit=1"));
         awaitOutput("none", "instance 2 data 0 []");
@@ -163,7 +171,7 @@ class RealProcessesTest {
     }
 
     @Test
-    void callsInTheWrongOrderAreRefusedAsByLibsam() throws Exception {
+    void rejectsCallsInWrongOrderLikeLibsam() throws Exception {
         add(program("app", "misuse"));
         awaitOutput("app", "store 9");
         assertEquals("""
@@ -183,29 +191,29 @@ class RealProcessesTest {
     }
 
     @Test
-    void whatItWritesNeitherStopsItNorFillsTheDisk() throws Exception {
+    void rotatesOutputWithoutBlockingApplication() throws Exception {
         add(program("app", "start", "first", "write=20000", "exit=1"));
         await("app", status -> status.instance() == 2);
-        Path before = folder.resolve("sam/app/output.log.1");
+        Path before = directory.resolve("sam/app/output.log.1");
         await("app", status -> Files.exists(before) && output("app").length() <= 1 << 20);
         assertEquals(1 << 20, Files.size(before));
     }
 
     @Test
-    void whatItLeavesBehindEndsWithIt() throws Exception {
+    void killsChildProcessesOnStop() throws Exception {
         add(program("app", "fork=1000", "deaf=1000", "start"));
         ApplicationStatus running = await("app", status -> status.state() == State.RUNNING);
         List<ProcessHandle> children =
                 ProcessHandle.of(running.processId()).orElseThrow().children().toList();
         assertEquals(2, children.size());
-        ask(() -> watch.supervisor.stop("app"));
+        onLoop(() -> fixture.supervisor.stop("app"));
         for (ProcessHandle child : children) {
-            child.onExit().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            child.onExit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
     @Test
-    void itEndsWithAGuardThatHearsNothingMore() throws Exception {
+    void guardKillsApplicationWhenItsInputCloses() throws Exception {
         add(program("app", "fork=1000", "start"));
         ApplicationStatus running = await("app", status -> status.state() == State.RUNNING);
         ProcessHandle process = ProcessHandle.of(running.processId()).orElseThrow();
@@ -213,22 +221,23 @@ class RealProcessesTest {
         all.add(process);
         assertEquals(2, all.size());
         // what happens to the guard's input when the node is killed
-        Process guard = Memory.of(Objects.requireNonNull(leave().get("app"))).guard();
+        Process guard = ApplicationSnapshot.of(Objects.requireNonNull(handOver().get("app")))
+                .guard();
         Objects.requireNonNull(guard).getOutputStream().close();
         for (ProcessHandle one : all) {
-            one.onExit().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            one.onExit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
-        watch = new Watch();
+        fixture = new Fixture();
     }
 
-    private Map<String, Map<String, Object>> leave() {
-        Map<String, Map<String, Object>> estate = new HashMap<>();
-        watch.close(() -> estate.putAll(watch.supervisor.leave()));
-        return estate;
+    private Map<String, Map<String, Object>> handOver() {
+        Map<String, Map<String, Object>> handover = new HashMap<>();
+        fixture.close(() -> handover.putAll(fixture.supervisor.handOver()));
+        return handover;
     }
 
     @Test
-    void spareTakesItsPlaceAndNothingStaysBehind() throws Exception {
+    void usesSpareAndLeavesNoProcesses() throws Exception {
         Path classes = Path.of(ChildProgram.class
                 .getProtectionDomain()
                 .getCodeSource()
@@ -257,23 +266,23 @@ class RealProcessesTest {
                         .isPresent())
                 .toList();
         assertTrue(left.stream().anyMatch(process -> process.pid() == second.processId()), left::toString);
-        ask(() -> watch.supervisor.stop("app"));
+        onLoop(() -> fixture.supervisor.stop("app"));
         for (ProcessHandle process : left) {
-            process.onExit().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            process.onExit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
     @Test
-    void nextSupervisorFindsThemAtWork() throws Exception {
+    void handsRunningApplicationsToNextSupervisor() throws Exception {
         add(program("app", "count", "check", "start", "tick"));
         add(Application.of("plain", List.of("sleep", "1000")));
         ApplicationStatus app = await("app", status -> status.state() == State.RUNNING);
         ApplicationStatus plain = await("plain", status -> status.state() == State.RUNNING);
-        Map<String, Map<String, Object>> estate = leave();
+        Map<String, Map<String, Object>> handover = handOver();
         long ticks = ticks();
-        watch = new Watch();
-        ask(() -> {
-            watch.supervisor.resume(estate);
+        fixture = new Fixture();
+        onLoop(() -> {
+            fixture.supervisor.resume(handover);
             return CompletableFuture.completedFuture(true);
         });
         await("app", status -> ticks() > ticks + 1); // one may have been under way
@@ -288,42 +297,43 @@ class RealProcessesTest {
     }
 
     @Test
-    void killedNodeLeavesNothingThatTheNextOneDoesNotEnd() throws Exception {
+    void killsOrphansOfKilledNode() throws Exception {
         add(Application.of("app", List.of("sleep", "1000")));
         long process = await("app", status -> status.state() == State.RUNNING).processId();
-        Process guard = Memory.of(Objects.requireNonNull(leave().get("app"))).guard();
+        Process guard = ApplicationSnapshot.of(Objects.requireNonNull(handOver().get("app")))
+                .guard();
         Objects.requireNonNull(guard).destroyForcibly(); // together with its node
         assertTrue(ProcessHandle.of(process).orElseThrow().isAlive());
-        watch = new Watch();
-        ask(() -> {
-            watch.supervisor.resume(Map.of());
+        fixture = new Fixture();
+        onLoop(() -> {
+            fixture.supervisor.resume(Map.of());
             return CompletableFuture.completedFuture(true);
         });
         Optional<ProcessHandle> left = ProcessHandle.of(process);
         if (left.isPresent()) {
-            left.get().onExit().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            left.get().onExit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
     @Test
-    void stoppedAndStartedAtOnceItIsLeftAlone() throws Exception {
+    void previousGuardDoesNotKillRestartedApplication() throws Exception {
         add(Application.of("app", List.of("sleep", "1000")));
         for (int i = 2; i < 12; i++) {
-            ask(() -> watch.supervisor.stop("app"));
-            ask(() -> {
-                watch.supervisor.start("app");
+            onLoop(() -> fixture.supervisor.stop("app"));
+            onLoop(() -> {
+                fixture.supervisor.start("app");
                 return CompletableFuture.completedFuture(true);
             });
         }
         ApplicationStatus last = await("app", status -> status.state() == State.RUNNING);
         assertEquals(11, last.instance());
         assertEquals("", last.lastFailure(), "no guard of one before has taken it for its own");
-        ask(() -> watch.supervisor.stop("app"));
+        onLoop(() -> fixture.supervisor.stop("app"));
         assertEquals("", await("app", status -> status.state() == State.STOPPED).lastFailure());
     }
 
     @Test
-    void waitsForQuorumAndGoesWithIt() throws Exception {
+    void waitsForQuorumAndStopsOnItsLoss() throws Exception {
         add(program("app", "start").withPolicy(Recovery.RESTART, true, false));
         await("app", status -> status.state() == State.WAITING_FOR_QUORUM);
         quorum(true);
@@ -335,15 +345,15 @@ class RealProcessesTest {
     }
 
     private void quorum(boolean quorate) throws Exception {
-        ask(() -> {
+        onLoop(() -> {
             isQuorate = quorate;
-            watch.supervisor.quorumChanged(quorate);
+            fixture.supervisor.quorumChanged(quorate);
             return CompletableFuture.completedFuture(true);
         });
     }
 
     @Test
-    void oneThatIsDeafToTheWarningIsKilled() throws Exception {
+    void killsApplicationThatIgnoresWarningSignal() throws Exception {
         add(ApplicationKeys.parse(
                 Map.of(
                         "name", "app",
@@ -352,13 +362,13 @@ class RealProcessesTest {
                 host::javaCommand));
         awaitOutput("app", "deaf");
         long process = await("app", status -> true).processId();
-        ask(() -> watch.supervisor.stop("app"));
+        onLoop(() -> fixture.supervisor.stop("app"));
         assertTrue(ProcessHandle.of(process).isEmpty());
     }
 
     @Test
-    void programsThatKnowNothingAreAskedByACommand() throws Exception {
-        Path sign = folder.resolve("sign");
+    void checksHealthByCommand() throws Exception {
+        Path sign = directory.resolve("sign");
         add(Application.of("app", List.of("sleep", "1000"))
                 .withHealth(new Health.Command(List.of("test", "-e", sign.toString())), 1000));
         assertEquals(
@@ -370,11 +380,11 @@ class RealProcessesTest {
     }
 
     @Test
-    void orByAWebAddress() throws Exception {
-        AtomicInteger answer = new AtomicInteger(503);
+    void checksHealthByUrl() throws Exception {
+        AtomicInteger httpStatus = new AtomicInteger(503);
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/ready", exchange -> {
-            exchange.sendResponseHeaders(answer.get(), -1);
+            exchange.sendResponseHeaders(httpStatus.get(), -1);
             exchange.close();
         });
         server.start();
@@ -384,10 +394,10 @@ class RealProcessesTest {
             assertEquals(
                     State.STARTING,
                     await("app", status -> status.instance() == 1).state());
-            answer.set(204);
+            httpStatus.set(204);
             int instance =
                     await("app", status -> status.state() == State.RUNNING).instance();
-            answer.set(302);
+            httpStatus.set(302);
             await("app", status -> status.instance() > instance);
         } finally {
             server.stop(0);
@@ -395,7 +405,7 @@ class RealProcessesTest {
     }
 
     @Test
-    void policyQuitEndsWithTheFirstFailure() throws Exception {
+    void recoveryQuitDoesNotRestart() throws Exception {
         add(program("app", "start", "exit=3").withPolicy(Recovery.QUIT, false, false));
         assertEquals(
                 "ended with status 3",
@@ -407,15 +417,15 @@ class RealProcessesTest {
     }
 
     @Test
-    void programsFoldersAndRightsAreLookedAtFirst() throws IOException {
+    void validatesProgramBeforeStart() throws IOException {
         assertEquals("there is no program /none", host.problem(Application.of("app", List.of("/none"))));
-        Path file = Files.createFile(folder.resolve("text"));
+        Path file = Files.createFile(directory.resolve("text"));
         assertEquals(
                 "the file " + file + " may not be executed",
                 host.problem(Application.of("app", List.of(file.toString()))));
         String problem = host.problem(Application.of("app", List.of("no-such-program")));
         assertTrue(String.valueOf(problem).startsWith("there is no program no-such-program in "), problem);
-        assertFalse(Files.exists(folder.resolve("sam/app")));
+        assertFalse(Files.exists(directory.resolve("sam/app")));
     }
 
     @Test
@@ -430,9 +440,9 @@ class RealProcessesTest {
     void unchangedFilesAreNotWrittenAgain() throws IOException {
         // A directory in the place of the temporary file makes every write fail, as a full disk does.
         for (String name : List.of(".guard.sh.new", ".carousel-sam-client.jar.new")) {
-            Files.createDirectory(host.folder().resolve(name));
+            Files.createDirectory(host.directory().resolve(name));
         }
-        assertEquals(host.folder(), new LocalHost(host.folder()).folder());
+        assertEquals(host.directory(), new LocalHost(host.directory()).directory());
     }
 
     @Test

@@ -8,6 +8,7 @@ import carousel.api.CorosyncException;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
+import carousel.service.sam.internal.config.SamConfiguration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,11 +23,11 @@ class ReloadTest {
 
     private final FakeMachine machine = new FakeMachine();
     private final Supervisor supervisor =
-            new Supervisor(machine.surroundings(), (mainClass, classPath, options) -> List.of(mainClass));
+            new Supervisor(machine.context(), (mainClass, classPath, options) -> List.of(mainClass));
 
     @BeforeEach
     void start() {
-        machine.isPolite = false;
+        machine.exitsOnWarning = false;
         configure(FIRST);
         assertEquals(State.RUNNING, status().state());
     }
@@ -49,14 +50,14 @@ class ReloadTest {
     }
 
     @Test
-    void whatIsTheSameGoesOn() {
+    void keepsUnchangedApplicationRunning() {
         configure(FIRST);
         assertRuns(FIRST, 1);
         assertEquals(List.of(), machine.signals);
     }
 
     @Test
-    void theLastOfSeveralReloadsHolds() {
+    void appliesLastOfSeveralReloads() {
         configure(SECOND);
         assertEquals(State.STOPPING, status().state());
         configure(THIRD);
@@ -65,14 +66,14 @@ class ReloadTest {
     }
 
     @Test
-    void changedAndChangedBackItIsStartedAgainAsItWas() {
+    void restartsApplicationWhenChangeIsReverted() {
         configure(SECOND);
         configure(FIRST);
         assertRuns(FIRST, 2);
     }
 
     @Test
-    void takenOutAndPutBackItComesBack() {
+    void restartsApplicationThatIsRemovedAndAddedAgain() {
         configure();
         configure(FIRST);
         assertRuns(FIRST, 2);
@@ -83,7 +84,7 @@ class ReloadTest {
     }
 
     @Test
-    void refusedSettingsLeaveTheOldOnesAndSayWhy() {
+    void keepsOldSettingsAndReportsRejection() {
         machine.problems.put("app", "there is no program second");
         configure(SECOND);
         assertEquals(State.RUNNING, status().state());
@@ -96,7 +97,7 @@ class ReloadTest {
     }
 
     @Test
-    void applicationsOfProgramsAreTheirOwn() {
+    void reloadDoesNotAffectApplicationsAddedThroughApi() {
         Application own = Application.of("own", List.of("program"));
         supervisor.add(own);
         configure(FIRST, Application.of("own", List.of("other")));

@@ -16,6 +16,7 @@ import carousel.api.sam.RestartRules;
 import carousel.sam.protocol.Frame;
 import carousel.sam.protocol.Frame.Kind;
 import carousel.service.sam.internal.FakeMachine.FakeChild;
+import carousel.service.sam.internal.io.ChildListener;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -33,7 +34,7 @@ class SupervisorTest {
     private Supervisor supervisor = supervisor();
 
     private Supervisor supervisor() {
-        return new Supervisor(machine.surroundings(), (mainClass, classPath, options) -> List.of(mainClass));
+        return new Supervisor(machine.context(), (mainClass, classPath, options) -> List.of(mainClass));
     }
 
     private ApplicationStatus add(Application application) {
@@ -60,13 +61,13 @@ class SupervisorTest {
         return child;
     }
 
-    private void say(FakeChild child, Frame frame) throws IOException {
+    private void send(FakeChild child, Frame frame) throws IOException {
         supervisor.connected("app", status().instance(), new FakeChild()).received(child, frame);
         machine.loop.run();
     }
 
-    private void say(FakeChild child, Kind kind) throws IOException {
-        say(child, Frame.of(kind));
+    private void send(FakeChild child, Kind kind) throws IOException {
+        send(child, Frame.of(kind));
     }
 
     private void stop() {
@@ -80,63 +81,63 @@ class SupervisorTest {
     }
 
     @Test
-    void oneThatEndsIsStartedAgainAtOnceThenAfterGrowingPauses() {
+    void restartsImmediatelyThenWithBackoff() {
         add(PLAIN);
         assertEquals(State.RUNNING, state());
-        machine.end(1);
+        machine.exitLastInstance(1);
         assertEquals(2, status().instance());
         assertEquals("ended with status 1", status().lastFailure());
-        for (long pauseMillis : new long[] {500, 1000, 2000, 4000, 8000, 16_000, 30_000, 30_000}) {
-            machine.end(137);
+        for (long delayMillis : new long[] {500, 1000, 2000, 4000, 8000, 16_000, 30_000, 30_000}) {
+            machine.exitLastInstance(137);
             int instance = status().instance();
             assertEquals(State.PAUSING, state());
-            advance(pauseMillis - 1);
+            advance(delayMillis - 1);
             assertEquals(instance, status().instance());
             advance(1);
             assertEquals(instance + 1, status().instance());
         }
         assertEquals("was killed by signal 9", status().lastFailure());
         advance(60_000);
-        machine.end(0);
+        machine.exitLastInstance(0);
         assertEquals(State.RUNNING, state(), "it ran for long enough to begin anew");
         assertEquals(10, status().restarts());
     }
 
     @Test
-    void limitAndFinalStatusesEndTheRestarts() {
+    void stopsRestartingAtLimitOrFinalStatus() {
         add(PLAIN.withRestarts(new RestartRules(0, 0, 60_000, 2, Set.of(0, 3))));
-        machine.end(1);
-        machine.end(1);
+        machine.exitLastInstance(1);
+        machine.exitLastInstance(1);
         assertEquals(State.RUNNING, state());
-        machine.end(1);
+        machine.exitLastInstance(1);
         assertEquals(State.FAILED, state());
         supervisor.start("app");
         assertEquals(State.RUNNING, state());
-        machine.end(3);
+        machine.exitLastInstance(3);
         assertEquals(State.FAILED, state());
         assertEquals("ended with status 3", status().lastFailure());
         supervisor.start("app");
-        machine.end(0);
+        machine.exitLastInstance(0);
         assertEquals(State.STOPPED, state(), "it has done its work");
     }
 
     @Test
-    void withoutASignOfHealthItIsWarnedThenKilled() throws IOException {
+    void warnsThenKillsWithoutHeartbeats() throws IOException {
         add(BEATING);
-        machine.isPolite = false;
+        machine.exitsOnWarning = false;
         advance(100_000);
         assertEquals(State.STARTING, state(), "nobody waits for one that has not begun");
         FakeChild child = connect(1);
-        say(child, Kind.START);
+        send(child, Kind.START);
         for (int i = 0; i < 10; i++) {
             advance(999);
-            say(child, Kind.BEAT);
+            send(child, Kind.BEAT);
         }
         assertEquals(List.of(), machine.signals);
         advance(1000);
         assertEquals(List.of("TERM"), machine.signals);
-        say(child, Kind.BEAT);
-        say(child, Kind.STOP);
+        send(child, Kind.BEAT);
+        send(child, Kind.STOP);
         advance(999);
         assertEquals(1, status().instance());
         advance(1);
@@ -149,7 +150,7 @@ class SupervisorTest {
     void startWaitsForQuorumAndItsLossIsAFailure() throws IOException {
         add(BEATING.withPolicy(Recovery.RESTART, true, true));
         FakeChild child = connect(1);
-        say(child, Kind.START);
+        send(child, Kind.START);
         assertEquals(List.of(Kind.WELCOME), child.kinds());
         assertEquals(State.WAITING_FOR_QUORUM, state());
         assertEquals("waiting for quorum", String.valueOf(machine.map.get("resources.process.101.state")));
@@ -166,7 +167,7 @@ class SupervisorTest {
     }
 
     @Test
-    void oneThatKnowsNothingIsStartedWithQuorumOnly() {
+    void startsPlainApplicationOnlyWithQuorum() {
         add(PLAIN.withPolicy(Recovery.RESTART, true, false));
         assertEquals(State.WAITING_FOR_QUORUM, state());
         assertEquals(0, status().processId());
@@ -178,7 +179,7 @@ class SupervisorTest {
     }
 
     @Test
-    void finalStatusIsNoneWhenItWasToldToEnd() {
+    void ignoresFinalStatusAfterWarningSignal() {
         add(PLAIN.withPolicy(Recovery.RESTART, true, false)
                 .withRestarts(new RestartRules(0, 0, 60_000, 0, Set.of(143))));
         quorum(true);
@@ -186,12 +187,12 @@ class SupervisorTest {
         assertEquals(List.of("TERM"), machine.signals);
         quorum(true);
         assertEquals(State.RUNNING, state());
-        machine.end(143);
+        machine.exitLastInstance(143);
         assertEquals(State.FAILED, state());
     }
 
     @Test
-    void probesAreItsSignsOfHealth() {
+    void usesProbeResultsAsHealth() {
         add(PLAIN.withHealth(new Health.Command(List.of("probe")), 1000));
         assertEquals(State.STARTING, state());
         machine.isHealthy = true;
@@ -205,9 +206,9 @@ class SupervisorTest {
     }
 
     @Test
-    void answersMayTakeMostOfTheInterval() {
+    void toleratesSlowProbes() {
         machine.isHealthy = true;
-        machine.answerMillis = 900;
+        machine.probeMillis = 900;
         add(PLAIN.withHealth(new Health.Command(List.of("probe")), 1000));
         advance(10_000);
         assertEquals(State.RUNNING, state());
@@ -215,38 +216,38 @@ class SupervisorTest {
     }
 
     @Test
-    void lastWordsOfAnInstanceDoNotTouchTheNext() throws IOException {
+    void ignoresLateFramesOfPreviousInstance() throws IOException {
         add(BEATING);
         FakeChild child = new FakeChild();
         ChildListener first = supervisor.connected("app", 1, child);
         first.received(child, Frame.of(Kind.START));
-        machine.end(137);
-        say(connect(2), Kind.START);
+        machine.exitLastInstance(137);
+        send(connect(2), Kind.START);
         first.received(child, Frame.of(Kind.STOP));
         assertEquals(State.RUNNING, state());
     }
 
     @Test
-    void dataGoToTheNextInstanceAlsoThoseOfTheLastMoment() throws IOException {
+    void passesDataStoredDuringStopToNextInstance() throws IOException {
         add(BEATING);
         FakeChild child = connect(1);
-        say(child, Frame.of(Kind.STORE, new byte[] {9}));
-        machine.isPolite = false;
+        send(child, Frame.of(Kind.STORE, new byte[] {9}));
+        machine.exitsOnWarning = false;
         stop();
-        say(child, Frame.of(Kind.STORE, new byte[] {1, 2, 3}));
+        send(child, Frame.of(Kind.STORE, new byte[] {1, 2, 3}));
         assertEquals(List.of(Kind.WELCOME, Kind.DONE, Kind.DONE), child.kinds());
-        machine.end(143);
+        machine.exitLastInstance(143);
         supervisor.start("app");
-        ByteBuffer welcome = connect(2).heard.get(0).content();
+        ByteBuffer welcome = connect(2).received.get(0).content();
         assertEquals(1000, welcome.getLong());
         assertEquals(ByteBuffer.wrap(new byte[] {1, 2, 3}), welcome.position(welcome.position() + 2));
         assertThrows(IOException.class, () -> connect(1), "that instance is gone");
     }
 
     @Test
-    void stoppedItStaysSoUntilItIsStarted() {
+    void staysStoppedUntilStarted() {
         add(PLAIN);
-        machine.isPolite = false;
+        machine.exitsOnWarning = false;
         var stopped = supervisor.stop("app");
         advance(3000);
         var stoppedAgain = supervisor.stop("app");
@@ -264,9 +265,9 @@ class SupervisorTest {
     }
 
     @Test
-    void startedWhileItEndsItComesBack() {
+    void restartsWhenStartedDuringStop() {
         add(PLAIN);
-        machine.isPolite = false;
+        machine.exitsOnWarning = false;
         stop();
         supervisor.start("app");
         assertEquals(State.STOPPING, state());
@@ -281,11 +282,11 @@ class SupervisorTest {
     }
 
     @Test
-    void whatCannotBeRunIsRefusedWithItsReason() {
+    void rejectsInvalidApplicationWithReason() {
         machine.problems.put("app", "there is no program x");
-        CorosyncException refusal = assertThrows(CorosyncException.class, () -> supervisor.add(PLAIN));
-        assertEquals(CorosyncStatus.INVALID_PARAM, refusal.status());
-        assertEquals("The application app cannot be run: there is no program x.", refusal.getMessage());
+        CorosyncException failure = assertThrows(CorosyncException.class, () -> supervisor.add(PLAIN));
+        assertEquals(CorosyncStatus.INVALID_PARAM, failure.status());
+        assertEquals("The application app cannot be run: there is no program x.", failure.getMessage());
         assertEquals(List.of(), supervisor.status());
         assertThrows(CorosyncException.class, () -> supervisor.add(PLAIN.withHealth(new Health.Heartbeat(), 0)));
         machine.problems.clear();
@@ -297,10 +298,10 @@ class SupervisorTest {
     }
 
     @Test
-    void programThatVanishesIsLookedForNowAndThen() {
+    void retriesMissingProgramPeriodically() {
         add(PLAIN.withRestarts(new RestartRules(0, 0, 60_000, 0, Set.of())));
         machine.problems.put("app", "there is no program x");
-        machine.end(1);
+        machine.exitLastInstance(1);
         assertEquals(State.PAUSING, state());
         assertEquals("cannot be started: there is no program x", status().lastFailure());
         advance(2000);
@@ -312,9 +313,9 @@ class SupervisorTest {
     }
 
     @Test
-    void oneWhoseGuardIsGoneIsStartedAgainWithAnother() {
+    void restartsApplicationWhenGuardDies() {
         long guard = add(PLAIN).supervisorId();
-        machine.process(guard).end(137);
+        machine.process(guard).exit(137);
         machine.loop.run();
         assertEquals(2, status().instance());
         assertTrue(status().supervisorId() > guard);
@@ -322,20 +323,20 @@ class SupervisorTest {
     }
 
     @Test
-    void nextSupervisorGoesOnWithTheSameProcesses() throws IOException {
+    void nextSupervisorKeepsSameProcesses() throws IOException {
         add(BEATING.withPolicy(Recovery.RESTART, false, true));
-        say(connect(1), Kind.START);
+        send(connect(1), Kind.START);
         ApplicationStatus before = status();
-        var estate = supervisor.leave();
+        var handover = supervisor.handOver();
         advance(100_000);
         assertEquals(List.of("leave"), machine.signals, "the one that left does nothing any more");
         supervisor = supervisor();
-        supervisor.resume(estate);
+        supervisor.resume(handover);
         assertEquals(before, status());
         assertEquals(List.of("leave", "stay"), machine.signals);
         advance(4999); // its connection has to come back
         FakeChild child = connect(1);
-        say(child, Kind.BEAT);
+        send(child, Kind.BEAT);
         advance(999);
         assertEquals(List.of("leave", "stay"), machine.signals);
         advance(1);
@@ -344,17 +345,17 @@ class SupervisorTest {
     }
 
     @Test
-    void nextSupervisorEndsWhatWasToEndAndStartsWhatPaused() {
-        machine.isPolite = false;
+    void nextSupervisorCompletesPendingStopsAndRestarts() {
+        machine.exitsOnWarning = false;
         add(PLAIN);
         stop();
         supervisor.add(Application.of("broken", List.of("program")));
-        machine.end(1);
-        machine.end(1);
+        machine.exitLastInstance(1);
+        machine.exitLastInstance(1);
         assertEquals(State.PAUSING, supervisor.status().get(1).state());
-        var estate = supervisor.leave();
+        var handover = supervisor.handOver();
         supervisor = supervisor();
-        supervisor.resume(estate);
+        supervisor.resume(handover);
         advance(5000);
         assertEquals(
                 List.of(State.STOPPED, State.RUNNING),
@@ -366,21 +367,21 @@ class SupervisorTest {
     @Test
     void spareIsTheNextInstance() {
         long first = add(PLAIN.withSpare()).processId();
-        assertEquals(List.of(first), machine.called);
+        assertEquals(List.of(first), machine.signalledToStart);
         long spare = first + 1;
         assertTrue(machine.process(spare).isAlive());
-        machine.process(first).end(137);
+        machine.process(first).exit(137);
         machine.loop.run();
         assertEquals(spare, status().processId());
         assertEquals(2, status().instance());
-        assertEquals(List.of(first, spare), machine.called);
+        assertEquals(List.of(first, spare), machine.signalledToStart);
         long next = spare + 1;
         assertTrue(machine.process(next).isAlive(), "there is another one");
-        machine.process(next).end(1);
-        machine.process(spare).end(137);
+        machine.process(next).exit(1);
+        machine.process(spare).exit(137);
         advance(500);
         assertEquals(3, status().instance(), "it does without one that has ended");
-        assertEquals(List.of(first, spare, next + 1), machine.called);
+        assertEquals(List.of(first, spare, next + 1), machine.signalledToStart);
         stop();
         machine.loop.run();
         assertEquals(State.STOPPED, state());
@@ -392,7 +393,7 @@ class SupervisorTest {
     @ValueSource(ints = {128, 145, 156, 193, 255})
     void statusThatNoSignalCausesIsReportedAsAStatus(int status) {
         add(PLAIN);
-        machine.end(status);
+        machine.exitLastInstance(status);
         assertEquals("ended with status " + status, status().lastFailure());
     }
 }

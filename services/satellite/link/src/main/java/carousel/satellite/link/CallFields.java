@@ -13,8 +13,8 @@ import java.util.TreeMap;
 
 /** Encodes and decodes calls and their results: a kind byte, followed by that kind's fields. */
 final class CallFields {
-    private static final int LEAST_ENTRY_BYTES = 6;
-    private static final int LEAST_NODE_BYTES = 25;
+    private static final int MIN_ENTRY_BYTES = 6;
+    private static final int MIN_NODE_BYTES = 25;
 
     private CallFields() {}
 
@@ -77,7 +77,7 @@ final class CallFields {
     }
 
     static void put(ByteBuf out, Result result) {
-        if (result instanceof Result.Refused refused) {
+        if (result instanceof Result.Failed refused) {
             out.writeByte(0).writeInt(refused.status().number());
             Fields.putText(out, refused.reason());
         } else if (result instanceof Result.Value value) {
@@ -104,12 +104,12 @@ final class CallFields {
     static Result result(ByteBuf in) {
         byte kind = in.readByte();
         return switch (kind) {
-            case 0 -> new Result.Refused(status(in.readInt()), Fields.text(in));
+            case 0 -> new Result.Failed(status(in.readInt()), Fields.text(in));
             case 1 -> new Result.Done();
             case 2 -> new Result.Value(Fields.value(in));
             case 3 -> {
                 TreeMap<String, CmapValue> entries = new TreeMap<>();
-                for (int left = Fields.count(in, LEAST_ENTRY_BYTES); left > 0; left--) {
+                for (int left = Fields.count(in, MIN_ENTRY_BYTES); left > 0; left--) {
                     entries.put(Fields.text(in), Fields.value(in));
                 }
                 yield new Result.Keys(entries);
@@ -117,7 +117,7 @@ final class CallFields {
             case 4 -> new Result.Votes(VoteFields.info(in));
             case 5 -> {
                 List<NodeVotes> nodes = new ArrayList<>();
-                for (int left = Fields.count(in, LEAST_NODE_BYTES); left > 0; left--) {
+                for (int left = Fields.count(in, MIN_NODE_BYTES); left > 0; left--) {
                     nodes.add(VoteFields.node(in));
                 }
                 yield new Result.Nodes(nodes);

@@ -42,7 +42,7 @@ final class Certificates {
     private Certificates() {}
 
     /** Whether the keys of a configuration ask for them. */
-    static boolean areWanted(Map<String, String> keys) {
+    static boolean areConfigured(Map<String, String> keys) {
         return Stream.of(OWN, KEY, AUTHORITY).anyMatch(keys::containsKey);
     }
 

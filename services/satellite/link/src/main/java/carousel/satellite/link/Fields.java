@@ -35,9 +35,9 @@ final class Fields {
      * Reads an element count, and checks that so many elements of at least {@code leastBytes} fit in the remaining
      * bytes.
      */
-    static int count(ByteBuf in, int leastBytes) {
+    static int count(ByteBuf in, int minBytes) {
         int count = in.readInt();
-        if (count < 0 || count > in.readableBytes() / leastBytes) {
+        if (count < 0 || count > in.readableBytes() / minBytes) {
             throw new IllegalArgumentException("a list of " + count + " in " + in.readableBytes() + " bytes");
         }
         return count;

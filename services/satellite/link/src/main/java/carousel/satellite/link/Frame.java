@@ -52,7 +52,7 @@ public sealed interface Frame {
     record SatelliteHello(int version, String cluster, int nodeId, String name) implements Frame {}
 
     /** Rejects the connection with an error message. The sender then closes it. */
-    record Refusal(String reason) implements Frame {}
+    record Rejection(String reason) implements Frame {}
 
     /** The satellite has sent the joins of all its processes. */
     record Ready() implements Frame {}
@@ -70,7 +70,7 @@ public sealed interface Frame {
     record Multicast(ByteBuffer message) implements Frame {}
 
     /** Asks the parent to resend the ring and the group members. */
-    record TellAgain() implements Frame {}
+    record ResendState() implements Frame {}
 
     /** A keepalive. */
     record Ping() implements Frame {}
@@ -85,7 +85,7 @@ public sealed interface Frame {
     record Request(int number, Call call) implements Frame {}
 
     /** The response to a request. */
-    record Answer(int number, Result result) implements Frame {}
+    record Response(int number, Result result) implements Frame {}
 
     /** A change of a key that the satellite tracks. */
     record MapChange(int track, CmapEvent event) implements Frame {}

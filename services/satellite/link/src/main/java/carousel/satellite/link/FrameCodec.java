@@ -19,18 +19,18 @@ public final class FrameCodec {
 
     private static final int PARENT_HELLO = 1;
     private static final int SATELLITE_HELLO = 2;
-    private static final int REFUSAL = 3;
+    private static final int REJECTION = 3;
     private static final int READY = 4;
     private static final int RING = 5;
     private static final int RING_DONE = 6;
     private static final int DELIVERED = 7;
     private static final int MULTICAST = 8;
-    private static final int TELL_AGAIN = 9;
+    private static final int RESEND_STATE = 9;
     private static final int PING = 10;
     private static final int QUORUM = 11;
     private static final int MEMBERSHIP = 12;
     private static final int REQUEST = 13;
-    private static final int ANSWER = 14;
+    private static final int RESPONSE = 14;
     private static final int MAP_CHANGE = 15;
     private static final int STANDBY = 16;
 
@@ -77,8 +77,8 @@ public final class FrameCodec {
             Fields.putText(out, hello.cluster());
             out.writeInt(hello.nodeId());
             Fields.putText(out, hello.name());
-        } else if (frame instanceof Frame.Refusal refusal) {
-            Fields.putText(out.writeByte(REFUSAL), refusal.reason());
+        } else if (frame instanceof Frame.Rejection rejection) {
+            Fields.putText(out.writeByte(REJECTION), rejection.reason());
         } else if (frame instanceof Frame.Ring ring) {
             out.writeByte(RING);
             Fields.putNumbers(out, ring.transitional());
@@ -94,8 +94,8 @@ public final class FrameCodec {
             Fields.putNumbers(out, change.left());
         } else if (frame instanceof Frame.Request request) {
             CallFields.put(out.writeByte(REQUEST).writeInt(request.number()), request.call());
-        } else if (frame instanceof Frame.Answer answer) {
-            CallFields.put(out.writeByte(ANSWER).writeInt(answer.number()), answer.result());
+        } else if (frame instanceof Frame.Response response) {
+            CallFields.put(out.writeByte(RESPONSE).writeInt(response.number()), response.result());
         } else if (frame instanceof Frame.MapChange change) {
             CmapEvent event = change.event();
             out.writeByte(MAP_CHANGE)
@@ -110,8 +110,8 @@ public final class FrameCodec {
             out.writeByte(READY);
         } else if (frame instanceof Frame.RingDone) {
             out.writeByte(RING_DONE);
-        } else if (frame instanceof Frame.TellAgain) {
-            out.writeByte(TELL_AGAIN);
+        } else if (frame instanceof Frame.ResendState) {
+            out.writeByte(RESEND_STATE);
         } else {
             out.writeByte(PING);
         }
@@ -146,19 +146,19 @@ public final class FrameCodec {
                         Fields.numbers(in));
             case SATELLITE_HELLO ->
                 new Frame.SatelliteHello(in.readInt(), Fields.text(in), in.readInt(), Fields.text(in));
-            case REFUSAL -> new Frame.Refusal(Fields.text(in));
+            case REJECTION -> new Frame.Rejection(Fields.text(in));
             case STANDBY -> new Frame.Standby();
             case READY -> new Frame.Ready();
             case RING -> new Frame.Ring(Fields.numbers(in), Fields.numbers(in), Fields.ring(in));
             case RING_DONE -> new Frame.RingDone();
-            case TELL_AGAIN -> new Frame.TellAgain();
+            case RESEND_STATE -> new Frame.ResendState();
             case PING -> new Frame.Ping();
             case QUORUM -> new Frame.Quorum(VoteFields.state(in));
             case MEMBERSHIP ->
                 new Frame.Membership(new MembershipChange(
                         Fields.ring(in), Fields.numbers(in), Fields.numbers(in), Fields.numbers(in)));
             case REQUEST -> new Frame.Request(in.readInt(), CallFields.call(in));
-            case ANSWER -> new Frame.Answer(in.readInt(), CallFields.result(in));
+            case RESPONSE -> new Frame.Response(in.readInt(), CallFields.result(in));
             case MAP_CHANGE -> {
                 int track = in.readInt();
                 CmapEvent.Kind change = Fields.constant(CmapEvent.Kind.values(), CmapEvent.Kind::number, in.readByte());

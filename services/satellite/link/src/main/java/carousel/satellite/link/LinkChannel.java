@@ -32,7 +32,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     /** Whoever uses the connection; called on the channel's thread. */
     public interface Listener {
         /** The peer has proved that it has the cluster's key. */
-        void proved(LinkChannel channel);
+        void authenticated(LinkChannel channel);
 
         /** A frame came; what it has of the ring's messages is valid only during the call. */
         void received(LinkChannel channel, Frame frame);
@@ -54,16 +54,16 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     public static final int RECORD_BYTES = 16 << 10;
 
     /** A few short messages. */
-    private static final int FIRST_QUEUE_BYTES = 1024;
+    private static final int INITIAL_QUEUE_BYTES = 1024;
 
     /** Longest frame: the ring's longest message with its fields. */
     private static final int MAX_FRAME_BYTES = Totem.MAX_MESSAGE_BYTES + 1024;
 
     /** A peer says something that often, be it a sign of life only. */
-    private static final long PING_MILLIS = 1000;
+    private static final long PING_INTERVAL_MILLIS = 1000;
 
     /** Silence after which a peer is lost. */
-    private static final long SILENCE_MILLIS = 5000;
+    private static final long IDLE_TIMEOUT_MILLIS = 5000;
 
     /** Both times are so much longer while a connection stands by: nobody depends on it yet. */
     private static final int STANDBY_FACTOR = 15;
@@ -85,9 +85,9 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     /** Frames that wait for {@link #flush}: a copy costs less than a way through the pipeline for each. */
     private @Nullable ByteBuf queued;
 
-    private IdleStateHandler watch = watch(1);
+    private IdleStateHandler idleHandler = idleHandler(1);
     /** Whether this end has not read for a while, so that silence may be its own doing. */
-    private boolean deaf;
+    private boolean wasReadingPaused;
 
     private LinkChannel(Channel channel, Listener listener, InstantSource clock) {
         this.clock = clock;
@@ -114,23 +114,24 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
                         new WriteBufferWaterMark(backlogBytes / 2, backlogBytes));
         ChannelPipeline pipeline = channel.pipeline();
         pipeline.addLast(security);
-        pipeline.addLast(link.watch);
+        pipeline.addLast(link.idleHandler);
         pipeline.addLast(new LengthFieldBasedFrameDecoder(
                 MAX_FRAME_BYTES, 0, FrameCodec.LENGTH_BYTES, 0, FrameCodec.LENGTH_BYTES));
         pipeline.addLast(link);
         return link;
     }
 
-    private static IdleStateHandler watch(int factor) {
-        return new IdleStateHandler(factor * SILENCE_MILLIS, factor * PING_MILLIS, 0, TimeUnit.MILLISECONDS);
+    private static IdleStateHandler idleHandler(int factor) {
+        return new IdleStateHandler(
+                factor * IDLE_TIMEOUT_MILLIS, factor * PING_INTERVAL_MILLIS, 0, TimeUnit.MILLISECONDS);
     }
 
     /** Gives and expects few signs of life from now on, or the usual ones again. */
     public void setStandingBy(boolean standingBy) {
         if (channel.isOpen()) {
-            IdleStateHandler next = watch(standingBy ? STANDBY_FACTOR : 1);
-            channel.pipeline().replace(watch, null, next);
-            watch = next;
+            IdleStateHandler next = idleHandler(standingBy ? STANDBY_FACTOR : 1);
+            channel.pipeline().replace(idleHandler, null, next);
+            idleHandler = next;
         }
     }
 
@@ -141,7 +142,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
 
     /** The peer's machine, null when the connection is over. */
     public @Nullable InetAddress host() {
-        return channel.remoteAddress() instanceof InetSocketAddress place ? place.getAddress() : null;
+        return channel.remoteAddress() instanceof InetSocketAddress address ? address.getAddress() : null;
     }
 
     /** Returns whether the connection closed because a key or certificate was rejected or had expired. */
@@ -178,7 +179,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
             var unused = channel.writeAndFlush(frames.retainedDuplicate());
         } else if (channel.isOpen()) {
             waiting = waiting == null
-                    ? channel.alloc().buffer(Math.max(FIRST_QUEUE_BYTES, frames.readableBytes()))
+                    ? channel.alloc().buffer(Math.max(INITIAL_QUEUE_BYTES, frames.readableBytes()))
                     : waiting;
             queued = waiting.writeBytes(frames, frames.readerIndex(), frames.readableBytes());
         }
@@ -201,33 +202,33 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     }
 
     /** Tells the peer why, and closes. */
-    public void refuse(String sentence) {
-        noteReason(PeerText.printable(sentence));
+    public void reject(String message) {
+        recordReason(PeerText.printable(message));
         writeQueued();
-        var unused = channel.writeAndFlush(FrameCodec.encode(channel.alloc(), new Frame.Refusal(sentence)))
+        var unused = channel.writeAndFlush(FrameCodec.encode(channel.alloc(), new Frame.Rejection(message)))
                 .addListener(ChannelFutureListener.CLOSE);
     }
 
     /**
      * Closes.
      *
-     * @param why told to the listener, unless there was another reason before
+     * @param message told to the listener, unless there was another reason before
      */
-    public void close(String why) {
-        noteReason(why);
+    public void close(String message) {
+        recordReason(message);
         writeQueued();
         var unused = channel.close();
     }
 
     /** Reads no more until it is told to. */
     public void setReading(boolean reading) {
-        deaf |= !reading;
+        wasReadingPaused |= !reading;
         channel.config().setAutoRead(reading);
     }
 
-    private void noteReason(String why) {
+    private void recordReason(String message) {
         if (reason == null) {
-            reason = why;
+            reason = message;
         }
     }
 
@@ -236,14 +237,14 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf bytes = (ByteBuf) message;
-        deaf = !channel.config().isAutoRead();
+        wasReadingPaused = !channel.config().isAutoRead();
         try {
             if (reason != null) {
                 return; // a peer that has been rejected must not be served while the connection closes
             }
             Frame frame = FrameCodec.decode(bytes);
-            if (frame instanceof Frame.Refusal refusal) {
-                close(PeerText.printable(refusal.reason()));
+            if (frame instanceof Frame.Rejection rejection) {
+                close(PeerText.printable(rejection.reason()));
             } else if (!(frame instanceof Frame.Ping)) {
                 listener.received(this, frame);
             }
@@ -274,10 +275,10 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
                 var unused = channel.close(); // the peer does not read its refusal
             } else if (idle.state() != IdleState.READER_IDLE) {
                 send(new Frame.Ping());
-            } else if (deaf) {
-                deaf = !channel.config().isAutoRead();
+            } else if (wasReadingPaused) {
+                wasReadingPaused = !channel.config().isAutoRead();
             } else {
-                close("it was silent for " + watch.getReaderIdleTimeInMillis() + " ms");
+                close("it was silent for " + idleHandler.getReaderIdleTimeInMillis() + " ms");
             }
         }
     }
@@ -291,7 +292,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         }
         checkExpiry();
         if (reason == null) {
-            listener.proved(this);
+            listener.authenticated(this);
         }
     }
 
@@ -326,7 +327,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        noteReason("the connection was closed");
+        recordReason("the connection was closed");
         Future<?> check = expiryCheck;
         if (check != null) {
             check.cancel(false);

@@ -1,8 +1,8 @@
 package carousel.satellite.link;
 
 import carousel.api.config.ClusterConfiguration;
-import carousel.tls.ClusterKey;
 import carousel.tls.ClusterTls;
+import carousel.tls.KeyFiles;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
@@ -85,7 +85,7 @@ public final class LinkSecurity {
             throws IOException, GeneralSecurityException {
         Map<String, String> keys = configuration.keys();
         String secret = keys.get(JOIN_SECRET);
-        if (Certificates.areWanted(keys)) {
+        if (Certificates.areConfigured(keys)) {
             if (secret != null) {
                 throw new IOException(JOIN_SECRET + " and certificates are both named, expected one of them.");
             }
@@ -93,7 +93,7 @@ public final class LinkSecurity {
         }
         return secret == null
                 ? new LinkSecurity(configuration.key().bytes(), role)
-                : new LinkSecurity(ClusterKey.in(Path.of(secret)), role, false);
+                : new LinkSecurity(KeyFiles.read(Path.of(secret)), role, false);
     }
 
     /** Returns whether peers authenticate with the cluster key, and so could also join the ring. */

@@ -11,7 +11,7 @@ import java.util.NavigableMap;
 /** The result of a {@link Call}. */
 public sealed interface Result {
     /** The parent's service rejected the call, with this status and reason. */
-    record Refused(CorosyncStatus status, String reason) implements Result {}
+    record Failed(CorosyncStatus status, String reason) implements Result {}
 
     /** The call succeeded and has no return value. */
     record Done() implements Result {}

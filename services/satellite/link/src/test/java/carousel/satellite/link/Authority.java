@@ -13,12 +13,12 @@ import java.util.Map;
 final class Authority {
     private static final Path OPENSSL = Path.of("/usr/bin/openssl");
 
-    private final Path folder;
+    private final Path directory;
     private final String name;
 
-    Authority(Path folder, String name) throws IOException, InterruptedException {
+    Authority(Path directory, String name) throws IOException, InterruptedException {
         assumeTrue(Files.isExecutable(OPENSSL), "skipped: openssl is not installed");
-        this.folder = folder;
+        this.directory = directory;
         this.name = name;
         make(name, "");
     }
@@ -31,9 +31,9 @@ final class Authority {
                         + ".key -addext basicConstraints=CA:false -addext extendedKeyUsage=" + usage
                         + " -addext subjectAltName=IP:" + address);
         return Map.of(
-                "satellites.certfile", folder + "/" + holder + ".pem",
-                "satellites.keyfile", folder + "/" + holder + ".key",
-                "satellites.cafile", folder + "/" + name + ".pem");
+                "satellites.certfile", directory + "/" + holder + ".pem",
+                "satellites.keyfile", directory + "/" + holder + ".key",
+                "satellites.cafile", directory + "/" + name + ".pem");
     }
 
     private void make(String holder, String options) throws IOException, InterruptedException {
@@ -41,10 +41,10 @@ final class Authority {
                 OPENSSL + " req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -noenc -days 1 -subj /CN="
                         + holder + " -keyout " + holder + ".key -out " + holder + ".pem" + options;
         Process openssl = new ProcessBuilder(command.split(" ", -1))
-                .directory(folder.toFile())
+                .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(openssl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, openssl.waitFor(), said);
+        String output = new String(openssl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, openssl.waitFor(), output);
     }
 }

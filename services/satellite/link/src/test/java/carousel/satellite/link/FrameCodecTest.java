@@ -54,7 +54,7 @@ class FrameCodecTest {
                 new Call.Nodes(),
                 new Call.Addresses(2));
         Stream<Result> results = Stream.of(
-                new Result.Refused(CorosyncStatus.NOT_EXIST, "There is no key a.b."),
+                new Result.Failed(CorosyncStatus.NOT_EXIST, "There is no key a.b."),
                 new Result.Done(),
                 new Result.Value(text),
                 new Result.Keys(new TreeMap<>(values)),
@@ -65,13 +65,13 @@ class FrameCodecTest {
                         Stream.of(
                                 new Frame.ParentHello(1, "cluster", 2, 1001, true, RING, List.of(1, 2)),
                                 new Frame.SatelliteHello(1, "cluster", 1001, "edge"),
-                                new Frame.Refusal("no"),
+                                new Frame.Rejection("no"),
                                 new Frame.Ready(),
                                 new Frame.Ring(List.of(1), List.of(1, 2), RING),
                                 new Frame.RingDone(),
                                 new Frame.Delivered(3, ByteBuffer.wrap(new byte[] {1, 2, 3})),
                                 new Frame.Multicast(ByteBuffer.wrap(new byte[0])),
-                                new Frame.TellAgain(),
+                                new Frame.ResendState(),
                                 new Frame.Ping(),
                                 new Frame.Standby(),
                                 new Frame.Quorum(new QuorumState(true, false, RING, List.of(1, 2))),
@@ -79,7 +79,7 @@ class FrameCodecTest {
                                 new Frame.MapChange(
                                         7, new CmapEvent(CmapEvent.Kind.ADD, "a.b", CmapValue.of("x"), null))),
                         calls.map(call -> new Frame.Request(12, call)),
-                        results.map(result -> new Frame.Answer(12, result)))
+                        results.map(result -> new Frame.Response(12, result)))
                 .flatMap(part -> part);
     }
 
@@ -89,7 +89,7 @@ class FrameCodecTest {
 
     @ParameterizedTest
     @MethodSource("frames")
-    void whatIsWrittenIsReadAgain(Frame frame) {
+    void framesSurviveRoundTrip(Frame frame) {
         ByteBuf bytes = encode(frame);
         assertEquals(bytes.readableBytes() - FrameCodec.LENGTH_BYTES, bytes.readInt());
         assertEquals(frame, FrameCodec.decode(bytes));
@@ -99,7 +99,7 @@ class FrameCodecTest {
     /** Whatever comes is a frame or refused, and nothing is allocated that a length only promises. */
     @ParameterizedTest
     @MethodSource("frames")
-    void brokenFramesAreRefused(Frame frame) {
+    void rejectsMalformedFrames(Frame frame) {
         Random random = new Random(1);
         for (int round = 0; round < 300; round++) {
             ByteBuf bytes = encode(frame);
@@ -120,7 +120,7 @@ class FrameCodecTest {
     }
 
     @Test
-    void unknownKindIsRefused() {
+    void rejectsUnknownKind() {
         ByteBuf bytes = UnpooledByteBufAllocator.DEFAULT.buffer().writeByte(99);
         assertThrows(IllegalArgumentException.class, () -> FrameCodec.decode(bytes));
         bytes.release();

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.crypto.ClusterSecret;
-import carousel.itest.doubles.KeysAlone;
+import carousel.itest.doubles.KeyOnlyConfiguration;
 import carousel.itest.doubles.ManualLoop;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -47,7 +47,7 @@ class LinkCredentialsTest {
             reads::add);
 
     private static ClusterConfiguration configuration(Map<String, String> keys) {
-        return KeysAlone.of(Path.of("corosync.conf"), keys);
+        return KeyOnlyConfiguration.of(Path.of("corosync.conf"), keys);
     }
 
     private static ClusterConfiguration clusterKey(String letter) {

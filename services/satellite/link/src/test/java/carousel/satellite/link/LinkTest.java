@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two ends on loopback. */
 class LinkTest {
-    private static final long PATIENCE_SECONDS = 20;
+    private static final long TIMEOUT_SECONDS = 20;
 
     private final EventLoopGroup threads = new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
 
@@ -49,7 +49,7 @@ class LinkTest {
         volatile boolean hasAuthenticationFailed;
 
         @Override
-        public void proved(LinkChannel channel) {
+        public void authenticated(LinkChannel channel) {
             said.add("proved");
             channel.send(new Frame.Ready());
         }
@@ -66,7 +66,7 @@ class LinkTest {
         }
 
         String next() throws InterruptedException {
-            return String.valueOf(said.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+            return String.valueOf(said.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         }
     }
 
@@ -93,7 +93,7 @@ class LinkTest {
     private void connect(LinkSecurity caller, Notes parent, LinkSecurity listener, Notes satellite)
             throws InterruptedException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
-        Channel door = new ServerBootstrap()
+        Channel serverChannel = new ServerBootstrap()
                 .group(threads)
                 .channel(LinkSockets.server(threads))
                 .childHandler(end(listener, satellite))
@@ -104,7 +104,7 @@ class LinkTest {
                 .group(threads)
                 .channel(LinkSockets.client(threads))
                 .handler(end(caller, parent))
-                .connect(door.localAddress())
+                .connect(serverChannel.localAddress())
                 .sync();
     }
 
@@ -114,7 +114,7 @@ class LinkTest {
     }
 
     @Test
-    void thoseWithTheKeyTalk() throws GeneralSecurityException, InterruptedException {
+    void peersWithSameKeyExchangeFrames() throws GeneralSecurityException, InterruptedException {
         Notes parent = new Notes();
         Notes satellite = new Notes();
         connect(
@@ -129,7 +129,7 @@ class LinkTest {
     }
 
     @Test
-    void anotherKeyIsRefusedAndTheReasonIsNamed() throws GeneralSecurityException, InterruptedException {
+    void rejectsWrongKeyWithReason() throws GeneralSecurityException, InterruptedException {
         Notes parent = new Notes();
         Notes satellite = new Notes();
         connect(
@@ -137,15 +137,15 @@ class LinkTest {
                 parent,
                 new LinkSecurity(key(2), LinkSecurity.Role.SATELLITE),
                 satellite);
-        String told = parent.next();
-        assertTrue(told.startsWith("closed it did not prove that it has this cluster's key"), told);
-        told = satellite.next();
-        assertTrue(told.startsWith("closed it rejected this node's key or certificate"), told);
+        String events = parent.next();
+        assertTrue(events.startsWith("closed it did not prove that it has this cluster's key"), events);
+        events = satellite.next();
+        assertTrue(events.startsWith("closed it rejected this node's key or certificate"), events);
         assertTrue(parent.hasAuthenticationFailed && satellite.hasAuthenticationFailed);
     }
 
     @Test
-    void abandonedHandshakeIsNoAuthenticationFailure() throws GeneralSecurityException, InterruptedException {
+    void abandonedHandshakeIsNotAnAuthenticationFailure() throws GeneralSecurityException, InterruptedException {
         Notes satellite = new Notes();
         EmbeddedChannel wire =
                 new EmbeddedChannel(end(new LinkSecurity(key(1), LinkSecurity.Role.SATELLITE), satellite));
@@ -161,11 +161,11 @@ class LinkTest {
     }
 
     @Test
-    void peerCannotForgeLogLinesOrSendFramesAfterItsRefusal() throws InterruptedException {
+    void peerCannotForgeLogLinesOrSendFramesAfterRejection() throws InterruptedException {
         Notes notes = new Notes();
         EmbeddedChannel wire = new EmbeddedChannel();
         LinkChannel.of(wire, new ChannelInboundHandlerAdapter(), 1 << 20, notes);
-        ByteBuf frames = FrameCodec.encode(wire.alloc(), new Frame.Refusal("one\ntwo"));
+        ByteBuf frames = FrameCodec.encode(wire.alloc(), new Frame.Rejection("one\ntwo"));
         FrameCodec.append(frames, new Frame.Ready());
         wire.writeInbound(frames);
         assertEquals(List.of("closed one?two"), List.copyOf(notes.said));
@@ -222,7 +222,7 @@ class LinkTest {
                         .getOrDefault("satellites.cafile", ""));
         Notes satellite = new Notes();
         connect(ofParent, new Notes(), Certificates.security(keys, LinkSecurity.Role.SATELLITE), satellite);
-        assertRefused("certificate", satellite.next());
+        assertRejected("certificate", satellite.next());
         assertTrue(satellite.hasAuthenticationFailed);
     }
 
@@ -239,27 +239,27 @@ class LinkTest {
         return List.of(parent.next(), satellite.next());
     }
 
-    private static void assertRefused(String cause, String told) {
-        assertTrue(told.startsWith("closed it did not prove") && told.contains(cause), told);
+    private static void assertRejected(String cause, String events) {
+        assertTrue(events.startsWith("closed it did not prove") && events.contains(cause), events);
     }
 
     @Test
-    void certificateCountsForItsAuthorityRoleAndAddressAlone(@TempDir Path folder) throws Exception {
+    void certificateIsValidOnlyForItsAuthorityRoleAndAddress(@TempDir Path folder) throws Exception {
         Authority ours = new Authority(folder, "ours");
         Map<String, String> parent = ours.issue("parent", "clientAuth", "127.0.0.1");
         Map<String, String> satellite = ours.issue("edge", "serverAuth", "127.0.0.1");
         assertEquals(List.of("proved", "proved"), meet(parent, satellite));
 
-        assertRefused("client authentication", meet(satellite, satellite).get(1));
-        assertRefused(
+        assertRejected("client authentication", meet(satellite, satellite).get(1));
+        assertRejected(
                 "127.0.0.1",
                 meet(parent, ours.issue("other", "serverAuth", "127.0.0.2")).get(0));
-        Map<String, String> stranger = new Authority(folder, "theirs").issue("stranger", "serverAuth", "127.0.0.1");
-        assertRefused("certification path", meet(parent, stranger).get(0));
+        Map<String, String> untrusted = new Authority(folder, "theirs").issue("stranger", "serverAuth", "127.0.0.1");
+        assertRejected("certification path", meet(parent, untrusted).get(0));
     }
 
     @Test
-    void certificatesAreReadAsEditorsSaveThem(@TempDir Path folder) throws Exception {
+    void readsCertificatesAsEditorsSaveThem(@TempDir Path folder) throws Exception {
         Authority ours = new Authority(folder, "ours");
         Map<String, String> parent = ours.issue("parent", "clientAuth", "127.0.0.1");
         Map<String, String> satellite = ours.issue("edge", "serverAuth", "127.0.0.1");
@@ -271,7 +271,7 @@ class LinkTest {
     }
 
     @Test
-    void fileOfNoUseIsNamed(@TempDir Path folder) throws Exception {
+    void reportsUnusableFile(@TempDir Path folder) throws Exception {
         Map<String, String> keys =
                 new HashMap<>(new Authority(folder, "ours").issue("edge", "serverAuth", "127.0.0.1"));
         Supplier<String> problem = () -> String.valueOf(

@@ -12,33 +12,33 @@ final class OrderedListeners<L> {
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
 
     /** The most recently queued call of each listener. */
-    private final IdentityHashMap<L, CompletableFuture<Void>> lines = new IdentityHashMap<>();
+    private final IdentityHashMap<L, CompletableFuture<Void>> lastCalls = new IdentityHashMap<>();
 
     /** Adds a listener. The call {@code first} gives it the current state. */
     synchronized void add(L listener, Consumer<? super L> first) {
-        lines.put(listener, call(CompletableFuture.completedFuture(null), listener, first));
+        lastCalls.put(listener, call(CompletableFuture.completedFuture(null), listener, first));
     }
 
     synchronized void remove(L listener) {
-        lines.remove(listener);
+        lastCalls.remove(listener);
     }
 
-    private synchronized boolean isThere(L listener) {
-        return lines.containsKey(listener);
+    private synchronized boolean contains(L listener) {
+        return lastCalls.containsKey(listener);
     }
 
-    synchronized void tell(Consumer<? super L> news) {
-        lines.replaceAll((listener, last) -> call(last, listener, news));
+    synchronized void notifyEach(Consumer<? super L> callback) {
+        lastCalls.replaceAll((listener, last) -> call(last, listener, callback));
     }
 
-    private CompletableFuture<Void> call(CompletableFuture<Void> last, L listener, Consumer<? super L> news) {
+    private CompletableFuture<Void> call(CompletableFuture<Void> last, L listener, Consumer<? super L> callback) {
         return last.thenRunAsync(
                 () -> {
-                    if (!isThere(listener)) {
+                    if (!contains(listener)) {
                         return;
                     }
                     try {
-                        news.accept(listener);
+                        callback.accept(listener);
                     } catch (RuntimeException | LinkageError e) {
                         LOG.error("A listener failed: {}", listener, e);
                     }

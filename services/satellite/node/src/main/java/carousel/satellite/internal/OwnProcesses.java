@@ -39,7 +39,7 @@ final class OwnProcesses {
      *
      * @param message kept, and not to be changed any more
      */
-    void said(ByteBuffer message) {
+    void record(ByteBuffer message) {
         int function = RequestHeader.function(RequestHeader.id(message));
         if (function == JOIN) {
             joins.put(process(message), message);

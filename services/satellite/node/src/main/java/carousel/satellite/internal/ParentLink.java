@@ -22,15 +22,15 @@ final class ParentLink {
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
 
     /** Told of the parent, on the loop. */
-    interface Follower {
+    interface Listener {
         /** A parent is there and answers. */
-        default void parentCame(int parentId) {}
+        default void parentConnected(int parentId) {}
 
         /** What the parent says of quorum and keys. */
-        default void told(Frame frame) {}
+        default void frameReceived(Frame frame) {}
 
         /** There is none any more. */
-        default void parentGone() {}
+        default void parentDisconnected() {}
     }
 
     /**
@@ -44,7 +44,7 @@ final class ParentLink {
     }
 
     /** Changed by any thread. */
-    private final List<Follower> followers = new CopyOnWriteArrayList<>();
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
     private final Map<Integer, CompletableFuture<Result>> requests = new HashMap<>();
     private int lastRequest;
@@ -63,13 +63,13 @@ final class ParentLink {
     private volatile Route route = Route.NONE;
 
     /** From any thread. */
-    void follow(Follower follower) {
-        followers.add(follower);
+    void addListener(Listener listener) {
+        listeners.add(listener);
     }
 
     /** From any thread. */
-    void unfollow(Follower follower) {
-        followers.remove(follower);
+    void removeListener(Listener listener) {
+        listeners.remove(listener);
     }
 
     /** The node's ring has started. */
@@ -89,7 +89,7 @@ final class ParentLink {
         return ring;
     }
 
-    boolean isThere() {
+    boolean isConnected() {
         return channel != null;
     }
 
@@ -126,24 +126,24 @@ final class ParentLink {
      */
     CompletableFuture<Result> request(Call call) {
         if (channel == null) {
-            return CompletableFuture.failedFuture(absence());
+            return CompletableFuture.failedFuture(noParent());
         }
         CompletableFuture<Result> result = new CompletableFuture<>();
         int number = ++lastRequest;
         requests.put(number, result);
-        var unused = result.whenComplete((answer, failure) -> requests.remove(number));
+        var unused = result.whenComplete((response, failure) -> requests.remove(number));
         send(new Frame.Request(number, call));
         return result;
     }
 
-    private static CorosyncException absence() {
+    private static CorosyncException noParent() {
         return new CorosyncException(CorosyncStatus.TRY_AGAIN, "The satellite has no parent; try again.");
     }
 
     // ---- from the door
 
     /** A connection has a parent at its other end, which takes the place of the one before. */
-    void replaceBy(LinkChannel accepted, Frame.ParentHello hello) {
+    void replaceWith(LinkChannel accepted, Frame.ParentHello hello) {
         int newParentId = hello.parentId();
         LinkChannel before = channel;
         if (before != null) {
@@ -158,9 +158,9 @@ final class ParentLink {
         LOG.info("The parent is node {} at {}", Integer.toUnsignedString(newParentId), accepted.address());
         SatelliteRing present = ring;
         if (present != null) {
-            present.parentCame();
+            present.parentConnected();
         }
-        followers.forEach(follower -> follower.parentCame(newParentId));
+        listeners.forEach(listener -> listener.parentConnected(newParentId));
     }
 
     boolean isCurrent(LinkChannel other) {
@@ -176,16 +176,16 @@ final class ParentLink {
             if (present != null) {
                 present.received(frame);
             }
-        } else if (frame instanceof Frame.Answer answer) {
-            CompletableFuture<Result> asked = requests.remove(answer.number());
-            if (asked != null) {
-                asked.complete(answer.result());
+        } else if (frame instanceof Frame.Response response) {
+            CompletableFuture<Result> pending = requests.remove(response.number());
+            if (pending != null) {
+                pending.complete(response.result());
             }
         } else {
             if (frame instanceof Frame.Quorum quorum) {
                 quorate = quorum.state().quorate();
             }
-            followers.forEach(follower -> follower.told(frame));
+            listeners.forEach(listener -> listener.frameReceived(frame));
         }
     }
 
@@ -204,12 +204,12 @@ final class ParentLink {
         quorate = false;
         List<CompletableFuture<Result>> unanswered = List.copyOf(requests.values());
         requests.clear();
-        unanswered.forEach(asked -> asked.completeExceptionally(absence()));
+        unanswered.forEach(pending -> pending.completeExceptionally(noParent()));
         SatelliteRing present = ring;
         if (present != null) {
-            present.parentGone();
+            present.parentDisconnected();
         }
-        followers.forEach(Follower::parentGone);
+        listeners.forEach(Listener::parentDisconnected);
     }
 
     /** Stops using the parent immediately, and sends it the reason. */
@@ -217,7 +217,7 @@ final class ParentLink {
         LinkChannel present = channel;
         if (present != null) {
             end(reason);
-            present.refuse(reason);
+            present.reject(reason);
         }
     }
 

@@ -32,27 +32,27 @@ import org.osgi.service.component.annotations.Reference;
         property = {"service.ranking:Integer=100", "carousel.satellite=true"})
 public final class SatelliteCfg implements Cfg {
     private final Cfg own;
-    private final SatelliteComponent satellite;
+    private final SatelliteRingFactory satellite;
     private final ParentLink parent;
-    private final Requests requests;
+    private final ParentRequests requests;
 
     /** Called by DS. */
     @Activate
     public SatelliteCfg(
             @Reference(target = "(!(carousel.satellite=true))") Cfg own,
             @Reference EventLoop loop,
-            @Reference SatelliteComponent satellite) {
+            @Reference SatelliteRingFactory satellite) {
         this.own = own;
         this.satellite = satellite;
         parent = satellite.parent();
-        requests = new Requests(loop, parent);
+        requests = new ParentRequests(loop, parent);
     }
 
     @Override
     public CompletableFuture<List<InetAddress>> addresses(int nodeId) {
         return nodeId == parent.nodeId()
                 ? own.addresses(nodeId)
-                : requests.ask(new Call.Addresses(nodeId), Result.Addresses.class, Result.Addresses::addresses);
+                : requests.query(new Call.Addresses(nodeId), Result.Addresses.class, Result.Addresses::addresses);
     }
 
     @Override
@@ -93,7 +93,7 @@ public final class SatelliteCfg implements Cfg {
         return addresses(nodeId)
                 .thenCompose(known -> state)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        Requests.hasStatus(failure, CorosyncStatus.NOT_EXIST)
+                        ParentRequests.hasStatus(failure, CorosyncStatus.NOT_EXIST)
                                 ? new CorosyncException(
                                         CorosyncStatus.FAILED_OPERATION,
                                         "The parent knows no node " + Integer.toUnsignedString(nodeId) + ".")

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /** The parent's maps, as far as the parent allows, combined with the satellite's {@link OwnKeys}. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = Cmap.class, immediate = true)
-public final class SatelliteCmap implements Cmap, ParentLink.Follower {
+public final class SatelliteCmap implements Cmap, ParentLink.Listener {
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
 
     /** Without this key, {@code corosync-quorumtool} would report that quorum is not configured. */
@@ -43,9 +43,9 @@ public final class SatelliteCmap implements Cmap, ParentLink.Follower {
 
     private record Tracked(Call.Track call, OrderedListeners<CmapListener> listeners) {}
 
-    private final SatelliteComponent satellite;
+    private final SatelliteRingFactory satellite;
     private final ParentLink parent;
-    private final Requests requests;
+    private final ParentRequests requests;
     private final AtomicInteger lastTrack = new AtomicInteger();
 
     /** Changed by any thread. */
@@ -59,22 +59,22 @@ public final class SatelliteCmap implements Cmap, ParentLink.Follower {
 
     /** Called by DS. */
     @Activate
-    public SatelliteCmap(@Reference EventLoop loop, @Reference SatelliteComponent satellite) {
+    public SatelliteCmap(@Reference EventLoop loop, @Reference SatelliteRingFactory satellite) {
         this.satellite = satellite;
         parent = satellite.parent();
-        requests = new Requests(loop, parent);
-        parent.follow(this);
+        requests = new ParentRequests(loop, parent);
+        parent.addListener(this);
     }
 
     /** Called by DS. */
     @Deactivate
     void deactivate() {
-        parent.unfollow(this);
+        parent.removeListener(this);
     }
 
     private @Nullable ReadablePrefixes readable() {
-        CompletableFuture<ReadablePrefixes> asked = readable;
-        return asked.isDone() ? asked.join() : null;
+        CompletableFuture<ReadablePrefixes> prefixes = readable;
+        return prefixes.isDone() ? prefixes.join() : null;
     }
 
     private NavigableMap<String, CmapValue> own(CmapMap map, String prefix) {
@@ -98,7 +98,7 @@ public final class SatelliteCmap implements Cmap, ParentLink.Follower {
                             new CorosyncException(CorosyncStatus.NOT_EXIST, "There is no key " + key + "."));
         }
         CompletableFuture<CmapValue> value =
-                requests.ask(new Call.Get(map, key), Result.Value.class, Result.Value::value);
+                requests.query(new Call.Get(map, key), Result.Value.class, Result.Value::value);
         return map == CmapMap.ICMAP && key.equals(QUORUM_PROVIDER)
                 ? requests.orWithoutParent(value, VOTEQUORUM)
                 : value;
@@ -145,15 +145,16 @@ public final class SatelliteCmap implements Cmap, ParentLink.Follower {
         if (map == CmapMap.ICMAP && prefix.startsWith(OwnKeys.PREFIX)) {
             return CompletableFuture.completedFuture(own);
         }
-        return requests.ask(new Call.Entries(map, prefix), Result.Keys.class, keys -> {
+        return requests.query(new Call.Entries(map, prefix), Result.Keys.class, keys -> {
                     NavigableMap<String, CmapValue> all = new TreeMap<>(keys.entries());
                     all.keySet().removeIf(key -> isOwn(map, key));
                     all.putAll(own);
                     return all;
                 })
-                .exceptionallyCompose(failure -> Requests.hasStatus(failure, CorosyncStatus.ACCESS) && !own.isEmpty()
-                        ? CompletableFuture.completedFuture(own)
-                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(
+                        failure -> ParentRequests.hasStatus(failure, CorosyncStatus.ACCESS) && !own.isEmpty()
+                                ? CompletableFuture.completedFuture(own)
+                                : CompletableFuture.failedFuture(failure));
     }
 
     @Override
@@ -205,11 +206,11 @@ public final class SatelliteCmap implements Cmap, ParentLink.Follower {
 
     /** A new parent knows nothing of what the last one was asked to follow. */
     @Override
-    public void parentCame(int parentId) {
-        readable = requests.ask(
+    public void parentConnected(int parentId) {
+        readable = requests.query(
                         new Call.Get(CmapMap.ICMAP, ReadablePrefixes.KEY),
                         Result.Value.class,
-                        answer -> answer.value() instanceof CmapValue.StringValue text
+                        response -> response.value() instanceof CmapValue.StringValue text
                                 ? ReadablePrefixes.parse(text.text())
                                 : ReadablePrefixes.ALL)
                 .exceptionally(failure -> ReadablePrefixes.ALL);
@@ -218,7 +219,7 @@ public final class SatelliteCmap implements Cmap, ParentLink.Follower {
     }
 
     @Override
-    public void parentGone() {
+    public void parentDisconnected() {
         readable = new CompletableFuture<>();
         announceParent(0);
     }
@@ -232,16 +233,16 @@ public final class SatelliteCmap implements Cmap, ParentLink.Follower {
             if (call.map() == CmapMap.ICMAP
                     && (call.kinds() & event.kind().number()) != 0
                     && (call.isPrefix() ? OwnKeys.PARENT.startsWith(call.key()) : OwnKeys.PARENT.equals(call.key()))) {
-                tracked.listeners().tell(listener -> listener.changed(event));
+                tracked.listeners().notifyEach(listener -> listener.changed(event));
             }
         }
     }
 
     @Override
-    public void told(Frame frame) {
+    public void frameReceived(Frame frame) {
         Tracked tracked = frame instanceof Frame.MapChange change ? tracks.get(change.track()) : null;
         if (tracked != null && frame instanceof Frame.MapChange change) {
-            tracked.listeners().tell(listener -> listener.changed(change.event()));
+            tracked.listeners().notifyEach(listener -> listener.changed(change.event()));
         }
     }
 }

@@ -19,7 +19,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 
 /** Mirrors the parent's quorum state. A satellite without a parent is not quorate. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = Quorum.class, immediate = true)
-public final class SatelliteQuorum implements Quorum, ParentLink.Follower {
+public final class SatelliteQuorum implements Quorum, ParentLink.Listener {
     private final ParentLink parent;
     private final OrderedListeners<QuorumListener> listeners = new OrderedListeners<>();
 
@@ -27,33 +27,33 @@ public final class SatelliteQuorum implements Quorum, ParentLink.Follower {
     private volatile QuorumState state = QuorumState.UNDECIDED;
 
     @Activate
-    public SatelliteQuorum(@Reference SatelliteComponent satellite) {
+    public SatelliteQuorum(@Reference SatelliteRingFactory satellite) {
         parent = satellite.parent();
-        parent.follow(this);
+        parent.addListener(this);
     }
 
     @Deactivate
     void deactivate() {
-        parent.unfollow(this);
+        parent.removeListener(this);
     }
 
     @Override
-    public void told(Frame frame) {
+    public void frameReceived(Frame frame) {
         if (frame instanceof Frame.Quorum quorum) {
             decided(quorum.state());
         } else if (frame instanceof Frame.Membership membership) {
-            listeners.tell(listener -> listener.membershipChanged(membership.change()));
+            listeners.notifyEach(listener -> listener.membershipChanged(membership.change()));
         }
     }
 
     @Override
-    public void parentGone() {
+    public void parentDisconnected() {
         decided(QuorumState.UNDECIDED);
     }
 
     private void decided(QuorumState next) {
         state = next;
-        listeners.tell(listener -> listener.quorumChanged(next));
+        listeners.notifyEach(listener -> listener.quorumChanged(next));
     }
 
     @Override

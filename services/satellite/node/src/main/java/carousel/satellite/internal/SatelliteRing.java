@@ -40,7 +40,7 @@ final class SatelliteRing implements Totem {
     private boolean running;
 
     /** What is to be delivered by this node to itself. */
-    private final Queue<Runnable> echoes = new ArrayDeque<>();
+    private final Queue<Runnable> loopback = new ArrayDeque<>();
 
     private boolean turnScheduled;
     private boolean stepsWanted;
@@ -52,15 +52,15 @@ final class SatelliteRing implements Totem {
     /** Whether the services are up to date with the ring. */
     private boolean synchronised;
     /** What came from the parent in the meantime. */
-    private final Queue<Frame> waiting = new ArrayDeque<>();
+    private final Queue<Frame> deferredFrames = new ArrayDeque<>();
 
     /** Messages of the cpg service that went to the parent and have not come back in the order of the ring. */
     private final UnreturnedMessages unreturned = new UnreturnedMessages();
 
     /** Whether a parent has been told the processes, and has yet to tell the ring. */
-    private boolean introducing;
+    private boolean isAwaitingParentRing;
 
-    private boolean refused;
+    private boolean wasRejected;
     private long sent;
     private long delivered;
 
@@ -77,7 +77,7 @@ final class SatelliteRing implements Totem {
     public void start() {
         running = true;
         parent.attach(this);
-        beAlone();
+        formSingleNodeRing();
     }
 
     @Override
@@ -105,39 +105,39 @@ final class SatelliteRing implements Totem {
         if (isForGroups && OwnProcesses.isList(header)) {
             return true;
         }
-        if (isForGroups && (introducing || (parent.isThere() && !parent.isWritable()))) {
-            refused = true;
+        if (isForGroups && (isAwaitingParentRing || (parent.isConnected() && !parent.isWritable()))) {
+            wasRejected = true;
             return false;
         }
         sent++;
         ByteBuffer message = copy(header, payload);
         if (isForGroups) {
-            processes.said(message);
+            processes.record(message);
         }
-        if (isForGroups && parent.isThere()) {
+        if (isForGroups && parent.isConnected()) {
             unreturned.add(message);
             parent.send(new Frame.Multicast(message));
-        } else if (isForGroups && !waiting.isEmpty()) { // what was said before a parent was lost goes first
+        } else if (isForGroups && !deferredFrames.isEmpty()) { // what was said before a parent was lost goes first
             unreturned.add(message);
-            waiting.add(new Frame.Delivered(nodeId, message));
+            deferredFrames.add(new Frame.Delivered(nodeId, message));
             schedule();
         } else if (group == MessageGroup.SYNC) {
-            answer(message);
+            replyForAllMembers(message);
         } else {
-            echo(() -> listener.delivered(group, nodeId, view(message)));
+            loopBack(() -> listener.delivered(group, nodeId, view(message)));
         }
         return true;
     }
 
     /** Each member says in a synchronisation what this node says. */
-    private void answer(ByteBuffer message) {
-        List<Integer> speakers = members;
-        Runnable answers =
-                () -> speakers.forEach(member -> listener.delivered(MessageGroup.SYNC, member, view(message)));
+    private void replyForAllMembers(ByteBuffer message) {
+        List<Integer> senders = members;
+        Runnable replies =
+                () -> senders.forEach(member -> listener.delivered(MessageGroup.SYNC, member, view(message)));
         if (RequestHeader.id(message) == BARRIER && !complete) {
-            barriers.add(answers);
+            barriers.add(replies);
         } else {
-            echo(answers);
+            loopBack(replies);
         }
     }
 
@@ -161,8 +161,8 @@ final class SatelliteRing implements Totem {
         }
     }
 
-    private void echo(Runnable delivery) {
-        echoes.add(delivery);
+    private void loopBack(Runnable delivery) {
+        loopback.add(delivery);
         schedule();
     }
 
@@ -175,29 +175,33 @@ final class SatelliteRing implements Totem {
 
     private void turn() {
         turnScheduled = false;
-        deliverEchoes();
+        deliverLoopback();
         if (running && stepsWanted) {
             listener.tokenSent();
         }
-        if (stepsWanted || !echoes.isEmpty()) {
+        if (stepsWanted || !loopback.isEmpty()) {
             schedule();
         }
-        while (running && !isCatchingUp() && !waiting.isEmpty()) {
-            handle(waiting.remove());
+        while (running && !isCatchingUp() && !deferredFrames.isEmpty()) {
+            handle(deferredFrames.remove());
         }
-        tellOfRoom();
+        notifyIfWritable();
     }
 
-    private void deliverEchoes() {
-        for (Runnable next = echoes.poll(); next != null && running; next = echoes.poll()) {
+    private void deliverLoopback() {
+        for (Runnable next = loopback.poll(); next != null && running; next = loopback.poll()) {
             delivered++;
             next.run();
         }
     }
 
-    private void tellOfRoom() {
-        if (refused && running && synchronised && !introducing && (!parent.isThere() || parent.isWritable())) {
-            refused = false;
+    private void notifyIfWritable() {
+        if (wasRejected
+                && running
+                && synchronised
+                && !isAwaitingParentRing
+                && (!parent.isConnected() || parent.isWritable())) {
+            wasRejected = false;
             listener.sendQueueAvailable();
         }
     }
@@ -211,8 +215,8 @@ final class SatelliteRing implements Totem {
     // ---- from the parent's connection
 
     /** A parent is there: it is told the processes first, and nothing else until it has told the ring. */
-    void parentCame() {
-        introducing = true;
+    void parentConnected() {
+        isAwaitingParentRing = true;
         processes.joins().forEach(join -> parent.send(new Frame.Multicast(join)));
         parent.send(new Frame.Ready());
     }
@@ -221,19 +225,19 @@ final class SatelliteRing implements Totem {
         schedule();
     }
 
-    void parentGone() {
-        introducing = false;
-        waiting.clear();
+    void parentDisconnected() {
+        isAwaitingParentRing = false;
+        deferredFrames.clear();
         if (running) {
-            beAlone();
+            formSingleNodeRing();
             // As in a ring that falls apart: what this node has said it hears, if nobody else does.
-            unreturned.forEach(message -> waiting.add(new Frame.Delivered(nodeId, message)));
+            unreturned.forEach(message -> deferredFrames.add(new Frame.Delivered(nodeId, message)));
         } else {
             unreturned.clear();
         }
     }
 
-    private void beAlone() {
+    private void formSingleNodeRing() {
         change(List.of(nodeId), List.of(nodeId), new RingId(nodeId, ring.sequence() + 1));
         completeRing();
     }
@@ -243,8 +247,8 @@ final class SatelliteRing implements Totem {
         if (!running) {
             return;
         }
-        if (isCatchingUp() || !waiting.isEmpty()) {
-            waiting.add(
+        if (isCatchingUp() || !deferredFrames.isEmpty()) {
+            deferredFrames.add(
                     frame instanceof Frame.Delivered message
                             ? new Frame.Delivered(
                                     message.senderNodeId(), copy(message.message(), ByteBuffer.allocate(0)))
@@ -272,20 +276,20 @@ final class SatelliteRing implements Totem {
         } else if (frame instanceof Frame.Ring next) {
             change(next.transitional(), next.members(), next.ring());
         } else if (frame instanceof Frame.RingDone) {
-            introducing = false;
+            isAwaitingParentRing = false;
             completeRing();
         }
     }
 
     private void completeRing() {
         complete = true;
-        echoes.addAll(barriers);
+        loopback.addAll(barriers);
         barriers.clear();
         schedule();
     }
 
     private void change(List<Integer> transitional, List<Integer> newMembers, RingId newRing) {
-        deliverEchoes();
+        deliverLoopback();
         barriers.clear();
         complete = false;
         synchronised = false;
@@ -342,11 +346,11 @@ final class SatelliteRing implements Totem {
     /** A service came that has to hear how things are. */
     @Override
     public void gather() {
-        echo(() -> {
-            if (!parent.isThere()) {
-                beAlone();
-            } else if (!introducing) {
-                parent.send(new Frame.TellAgain());
+        loopBack(() -> {
+            if (!parent.isConnected()) {
+                formSingleNodeRing();
+            } else if (!isAwaitingParentRing) {
+                parent.send(new Frame.ResendState());
             }
         });
     }

@@ -30,13 +30,13 @@ import org.osgi.service.component.annotations.Reference;
         service = Votequorum.class,
         property = "carousel.satellite=true",
         immediate = true)
-public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLink.Follower {
+public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLink.Listener {
     /** A satellite without a parent sees no votes, and so cannot reach even the smallest quorum. */
     private static final VotequorumInfo WITHOUT_PARENT = new VotequorumInfo(
             new NodeVotes(0, NodeVotes.State.MEMBER, 0, 0, NodeVotes.DeviceFlags.NONE), 0, 0, 1, Set.of(), 0, "");
 
     private final ParentLink parent;
-    private final Requests requests;
+    private final ParentRequests requests;
     private final OrderedListeners<VotequorumListener> listeners = new OrderedListeners<>();
 
     /** As the parent told it last; set on the loop, read by any thread. */
@@ -47,16 +47,16 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
 
     /** Called by DS. */
     @Activate
-    public SatelliteVotes(@Reference EventLoop loop, @Reference SatelliteComponent satellite) {
+    public SatelliteVotes(@Reference EventLoop loop, @Reference SatelliteRingFactory satellite) {
         parent = satellite.parent();
-        requests = new Requests(loop, parent);
-        parent.follow(this);
+        requests = new ParentRequests(loop, parent);
+        parent.addListener(this);
     }
 
     /** Called by DS. */
     @Deactivate
     void deactivate() {
-        parent.unfollow(this);
+        parent.removeListener(this);
     }
 
     @Override
@@ -64,7 +64,7 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
         int own = parent.nodeId();
         boolean isOwn = nodeId == 0 || nodeId == own;
         CompletableFuture<VotequorumInfo> info =
-                requests.ask(new Call.Votes(isOwn ? 0 : nodeId), Result.Votes.class, Result.Votes::info);
+                requests.query(new Call.Votes(isOwn ? 0 : nodeId), Result.Votes.class, Result.Votes::info);
         return isOwn ? requests.orWithoutParent(info, WITHOUT_PARENT).thenApply(all -> withoutVotes(own, all)) : info;
     }
 
@@ -84,11 +84,11 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
 
     @Override
     public CompletableFuture<List<NodeVotes>> nodes() {
-        return requests.ask(new Call.Nodes(), Result.Nodes.class, Result.Nodes::nodes);
+        return requests.query(new Call.Nodes(), Result.Nodes.class, Result.Nodes::nodes);
     }
 
     @Override
-    public void told(Frame frame) {
+    public void frameReceived(Frame frame) {
         if (frame instanceof Frame.Membership membership) {
             announce(membership.change().ring(), membership.change().members());
         } else if (frame instanceof Frame.Quorum quorum) {
@@ -98,7 +98,7 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
             }
             var unused = nodes().whenComplete((nodes, failure) -> {
                 if (failure == null) {
-                    listeners.tell(
+                    listeners.notifyEach(
                             listener -> listener.quorumChanged(quorum.state().quorate(), nodes));
                 }
             });
@@ -108,14 +108,14 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
     /** After each change of quorum, {@code corosync-quorumtool -m} waits for this before it prints anything. */
     private void announce(RingId ring, List<Integer> members) {
         announcedRing = ring;
-        listeners.tell(listener -> listener.nodesChanged(ring, members));
+        listeners.notifyEach(listener -> listener.nodesChanged(ring, members));
     }
 
     @Override
-    public void parentGone() {
+    public void parentDisconnected() {
         state = QuorumState.UNDECIDED;
         announce(RingId.NONE, List.of());
-        listeners.tell(listener -> listener.quorumChanged(false, List.of()));
+        listeners.notifyEach(listener -> listener.quorumChanged(false, List.of()));
     }
 
     @Override
@@ -141,7 +141,7 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
         return this;
     }
 
-    private static CompletableFuture<Void> notHere() {
+    private static CompletableFuture<Void> unsupported() {
         return CompletableFuture.failedFuture(new CorosyncException(
                 CorosyncStatus.NOT_SUPPORTED,
                 "This node is a satellite without votes; set them on a node of the ring."));
@@ -149,41 +149,41 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
 
     @Override
     public CompletableFuture<Void> setExpectedVotes(long expectedVotes) {
-        return notHere();
+        return unsupported();
     }
 
     @Override
     public CompletableFuture<Void> setVotes(int nodeId, long votes) {
-        return notHere();
+        return unsupported();
     }
 
     @Override
     public CompletableFuture<Void> cancelWaitForAll() {
-        return notHere();
+        return unsupported();
     }
 
     @Override
     public CompletableFuture<Void> register(String name) {
-        return notHere();
+        return unsupported();
     }
 
     @Override
     public CompletableFuture<Void> unregister(String name) {
-        return notHere();
+        return unsupported();
     }
 
     @Override
     public CompletableFuture<Void> rename(String oldName, String newName) {
-        return notHere();
+        return unsupported();
     }
 
     @Override
     public CompletableFuture<Void> poll(String name, boolean castVote, RingId ring) {
-        return notHere();
+        return unsupported();
     }
 
     @Override
     public CompletableFuture<Void> masterWins(String name, boolean wins) {
-        return notHere();
+        return unsupported();
     }
 }

@@ -25,8 +25,8 @@ final class UnreturnedMessages {
      */
     boolean take(ByteBuffer message) {
         int before = 0; // usually stays 0
-        for (ByteBuffer said : messages) {
-            if (said.equals(message)) {
+        for (ByteBuffer sent : messages) {
+            if (sent.equals(message)) {
                 break;
             }
             before++;

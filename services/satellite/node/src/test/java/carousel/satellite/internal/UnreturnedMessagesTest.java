@@ -23,7 +23,7 @@ class UnreturnedMessagesTest {
     }
 
     @Test
-    void eachIsTakenOnce() {
+    void takesEachMessageOnce() {
         messages.add(message(1));
         messages.add(message(2));
         assertTrue(messages.take(message(1)));
@@ -33,7 +33,7 @@ class UnreturnedMessagesTest {
 
     /** The ring keeps the order of what a node says, so that those before it will not come. */
     @Test
-    void thoseBeforeItAreForgotten() {
+    void dropsEarlierMessages() {
         messages.add(message(1));
         messages.add(message(2));
         messages.add(message(3));
@@ -42,7 +42,7 @@ class UnreturnedMessagesTest {
     }
 
     @Test
-    void whatWasNeverSaidChangesNothing() {
+    void ignoresMessageThatWasNeverSent() {
         messages.add(message(1));
         assertFalse(messages.take(message(7)));
         assertEquals(List.of(message(1)), left());

@@ -18,10 +18,10 @@ final class KernelAssociation implements Association {
     private @Nullable AssociationListener listener;
 
     /** Used on the event loop only. */
-    private boolean isOver;
+    private boolean isClosed;
 
     /** Used on the socket thread only. */
-    private final Pieces pieces = new Pieces();
+    private final MessageReassembler reassembler = new MessageReassembler();
 
     KernelAssociation(KernelSctp owner, SctpChannel channel, @Nullable AssociationListener listener) {
         this.owner = owner;
@@ -33,8 +33,8 @@ final class KernelAssociation implements Association {
         return channel;
     }
 
-    Pieces pieces() {
-        return pieces;
+    MessageReassembler reassembler() {
+        return reassembler;
     }
 
     void listener(AssociationListener newListener) {
@@ -43,7 +43,7 @@ final class KernelAssociation implements Association {
 
     @Override
     public boolean send(ByteBuffer packet) {
-        if (isOver) {
+        if (isClosed) {
             return false;
         }
         try {
@@ -55,32 +55,32 @@ final class KernelAssociation implements Association {
 
     @Override
     public void abort() {
-        if (!isOver) {
-            isOver = true;
+        if (!isClosed) {
+            isClosed = true;
             owner.close(channel);
         }
     }
 
     void deliver(ByteBuffer message) {
-        AssociationListener told = listener;
-        if (!isOver && told != null) {
-            told.received(message);
+        AssociationListener current = listener;
+        if (!isClosed && current != null) {
+            current.received(message);
         }
     }
 
     void connected() {
-        AssociationListener told = listener;
-        if (!isOver && told != null) {
-            told.connected();
+        AssociationListener current = listener;
+        if (!isClosed && current != null) {
+            current.connected();
         }
     }
 
     void ended(String reason, boolean isRefused) {
-        AssociationListener told = listener;
-        if (!isOver) {
-            isOver = true;
-            if (told != null) {
-                told.ended(reason, isRefused);
+        AssociationListener current = listener;
+        if (!isClosed) {
+            isClosed = true;
+            if (current != null) {
+                current.ended(reason, isRefused);
             }
         }
     }

@@ -29,19 +29,19 @@ final class KernelSctp implements Sctp {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
 
     /** Read from one association before others have their turn. */
-    private static final int MESSAGES_AT_ONCE = 64;
+    private static final int MAX_MESSAGES_PER_READ = 64;
 
     /** For what the peer is slow to take; the kernel gives less when its own limit is lower. */
     private static final int SEND_BUFFER_BYTES = 1 << 21;
 
-    private static final class Unheeded extends AbstractNotificationHandler<Void> {}
+    private static final class IgnoreNotifications extends AbstractNotificationHandler<Void> {}
 
     private final EventLoop loop;
-    private final Gate gate;
-    private final Marking marking;
+    private final Acceptor acceptor;
+    private final SocketMarker marker;
     private final Selector selector;
     private final SctpServerChannel server;
-    private final Unheeded unheeded = new Unheeded();
+    private final IgnoreNotifications ignoreNotifications = new IgnoreNotifications();
 
     /** While the loop has them all, the thread reads nothing, and the kernel tells peers to wait. */
     private final PacketBatches<KernelAssociation> incoming;
@@ -55,10 +55,10 @@ final class KernelSctp implements Sctp {
      * @throws IOException when the address cannot be had
      * @throws UnsupportedOperationException when the system has no SCTP
      */
-    KernelSctp(EventLoop loop, InetSocketAddress local, Gate gate, Marking marking) throws IOException {
-        this.marking = marking;
+    KernelSctp(EventLoop loop, InetSocketAddress local, Acceptor acceptor, SocketMarker marker) throws IOException {
+        this.marker = marker;
         this.loop = loop;
-        this.gate = gate;
+        this.acceptor = acceptor;
         incoming = new PacketBatches<>(loop, SctpLink.MAX_PACKET_BYTES, KernelAssociation::deliver);
         server = SctpServerChannel.open();
         Selector opened = null;
@@ -68,7 +68,7 @@ final class KernelSctp implements Sctp {
             server.bind(local);
             server.register(opened, SelectionKey.OP_ACCEPT);
             localAddress = new InetSocketAddress(local.getAddress(), portOf(server));
-            marking.apply(localAddress);
+            marker.apply(localAddress);
         } catch (IOException | RuntimeException e) {
             server.close();
             if (opened != null) {
@@ -101,7 +101,7 @@ final class KernelSctp implements Sctp {
             prepare(channel);
             // from the link's address, for the peer knows it by that
             channel.bind(new InetSocketAddress(localAddress.getAddress(), 0));
-            marking.apply((InetSocketAddress)
+            marker.apply((InetSocketAddress)
                     channel.getAllLocalAddresses().iterator().next());
             boolean isConnected = channel.connect(remote);
             register(association, isConnected ? SelectionKey.OP_READ : SelectionKey.OP_CONNECT);
@@ -132,7 +132,7 @@ final class KernelSctp implements Sctp {
     }
 
     private void admit(KernelAssociation association, InetSocketAddress source) {
-        AssociationListener listener = isClosed ? null : gate.accepted(association, source);
+        AssociationListener listener = isClosed ? null : acceptor.accepted(association, source);
         if (listener == null) {
             association.abort();
             return;
@@ -168,7 +168,7 @@ final class KernelSctp implements Sctp {
         try {
             while (!isClosed && loop.isAlive()) {
                 selector.select(this::ready);
-                incoming.handOver();
+                incoming.submit();
             }
         } catch (IOException e) {
             LOG.error("transport: SCTP at {} cannot go on", localAddress, e);
@@ -213,7 +213,7 @@ final class KernelSctp implements Sctp {
             SctpChannel channel = server.accept();
             if (channel != null) {
                 prepare(channel);
-                marking.apply(localAddress); // not all kernels copy the marks of the listening socket
+                marker.apply(localAddress); // not all kernels copy the marks of the listening socket
                 InetSocketAddress source = (InetSocketAddress)
                         channel.getRemoteAddresses().iterator().next();
                 KernelAssociation association = new KernelAssociation(this, channel, null);
@@ -227,28 +227,28 @@ final class KernelSctp implements Sctp {
     }
 
     private void read(KernelAssociation association) throws IOException {
-        for (int i = 0; i < MESSAGES_AT_ONCE; i++) {
-            ByteBuffer room = room();
-            if (room == null) {
+        for (int i = 0; i < MAX_MESSAGES_PER_READ; i++) {
+            ByteBuffer buffer = buffer();
+            if (buffer == null) {
                 return;
             }
-            int start = room.position();
-            MessageInfo message = association.channel().receive(room, null, unheeded);
+            int start = buffer.position();
+            MessageInfo message = association.channel().receive(buffer, null, ignoreNotifications);
             if (message == null) {
                 return;
             }
             if (message.bytes() < 0) {
                 throw new IOException("the peer closed the association");
             }
-            if (association.pieces().complete(room, start, message.isComplete())) {
+            if (association.reassembler().complete(buffer, start, message.isComplete())) {
                 incoming.add(association);
             }
         }
     }
 
-    private @Nullable ByteBuffer room() throws IOException {
+    private @Nullable ByteBuffer buffer() throws IOException {
         try {
-            return incoming.room();
+            return incoming.nextBuffer();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);

@@ -20,13 +20,13 @@ final class Peer {
         }
     }
 
-    void forget(Association association) {
+    void remove(Association association) {
         accepted.remove(association);
     }
 
-    void heard() {
+    void packetReceived() {
         for (SctpLink link : links) {
-            link.heard();
+            link.packetReceived();
         }
     }
 

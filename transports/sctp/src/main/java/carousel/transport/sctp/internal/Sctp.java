@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** A local SCTP address that accepts and opens associations. Use it on the node's event loop only. */
 interface Sctp {
     /** Accepts or rejects incoming associations. Called on the node's event loop. */
-    interface Gate {
+    interface Acceptor {
         /** Returns the listener for the association, or null to abort it. */
         @Nullable
         AssociationListener accepted(Association association, InetSocketAddress source);

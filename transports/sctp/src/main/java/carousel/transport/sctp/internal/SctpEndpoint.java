@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A listening SCTP address. It accepts associations only from peers that have a link, and aborts others without reading
  * from them.
  */
-final class SctpEndpoint implements TransportEndpoint, Sctp.Gate {
+final class SctpEndpoint implements TransportEndpoint, Sctp.Acceptor {
     private final EventLoop loop;
     private final TransportListener listener;
     private final Consumer<SctpEndpoint> whenClosed;
@@ -95,13 +95,13 @@ final class SctpEndpoint implements TransportEndpoint, Sctp.Gate {
 
         @Override
         public void received(ByteBuffer packet) {
-            peer.heard();
+            peer.packetReceived();
             listener.received(packet, source);
         }
 
         @Override
         public void ended(String reason, boolean isRefused) {
-            peer.forget(association);
+            peer.remove(association);
         }
     }
 

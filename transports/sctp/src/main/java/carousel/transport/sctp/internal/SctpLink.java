@@ -20,19 +20,19 @@ final class SctpLink implements TransportLink {
     /** The longest message that libknet reassembles. */
     static final int MAX_PACKET_BYTES = 65_562;
 
-    static final long CONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
+    static final long CONNECT_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
 
     /** Minimum time between the starts of two connection attempts. */
-    static final long ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final long RETRY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
      * A live peer answers pings. So a new association is replaced if nothing arrives from the peer for this long, even
      * if the kernel still considers it connected.
      */
-    static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private enum State {
-        PAUSE,
+        BACKOFF,
         CONNECTING,
         CONNECTED,
         CLOSED
@@ -44,12 +44,12 @@ final class SctpLink implements TransportLink {
     private final InetSocketAddress remoteAddress;
     private final Consumer<SctpLink> whenClosed;
     private final LoopTimer timer;
-    private State state = State.PAUSE;
+    private State state = State.BACKOFF;
     private @Nullable Association association;
     private long attemptNanos;
 
     /** Whether a packet has arrived from the peer since the current association was opened. */
-    private boolean isHeard;
+    private boolean hasReceived;
 
     private long lostPackets;
 
@@ -64,19 +64,19 @@ final class SctpLink implements TransportLink {
         this.listener = listener;
         this.remoteAddress = remoteAddress;
         this.whenClosed = whenClosed;
-        timer = loop.newTimer(this::timeIsUp);
+        timer = loop.newTimer(this::restartAssociation);
     }
 
     void connect() {
         state = State.CONNECTING;
         attemptNanos = loop.nanoTime();
-        isHeard = false;
-        timer.start(CONNECT_NANOS);
+        hasReceived = false;
+        timer.start(CONNECT_TIMEOUT_NANOS);
         Attempt attempt = new Attempt();
         try {
             association = attempt.association = sctp.connect(remoteAddress, attempt);
         } catch (IOException e) {
-            pause();
+            scheduleRetry();
         }
     }
 
@@ -99,7 +99,7 @@ final class SctpLink implements TransportLink {
         @Override
         public void received(ByteBuffer packet) {
             if (isCurrent()) {
-                heard();
+                packetReceived();
                 listener.received(packet, remoteAddress);
             }
         }
@@ -115,24 +115,24 @@ final class SctpLink implements TransportLink {
     private void lost(String reason, boolean isRefused) {
         association = null;
         boolean wasConnected = state == State.CONNECTED;
-        if (wasConnected && loop.nanoTime() - attemptNanos >= ATTEMPT_NANOS) {
+        if (wasConnected && loop.nanoTime() - attemptNanos >= RETRY_INTERVAL_NANOS) {
             connect();
         } else {
-            pause();
+            scheduleRetry();
         }
         if (isRefused) {
-            listener.refused(this, reason);
+            listener.portClosed(this, reason);
         } else if (wasConnected) {
             listener.unreachable(this, reason);
         }
     }
 
-    private void pause() {
-        state = State.PAUSE;
-        timer.start(Math.max(0, attemptNanos + ATTEMPT_NANOS - loop.nanoTime()));
+    private void scheduleRetry() {
+        state = State.BACKOFF;
+        timer.start(Math.max(0, attemptNanos + RETRY_INTERVAL_NANOS - loop.nanoTime()));
     }
 
-    private void timeIsUp() {
+    private void restartAssociation() {
         abort();
         connect();
     }
@@ -146,9 +146,9 @@ final class SctpLink implements TransportLink {
     }
 
     /** Records that a packet arrived from the peer on any association. */
-    void heard() {
-        if (!isHeard) {
-            isHeard = true;
+    void packetReceived() {
+        if (!hasReceived) {
+            hasReceived = true;
             if (state == State.CONNECTED) {
                 timer.cancel();
             }
@@ -158,7 +158,7 @@ final class SctpLink implements TransportLink {
     @Override
     public void reconnect() {
         if (state == State.CONNECTED) {
-            timeIsUp();
+            restartAssociation();
         }
     }
 
@@ -177,8 +177,8 @@ final class SctpLink implements TransportLink {
         if (packetSizeBytes < 1) {
             throw new IllegalArgumentException("The packet size is " + packetSizeBytes + ", expected 1 or more.");
         }
-        Association way = association;
-        if (way == null || state != State.CONNECTED) {
+        Association current = association;
+        if (current == null || state != State.CONNECTED) {
             return;
         }
         ByteBuffer packet = packets.duplicate();
@@ -186,17 +186,17 @@ final class SctpLink implements TransportLink {
         for (int start = packets.position(); start < end; start += packetSizeBytes) {
             int length = Math.min(packetSizeBytes, end - start);
             if (length > MAX_PACKET_BYTES) {
-                loop.execute(() -> tellTooLong(length));
-            } else if (!way.send(packet.limit(start + length).position(start))) {
+                loop.execute(() -> reportTooLong(length));
+            } else if (!current.send(packet.limit(start + length).position(start))) {
                 lostPackets++;
             }
         }
-        if (!isHeard && !timer.isRunning()) {
-            timer.start(SILENCE_NANOS);
+        if (!hasReceived && !timer.isRunning()) {
+            timer.start(RESPONSE_TIMEOUT_NANOS);
         }
     }
 
-    private void tellTooLong(int length) {
+    private void reportTooLong(int length) {
         if (state != State.CLOSED) {
             listener.packetTooLong(this, length, 0);
         }

@@ -56,26 +56,26 @@ public final class SctpTransportProvider implements TransportProvider {
         }
         SctpEndpoint endpoint = new SctpEndpoint(loop, listener, endpoints::remove);
         try {
-            endpoint.use(new KernelSctp(loop, local, endpoint, new Marking(() -> marks, settings)));
+            endpoint.use(new KernelSctp(loop, local, endpoint, new SocketMarker(() -> marks, settings)));
         } catch (IOException e) {
-            throw new IOException(text(local) + ": " + e.getMessage(), e);
+            throw new IOException(format(local) + ": " + e.getMessage(), e);
         } catch (UnsupportedOperationException e) {
-            throw new IOException(text(local) + ": " + absence(e), e);
+            throw new IOException(format(local) + ": " + describeMissingSupport(e), e);
         } catch (NoClassDefFoundError e) {
-            throw new IOException(text(local) + ": this Java has no module jdk.sctp; use a whole JDK or JRE", e);
+            throw new IOException(format(local) + ": this Java has no module jdk.sctp; use a whole JDK or JRE", e);
         }
         endpoints.add(endpoint);
         return endpoint;
     }
 
-    static String absence(UnsupportedOperationException cause) {
+    static String describeMissingSupport(UnsupportedOperationException cause) {
         String reason = String.valueOf(cause.getMessage());
         return reason.contains("libsctp")
                 ? "the library libsctp.so.1 is missing; install the package libsctp1"
                 : "the kernel has no SCTP (" + reason + "); load the module sctp";
     }
 
-    private static String text(InetSocketAddress local) {
+    private static String format(InetSocketAddress local) {
         String host = local.getAddress().getHostAddress();
         return (local.getAddress() instanceof Inet6Address ? "[" + host + "]" : host) + ":" + local.getPort();
     }

@@ -36,12 +36,12 @@ final class FakeSctp implements Sctp {
         }
     }
 
-    final List<FakeAssociation> made = new ArrayList<>();
+    final List<FakeAssociation> opened = new ArrayList<>();
     boolean isClosed;
-    boolean refusesAtOnce;
+    boolean failsImmediately;
 
     FakeAssociation last() {
-        return made.get(made.size() - 1);
+        return opened.get(opened.size() - 1);
     }
 
     @Override
@@ -51,11 +51,11 @@ final class FakeSctp implements Sctp {
 
     @Override
     public Association connect(InetSocketAddress remote, AssociationListener listener) throws IOException {
-        if (refusesAtOnce) {
+        if (failsImmediately) {
             throw new IOException("Cannot assign requested address");
         }
         FakeAssociation association = new FakeAssociation(listener);
-        made.add(association);
+        opened.add(association);
         return association;
     }
 

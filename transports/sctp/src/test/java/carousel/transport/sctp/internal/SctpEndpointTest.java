@@ -42,7 +42,7 @@ class SctpEndpointTest {
     }
 
     @Test
-    void aLinkIsUpWhenItsAssociationIs() {
+    void linkIsUpWhileAssociationIsEstablished() {
         TransportLink link = endpoint.connect(PEER);
         assertFalse(link.isConnected());
         send(link, 10, 10);
@@ -55,44 +55,44 @@ class SctpEndpointTest {
 
     /** libknet does so when it enables a link. */
     @Test
-    void oneThatGoesAtOnceIsMadeAgainASecondAfterItWasBegun() {
+    void retriesShortLivedAssociationAfterOneSecond() {
         TransportLink link = connected();
         loop.advanceMillis(300);
         kernel.last().listener.ended("the peer closed the association", false);
         assertFalse(link.isConnected());
-        assertEquals("unreachable: the peer closed the association", listener.news.poll());
+        assertEquals("unreachable: the peer closed the association", listener.problems.poll());
         loop.advanceMillis(699);
-        assertEquals(1, kernel.made.size());
+        assertEquals(1, kernel.opened.size());
         loop.advanceMillis(1);
-        assertEquals(2, kernel.made.size());
+        assertEquals(2, kernel.opened.size());
         kernel.last().listener.connected();
         assertTrue(link.isConnected());
     }
 
     @Test
-    void oneThatHeldIsMadeAgainAtOnce() {
+    void reopensStableAssociationImmediately() {
         connected();
         loop.advanceMillis(5_000);
         kernel.last().listener.ended("Connection reset by peer", false);
-        assertEquals(2, kernel.made.size());
+        assertEquals(2, kernel.opened.size());
     }
 
     @Test
-    void aPeerThatRefusesIsAskedEachSecond() {
+    void retriesRefusedConnectionEverySecond() {
         endpoint.connect(PEER);
         for (int attempt = 1; attempt <= 3; attempt++) {
-            assertEquals(attempt, kernel.made.size());
+            assertEquals(attempt, kernel.opened.size());
             kernel.last().listener.ended("Connection refused", true);
-            assertEquals("refused: Connection refused", listener.news.poll());
+            assertEquals("refused: Connection refused", listener.problems.poll());
             loop.advanceMillis(1_000);
         }
     }
 
     @Test
-    void whatTheSystemRefusesAtOnceIsTriedAgain() {
-        kernel.refusesAtOnce = true;
+    void retriesAfterImmediateConnectFailure() {
+        kernel.failsImmediately = true;
         TransportLink link = endpoint.connect(PEER);
-        kernel.refusesAtOnce = false;
+        kernel.failsImmediately = false;
         loop.advanceMillis(1_000);
         kernel.last().listener.connected();
         assertTrue(link.isConnected());
@@ -100,50 +100,50 @@ class SctpEndpointTest {
 
     /** The kernel would ask again after 3, 9, 21 and more seconds. */
     @Test
-    void aPeerThatDoesNotAnswerIsAskedByANewOne() {
+    void replacesAssociationAfterConnectTimeout() {
         endpoint.connect(PEER);
         FakeAssociation first = kernel.last();
         loop.advanceMillis(1_500);
         assertTrue(first.isAborted);
-        assertEquals(2, kernel.made.size());
+        assertEquals(2, kernel.opened.size());
         first.listener.connected();
         first.listener.ended("late", false);
-        assertEquals(2, kernel.made.size());
-        assertNull(listener.news.poll());
+        assertEquals(2, kernel.opened.size());
+        assertNull(listener.problems.poll());
     }
 
     @Test
-    void oneOnWhichNobodyAnswersIsGivenUp() {
+    void replacesAssociationWhenPeerIsSilent() {
         TransportLink link = connected();
         send(link, 1, 1);
         loop.advanceMillis(9_999);
         assertFalse(kernel.last().isAborted);
         loop.advanceMillis(1);
-        assertTrue(kernel.made.get(0).isAborted);
-        assertEquals(2, kernel.made.size());
+        assertTrue(kernel.opened.get(0).isAborted);
+        assertEquals(2, kernel.opened.size());
     }
 
     @Test
-    void oneOnWhichThePeerWasHeardStaysUntilItsOwnerMissesThePeer() {
+    void keepsAssociationToActivePeerUntilReconnect() {
         TransportLink link = connected();
         send(link, 1, 1);
         FakeAssociation peers = new FakeAssociation(listenerOf(PEER));
         peers.listener.received(ByteBuffer.allocate(3));
         send(link, 1, 1);
         loop.advanceMillis(60_000);
-        assertEquals(1, kernel.made.size());
+        assertEquals(1, kernel.opened.size());
         link.reconnect();
-        assertTrue(kernel.made.get(0).isAborted);
-        assertEquals(2, kernel.made.size());
+        assertTrue(kernel.opened.get(0).isAborted);
+        assertEquals(2, kernel.opened.size());
     }
 
     private AssociationListener listenerOf(InetSocketAddress source) {
-        AssociationListener told = endpoint.accepted(new FakeAssociation(NOBODY), source);
-        assertNotNull(told);
-        return told;
+        AssociationListener accepted = endpoint.accepted(new FakeAssociation(NO_LISTENER), source);
+        assertNotNull(accepted);
+        return accepted;
     }
 
-    private static final AssociationListener NOBODY = new AssociationListener() {
+    private static final AssociationListener NO_LISTENER = new AssociationListener() {
         @Override
         public void connected() {}
 
@@ -155,7 +155,7 @@ class SctpEndpointTest {
     };
 
     @Test
-    void whatFindsNoRoomIsLostAndCounted() {
+    void countsPacketsDroppedWhenSendBufferIsFull() {
         TransportLink link = connected();
         kernel.last().isFull = true;
         send(link, 30, 10);
@@ -163,39 +163,39 @@ class SctpEndpointTest {
     }
 
     @Test
-    void aPacketThatLibknetCouldNotTakeIsReported() {
+    void reportsPacketTooLongForLibknet() {
         TransportLink link = connected();
         send(link, SctpLink.MAX_PACKET_BYTES + 1, SctpLink.MAX_PACKET_BYTES + 1);
-        assertNull(listener.news.poll(), "never within the call");
+        assertNull(listener.problems.poll(), "never within the call");
         loop.run();
-        assertEquals("too long: 65563", listener.news.poll());
+        assertEquals("too long: 65563", listener.problems.poll());
         assertEquals(List.of(), kernel.last().sentBytes);
     }
 
     @Test
-    void onlyPeersOfALinkAreLetIn() {
-        FakeAssociation stranger = new FakeAssociation(NOBODY);
-        assertNull(endpoint.accepted(stranger, new InetSocketAddress("127.0.0.9", 40_000)));
+    void acceptsOnlyConfiguredPeers() {
+        FakeAssociation incoming = new FakeAssociation(NO_LISTENER);
+        assertNull(endpoint.accepted(incoming, new InetSocketAddress("127.0.0.9", 40_000)));
         TransportLink link = endpoint.connect(PEER);
         InetSocketAddress source = new InetSocketAddress("127.0.0.2", 40_000);
-        AssociationListener told = endpoint.accepted(stranger, source);
-        assertNotNull(told);
-        told.received(ByteBuffer.wrap(new byte[] {1, 2}));
+        AssociationListener accepted = endpoint.accepted(incoming, source);
+        assertNotNull(accepted);
+        accepted.received(ByteBuffer.wrap(new byte[] {1, 2}));
         PacketRecorder.Packet packet = listener.packets.remove();
         assertEquals(ByteBuffer.wrap(new byte[] {1, 2}), packet.bytes());
         assertEquals(source, packet.source());
         link.close();
-        assertTrue(stranger.isAborted);
-        assertNull(endpoint.accepted(stranger, source));
+        assertTrue(incoming.isAborted);
+        assertNull(endpoint.accepted(incoming, source));
     }
 
     /** The peer knows of a lost association before this end does. */
     @Test
-    void aPeerHasTwoAtTheMost() {
+    void keepsAtMostTwoAcceptedAssociationsPerPeer() {
         endpoint.connect(PEER);
         FakeAssociation[] peers = new FakeAssociation[3];
         for (int i = 0; i < 3; i++) {
-            peers[i] = new FakeAssociation(NOBODY);
+            peers[i] = new FakeAssociation(NO_LISTENER);
             assertNotNull(endpoint.accepted(peers[i], PEER));
         }
         assertTrue(peers[0].isAborted);
@@ -203,17 +203,17 @@ class SctpEndpointTest {
     }
 
     @Test
-    void nothingStaysBehindAnEndpoint() {
+    void closeReleasesAssociationsAndTimers() {
         TransportLink up = connected();
         endpoint.connect(PEER);
         kernel.last().listener.ended("Connection refused", true);
         endpoint.close();
         assertTrue(kernel.isClosed);
-        assertTrue(kernel.made.get(0).isAborted);
+        assertTrue(kernel.opened.get(0).isAborted);
         assertFalse(up.isConnected());
         assertEquals(0, loop.runningTimers());
         send(up, 1, 1);
         up.reconnect();
-        assertEquals(2, kernel.made.size());
+        assertEquals(2, kernel.opened.size());
     }
 }

@@ -19,5 +19,5 @@ interface Connection {
     void abort();
 
     /** Ends the connection and reports that, if a key change has outdated it. */
-    default void endIfOutdated() {}
+    default void closeIfOutdated() {}
 }

@@ -4,7 +4,7 @@ import carousel.api.loop.LoopTimer;
 import carousel.api.transport.LinkKeys;
 import carousel.api.transport.TransportSettings;
 import carousel.loop.NettyEventLoop;
-import carousel.transport.tcp.internal.Refusals.Cause;
+import carousel.transport.tcp.internal.RejectionLog.Cause;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelException;
@@ -35,18 +35,18 @@ final class NettySockets implements Sockets {
     static final int QUEUE_BYTES = 4 << 20;
 
     /** Of one address; an honest peer has one, and a second when it lost the first. */
-    static final int UNGREETED_CONNECTIONS = 4;
+    static final int MAX_PENDING_HANDSHAKES = 4;
 
-    private static final int CONNECT_MILLIS = 1500;
-    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int CONNECT_TIMEOUT_MILLIS = 1500;
+    private static final long ACCEPT_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Several packets in one piece, so that few have to be put together. */
-    private static final int LONGEST_READ_BYTES = 1 << 18;
+    private static final int MAX_READ_BYTES = 1 << 18;
 
-    private static final int FIRST_READ_BYTES = 2048;
+    private static final int INITIAL_READ_BYTES = 2048;
 
     /** Then the loop does what else is due, whatever a peer sends. */
-    private static final int READS_IN_A_TURN = 2;
+    private static final int MAX_READS_PER_WAKE_UP = 2;
 
     private static final int TOS_LOW_DELAY = 0x10;
     private static final int DSCP_SHIFT = 2;
@@ -59,9 +59,9 @@ final class NettySockets implements Sockets {
     private static final IntegerUnixChannelOption IPV6_TCLASS = new IntegerUnixChannelOption("IPV6_TCLASS", 41, 67);
 
     private final NettyEventLoop loop;
-    private final Seal seal;
-    private final Gate gate;
-    private final Refusals refusals;
+    private final ConnectionSecurity security;
+    private final Acceptor acceptor;
+    private final RejectionLog rejections;
     private final SocketProtocolFamily family;
     private final int typeOfService;
     private final ServerSocketChannel server;
@@ -78,12 +78,17 @@ final class NettySockets implements Sockets {
      *
      * @throws IOException when the address cannot be had, with the system's reason
      */
-    NettySockets(NettyEventLoop loop, InetSocketAddress local, TransportSettings settings, Seal seal, Gate gate)
+    NettySockets(
+            NettyEventLoop loop,
+            InetSocketAddress local,
+            TransportSettings settings,
+            ConnectionSecurity security,
+            Acceptor acceptor)
             throws IOException {
         this.loop = loop;
-        this.seal = seal;
-        this.gate = gate;
-        refusals = new Refusals(loop, OpenEndpoints.text(local));
+        this.security = security;
+        this.acceptor = acceptor;
+        rejections = new RejectionLog(loop, OpenEndpoints.format(local));
         family = local.getAddress() instanceof Inet6Address ? SocketProtocolFamily.INET6 : SocketProtocolFamily.INET;
         typeOfService = settings.ipDscp() == 0 ? TOS_LOW_DELAY : settings.ipDscp() << DSCP_SHIFT;
         try {
@@ -94,7 +99,7 @@ final class NettySockets implements Sockets {
         try {
             server.config().setOption(EpollChannelOption.IP_FREEBIND, true);
             markHandshakes(server.config());
-            server.pipeline().addLast(new Entrance());
+            server.pipeline().addLast(new AcceptHandler());
             complete(loop.netty().register(server));
             complete(server.bind(local));
         } catch (IOException | ChannelException e) {
@@ -125,8 +130,9 @@ final class NettySockets implements Sockets {
         return end < 0 ? text : text.substring(end + 2);
     }
 
-    private final class Entrance extends ChannelInboundHandlerAdapter {
-        private final LoopTimer pause = loop.newTimer(() -> server.config().setAutoRead(true));
+    private final class AcceptHandler extends ChannelInboundHandlerAdapter {
+        private final LoopTimer resumeTimer =
+                loop.newTimer(() -> server.config().setAutoRead(true));
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
@@ -139,14 +145,14 @@ final class NettySockets implements Sockets {
         /** There are no more descriptors, or the like: who waits at the entrance would make it try again at once. */
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            refusals.tell(Cause.SYSTEM, null);
+            rejections.log(Cause.ACCEPT_FAILED, null);
             server.config().setAutoRead(false);
-            pause.start(PAUSE_NANOS);
+            resumeTimer.start(ACCEPT_BACKOFF_NANOS);
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            pause.cancel();
+            resumeTimer.cancel();
         }
     }
 
@@ -155,13 +161,13 @@ final class NettySockets implements Sockets {
         if (source == null) {
             return false; // it is gone already
         }
-        Cause refusal = refusal(source.getAddress());
-        if (refusal != null) {
-            refusals.tell(refusal, source);
+        Cause rejection = rejection(source.getAddress());
+        if (rejection != null) {
+            rejections.log(rejection, source);
             return false;
         }
         try {
-            SslHandler tls = seal.newHandler(false);
+            SslHandler tls = security.newHandler(false);
             channel.config().setAllocator(server.alloc());
             TcpConnection connection = new TcpConnection(this, channel, source, tls, null);
             register(channel, tls, connection);
@@ -173,14 +179,14 @@ final class NettySockets implements Sockets {
         }
     }
 
-    private @Nullable Cause refusal(InetAddress source) {
-        if (!gate.admits(source)) {
+    private @Nullable Cause rejection(InetAddress source) {
+        if (!acceptor.admits(source)) {
             return Cause.UNKNOWN_ADDRESS;
         }
-        long ungreeted = accepted.stream()
+        long pendingHandshakes = accepted.stream()
                 .filter(connection -> !connection.isOpen() && connection.isFrom(source))
                 .count();
-        return ungreeted < UNGREETED_CONNECTIONS ? null : Cause.CROWD;
+        return pendingHandshakes < MAX_PENDING_HANDSHAKES ? null : Cause.TOO_MANY_HANDSHAKES;
     }
 
     @Override
@@ -190,7 +196,7 @@ final class NettySockets implements Sockets {
 
     @Override
     public Connection connect(InetSocketAddress remote, ConnectionListener listener) throws IOException {
-        SslHandler tls = seal.newHandler(true);
+        SslHandler tls = security.newHandler(true);
         TcpConnection connection;
         ChannelFuture attempt;
         try {
@@ -204,7 +210,7 @@ final class NettySockets implements Sockets {
         }
         attempt.addListener(done -> {
             if (!done.isSuccess()) {
-                loop.execute(() -> connection.notMade(done.cause())); // it may have failed at once
+                loop.execute(() -> connection.connectFailed(done.cause())); // it may have failed at once
             }
         });
         return connection;
@@ -214,11 +220,11 @@ final class NettySockets implements Sockets {
         SocketChannelConfig config = channel.config();
         try {
             config.setTcpNoDelay(true)
-                    .setConnectTimeoutMillis(CONNECT_MILLIS)
+                    .setConnectTimeoutMillis(CONNECT_TIMEOUT_MILLIS)
                     .setWriteBufferWaterMark(new WriteBufferWaterMark(QUEUE_BYTES, QUEUE_BYTES))
                     .setRecvByteBufAllocator(
-                            new AdaptiveRecvByteBufAllocator(FIRST_READ_BYTES, FIRST_READ_BYTES, LONGEST_READ_BYTES)
-                                    .maxMessagesPerRead(READS_IN_A_TURN));
+                            new AdaptiveRecvByteBufAllocator(INITIAL_READ_BYTES, INITIAL_READ_BYTES, MAX_READ_BYTES)
+                                    .maxMessagesPerRead(MAX_READS_PER_WAKE_UP));
             config.setOption(ChannelOption.IP_TOS, typeOfService);
             config.setOption(SO_PRIORITY, PRIORITY_INTERACTIVE); // after IP_TOS, which sets a priority of its own
             config.setOption(EpollChannelOption.IP_FREEBIND, true);
@@ -237,7 +243,7 @@ final class NettySockets implements Sockets {
 
     @Override
     public void useKeys(LinkKeys keys) {
-        seal.useKeys(keys);
+        security.useKeys(keys);
         Set.copyOf(connections).forEach(TcpConnection::checkKeys);
     }
 
@@ -251,15 +257,15 @@ final class NettySockets implements Sockets {
         return loop;
     }
 
-    Seal seal() {
-        return seal;
+    ConnectionSecurity security() {
+        return security;
     }
 
-    Gate gate() {
-        return gate;
+    Acceptor acceptor() {
+        return acceptor;
     }
 
-    Refusals refusals() {
-        return refusals;
+    RejectionLog rejections() {
+        return rejections;
     }
 }

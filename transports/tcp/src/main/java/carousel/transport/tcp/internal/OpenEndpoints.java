@@ -15,11 +15,11 @@ import java.util.function.Supplier;
 /** The addresses that a transport has open. */
 final class OpenEndpoints {
     private final Set<TcpEndpoint> endpoints = ConcurrentHashMap.newKeySet();
-    private final Supplier<Seal> seals;
+    private final Supplier<ConnectionSecurity> securityFactory;
 
-    /** @param seals creates the seal of each endpoint */
-    OpenEndpoints(Supplier<Seal> seals) {
-        this.seals = seals;
+    /** @param securityFactory creates the seal of each endpoint */
+    OpenEndpoints(Supplier<ConnectionSecurity> securityFactory) {
+        this.securityFactory = securityFactory;
     }
 
     /** See {@link carousel.api.transport.TransportProvider#open}. */
@@ -30,14 +30,14 @@ final class OpenEndpoints {
             throw new IOException(local + " cannot be opened: its host name has no address.");
         }
         if (!(loop instanceof NettyEventLoop nettyLoop)) {
-            throw new IOException(text(local) + " cannot be opened on an event loop of "
+            throw new IOException(format(local) + " cannot be opened on an event loop of "
                     + loop.getClass().getName() + ", expected a " + NettyEventLoop.class.getName() + ".");
         }
         TcpEndpoint endpoint = new TcpEndpoint(loop, listener, endpoints::remove);
         try {
-            endpoint.use(new NettySockets(nettyLoop, local, settings, seals.get(), endpoint));
+            endpoint.use(new NettySockets(nettyLoop, local, settings, securityFactory.get(), endpoint));
         } catch (IOException e) {
-            throw new IOException(text(local) + ": " + e.getMessage(), e);
+            throw new IOException(format(local) + ": " + e.getMessage(), e);
         }
         endpoints.add(endpoint);
         return endpoint;
@@ -51,7 +51,7 @@ final class OpenEndpoints {
     }
 
     /** An address as it stands in the log and in the list of links. */
-    static String text(InetSocketAddress address) {
+    static String format(InetSocketAddress address) {
         String host = address.getAddress().getHostAddress();
         return (address.getAddress() instanceof Inet6Address ? "[" + host + "]" : host) + ":" + address.getPort();
     }

@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  * copied.
  */
 final class PacketReader {
-    private static final int LONGEST_BYTES = Wire.LENGTH_BYTES + TcpLink.MAX_PACKET_BYTES;
+    private static final int MAX_FRAME_BYTES = Wire.LENGTH_BYTES + TcpLink.MAX_PACKET_BYTES;
 
     private final Consumer<ByteBuffer> receiver;
 
     /** The start of an incomplete packet, including its length field. Null until first needed. */
-    private @Nullable ByteBuffer begun;
+    private @Nullable ByteBuffer partial;
 
     /** @param receiver receives each packet; it may modify the buffer, which is valid only during the call */
     PacketReader(Consumer<ByteBuffer> receiver) {
@@ -25,7 +25,7 @@ final class PacketReader {
 
     /** Consumes all readable bytes. */
     void read(ByteBuf in) {
-        ByteBuffer before = begun;
+        ByteBuffer before = partial;
         if (before != null && before.position() > 0) {
             complete(before, in);
         }
@@ -40,10 +40,10 @@ final class PacketReader {
             deliver(in.internalNioBuffer(start, length).order(ByteOrder.BIG_ENDIAN));
         }
         if (in.isReadable()) {
-            if (begun == null) {
-                begun = ByteBuffer.allocateDirect(LONGEST_BYTES);
+            if (partial == null) {
+                partial = ByteBuffer.allocateDirect(MAX_FRAME_BYTES);
             }
-            take(begun, in, in.readableBytes());
+            take(partial, in, in.readableBytes());
         }
     }
 

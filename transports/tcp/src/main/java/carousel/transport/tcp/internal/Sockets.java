@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** A local address at which connections are taken, and from which they are made. To be used on the node's loop only. */
 interface Sockets {
     /** Decides about connections that others make, on the node's loop. */
-    interface Gate {
+    interface Acceptor {
         /** Whether who connects from there may say who he is. */
         boolean admits(InetAddress source);
 

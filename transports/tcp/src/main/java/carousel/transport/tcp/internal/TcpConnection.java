@@ -2,7 +2,7 @@ package carousel.transport.tcp.internal;
 
 import carousel.api.crypto.ClusterSecret;
 import carousel.api.loop.LoopTimer;
-import carousel.transport.tcp.internal.Refusals.Cause;
+import carousel.transport.tcp.internal.RejectionLog.Cause;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelException;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /** A connection of the system's. Both ends greet first, within TLS where there is any, and have little time for it. */
 final class TcpConnection extends ChannelInboundHandlerAdapter implements Connection {
-    static final long GREETING_NANOS = TimeUnit.SECONDS.toNanos(5);
+    static final long HANDSHAKE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
 
     private final NettySockets owner;
@@ -46,8 +46,8 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
 
     private boolean isOpen;
     private boolean isOutdated;
-    private boolean isOver;
-    private boolean isFlushDue;
+    private boolean isClosed;
+    private boolean isFlushScheduled;
 
     TcpConnection(
             NettySockets owner,
@@ -59,7 +59,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         this.channel = channel;
         this.peer = peer;
         this.tls = tls;
-        ownKey = owner.seal().ownKey();
+        ownKey = owner.security().ownKey();
         this.listener = listener;
         deadline = owner.loop().newTimer(this::deadlinePassed);
     }
@@ -77,13 +77,13 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        deadline.start(GREETING_NANOS);
+        deadline.start(HANDSHAKE_TIMEOUT_NANOS);
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
         if (tls == null) {
-            greet();
+            sendGreeting();
         }
     }
 
@@ -91,19 +91,19 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof SslHandshakeCompletionEvent handshake) {
             if (handshake.isSuccess()) {
-                greet();
+                sendGreeting();
             } else {
                 failed(handshake.cause());
             }
         }
     }
 
-    private void greet() {
+    private void sendGreeting() {
         ByteBuf ours = Wire.greeting(channel.alloc(), owner.localAddress().getPort());
         ChannelFuture unused = channel.writeAndFlush(ours, channel.voidPromise());
     }
 
-    private void takeGreeting(ByteBuf in) {
+    private void readGreeting(ByteBuf in) {
         in.readBytes(greeting, Math.min(in.readableBytes(), greeting.writableBytes()));
         if (greeting.isWritable()) {
             return;
@@ -114,33 +114,33 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         }
         int port = Wire.port(greeting);
         if (port == 0) {
-            refuse(Wire.isTls(greeting) ? Cause.ONLY_PEER_HAS_TLS : Cause.NO_GREETING);
+            reject(Wire.isTls(greeting) ? Cause.ONLY_PEER_HAS_TLS : Cause.INVALID_GREETING);
             return;
         }
-        ConnectionListener told = listener;
-        if (told == null) {
-            told = owner.gate().accepted(this, new InetSocketAddress(peer.getAddress(), port));
-            listener = told;
+        ConnectionListener current = listener;
+        if (current == null) {
+            current = owner.acceptor().accepted(this, new InetSocketAddress(peer.getAddress(), port));
+            listener = current;
         }
-        if (told == null) {
-            refuse(Cause.UNKNOWN_PORT);
+        if (current == null) {
+            reject(Cause.UNKNOWN_PORT);
             return;
         }
         deadline.cancel();
         isOpen = true;
-        told.opened();
+        current.opened();
     }
 
     /** Nobody was reached. */
-    void notMade(Throwable cause) {
+    void connectFailed(Throwable cause) {
         String reason = String.valueOf(cause.getMessage());
-        end(reason, reason.contains("Connection refused"));
+        closeAndNotify(reason, reason.contains("Connection refused"));
     }
 
-    private void refuse(Cause cause) {
-        if (!isOver) {
-            owner.refusals().tell(cause, peer);
-            end(cause.sentence(), false);
+    private void reject(Cause cause) {
+        if (!isClosed) {
+            owner.rejections().log(cause, peer);
+            closeAndNotify(cause.description(), false);
         }
     }
 
@@ -151,22 +151,22 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
      * connection may last as long as the handshake of its replacement, so that a key change does not interrupt the ring.
      */
     void checkKeys() {
-        boolean isValid = ownKey.equals(owner.seal().ownKey()) && (!isOpen || isPeerTrusted());
-        if (isValid || isOver || isOutdated) {
+        boolean isValid = ownKey.equals(owner.security().ownKey()) && (!isOpen || isPeerTrusted());
+        if (isValid || isClosed || isOutdated) {
             return;
         }
-        ConnectionListener told = listener;
-        if (isOpen && told != null) {
+        ConnectionListener current = listener;
+        if (isOpen && current != null) {
             isOutdated = true;
-            deadline.start(GREETING_NANOS);
-            told.outdated();
+            deadline.start(HANDSHAKE_TIMEOUT_NANOS);
+            current.outdated();
         } else {
             retire();
         }
     }
 
     @Override
-    public void endIfOutdated() {
+    public void closeIfOutdated() {
         if (isOutdated) {
             retire();
         }
@@ -176,16 +176,16 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         if (isOutdated) {
             retire();
         } else {
-            refuse(Cause.SILENCE);
+            reject(Cause.HANDSHAKE_TIMEOUT);
         }
     }
 
     private boolean isPeerTrusted() {
-        return tls == null || owner.seal().trustsPeer(tls);
+        return tls == null || owner.security().trustsPeer(tls);
     }
 
     private void retire() {
-        if (isOver) {
+        if (isClosed) {
             return;
         }
         if (isOpen) {
@@ -193,9 +193,9 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         } else {
             abort(); // the peer would take an alert during the handshake for a wrong key
         }
-        ConnectionListener told = listener;
-        if (told != null) {
-            told.ended("the cluster key has changed", false);
+        ConnectionListener current = listener;
+        if (current != null) {
+            current.ended("the cluster key has changed", false);
         }
     }
 
@@ -205,10 +205,10 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
         try {
-            if (!isOpen && !isOver) {
-                takeGreeting(in);
+            if (!isOpen && !isClosed) {
+                readGreeting(in);
             }
-            if (isOpen && !isOver) {
+            if (isOpen && !isClosed) {
                 reader.read(in);
             }
         } finally {
@@ -217,12 +217,12 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     }
 
     private void deliver(ByteBuffer packet) {
-        ConnectionListener told = listener;
-        if (isOver || told == null) {
+        ConnectionListener current = listener;
+        if (isClosed || current == null) {
             return;
         }
         try {
-            told.received(packet);
+            current.received(packet);
         } catch (RuntimeException e) {
             LOG.error("A packet from {} could not be handled.", peer, e);
         }
@@ -232,7 +232,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     public int send(ByteBuffer packets, int packetSizeBytes) {
         int bytes = packets.remaining();
         int count = (bytes + packetSizeBytes - 1) / packetSizeBytes;
-        if (isOver || !channel.isWritable()) {
+        if (isClosed || !channel.isWritable()) {
             return count;
         }
         ByteBuf out = channel.alloc().directBuffer(bytes + count * Wire.LENGTH_BYTES);
@@ -243,15 +243,15 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
             out.writeShort(packet.remaining()).writeBytes(packet);
         }
         ChannelFuture unused = channel.write(out, channel.voidPromise());
-        if (!isFlushDue) {
-            isFlushDue = true;
+        if (!isFlushScheduled) {
+            isFlushScheduled = true;
             channel.eventLoop().execute(flush); // what is sent in one turn leaves together
         }
         return 0;
     }
 
     private void flush() {
-        isFlushDue = false;
+        isFlushScheduled = false;
         channel.flush();
     }
 
@@ -259,7 +259,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        end("the peer closed the connection", false);
+        closeAndNotify("the peer closed the connection", false);
     }
 
     @Override
@@ -268,7 +268,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     }
 
     private void failed(Throwable failure) {
-        if (isOver) {
+        if (isClosed) {
             return;
         }
         Throwable cause = failure;
@@ -277,34 +277,34 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         }
         // Netty also reports a connection that was reset during the handshake as an SSLException, but as a plain one.
         if (isOpen || !(cause instanceof SSLHandshakeException || cause instanceof NotSslRecordException)) {
-            end(String.valueOf(cause.getMessage()), false);
+            closeAndNotify(String.valueOf(cause.getMessage()), false);
         } else if (cause instanceof NotSslRecordException) {
-            refuse(Cause.ONLY_THIS_END_HAS_TLS);
+            reject(Cause.ONLY_THIS_END_HAS_TLS);
         } else {
             LOG.debug("transport: No TLS with {}", peer, cause);
-            owner.gate().authenticationFailed(peer);
+            owner.acceptor().authenticationFailed(peer);
             if (listener != null) {
                 listener.keyRejected();
             }
-            refuse(Cause.OTHER_KEY);
+            reject(Cause.WRONG_KEY);
         }
     }
 
-    private void end(String reason, boolean isRefused) {
-        if (isOver) {
+    private void closeAndNotify(String reason, boolean isRefused) {
+        if (isClosed) {
             return;
         }
         close();
-        ConnectionListener told = listener;
-        if (told != null) {
-            told.ended(reason, isRefused);
+        ConnectionListener current = listener;
+        if (current != null) {
+            current.ended(reason, isRefused);
         }
     }
 
     @Override
     public void close() {
-        if (!isOver) {
-            isOver = true;
+        if (!isClosed) {
+            isClosed = true;
             deadline.cancel();
             channel.flush();
             ChannelFuture unused = channel.close();
@@ -313,10 +313,10 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
 
     @Override
     public void abort() {
-        if (isOver) {
+        if (isClosed) {
             return;
         }
-        isOver = true;
+        isClosed = true;
         deadline.cancel();
         try {
             channel.config().setSoLinger(0);

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** An address that is listened at. Only peers that a link goes to may come: others are cut off before they are read. */
-final class TcpEndpoint implements TransportEndpoint, Sockets.Gate {
+final class TcpEndpoint implements TransportEndpoint, Sockets.Acceptor {
     private final EventLoop loop;
     private final TransportListener listener;
     private final Consumer<TcpEndpoint> whenClosed;

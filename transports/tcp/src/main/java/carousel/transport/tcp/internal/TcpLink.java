@@ -20,15 +20,15 @@ final class TcpLink implements TransportLink {
     static final int MAX_PACKET_BYTES = 65_535;
 
     /** One that held for so long is made again at once when it breaks. */
-    static final long PROVEN_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Before the second attempt; each pause is twice the one before. */
-    static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Pings are answered; a connection on which nothing was is of no use, whatever the kernel hopes for. */
-    static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** Both ends replace their connections at a key change, and the link stays up for this long without one. */
     static final long KEY_CHANGE_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -43,7 +43,7 @@ final class TcpLink implements TransportLink {
     private final LoopTimer timer;
 
     /** Made by this end, or about to be. */
-    private @Nullable Connection own;
+    private @Nullable Connection outgoing;
 
     /** Replaces an outdated own connection as soon as it is open. */
     private @Nullable Connection replacement;
@@ -51,21 +51,21 @@ final class TcpLink implements TransportLink {
     /** Runs between two attempts to make the replacement. */
     private final LoopTimer replacementDelay;
 
-    private boolean isOwnOpen;
+    private boolean isOutgoingOpen;
     private long attemptNanos;
-    private long pauseNanos = FIRST_PAUSE_NANOS;
+    private long backoffNanos = MIN_BACKOFF_NANOS;
 
     /** An own one that held has just ended, and the next will tell whether the peer is gone, or only that connection. */
-    private boolean isBeingMended;
+    private boolean isReconnecting;
 
     /** Made by the peer. */
-    private @Nullable Connection theirs;
+    private @Nullable Connection incoming;
 
     /** Whether the last attempt found that nobody listens. */
     private boolean isRefused;
 
     /** Whether the peer was heard since the own connection was begun. */
-    private boolean isHeard;
+    private boolean hasReceived;
 
     /** Whether the link was up at the last key change. */
     private boolean hasKeyChanged;
@@ -85,22 +85,22 @@ final class TcpLink implements TransportLink {
         this.listener = listener;
         this.remoteAddress = remoteAddress;
         this.whenClosed = whenClosed;
-        timer = loop.newTimer(this::timeIsUp);
+        timer = loop.newTimer(this::restartOutgoing);
         replacementDelay = loop.newTimer(this::connectReplacement);
     }
 
     void connect() {
         attemptNanos = loop.nanoTime();
-        isHeard = false;
+        hasReceived = false;
         timer.cancel();
         Attempt attempt = new Attempt();
         try {
-            own = attempt.connection = sockets.connect(remoteAddress, attempt);
+            outgoing = attempt.connection = sockets.connect(remoteAddress, attempt);
         } catch (IOException e) {
             String reason = String.valueOf(e.getMessage());
-            isBeingMended = false;
-            pause();
-            loop.execute(() -> tellIfLost(reason));
+            isReconnecting = false;
+            scheduleRetry();
+            loop.execute(() -> reportIfDown(reason));
         }
     }
 
@@ -109,17 +109,17 @@ final class TcpLink implements TransportLink {
         try {
             replacement = attempt.connection = sockets.connect(remoteAddress, attempt);
         } catch (IOException e) {
-            replacementDelay.start(FIRST_PAUSE_NANOS); // until the outdated connection ends
+            replacementDelay.start(MIN_BACKOFF_NANOS); // until the outdated connection ends
         }
     }
 
     /** Makes the replacement the own connection, whether or not it is open yet. */
     private void useReplacement() {
-        own = replacement;
+        outgoing = replacement;
         replacement = null;
-        isOwnOpen = false;
-        isBeingMended = true;
-        isHeard = false;
+        isOutgoingOpen = false;
+        isReconnecting = true;
+        hasReceived = false;
         attemptNanos = loop.nanoTime();
         timer.cancel();
     }
@@ -138,7 +138,7 @@ final class TcpLink implements TransportLink {
         private @Nullable Connection connection;
 
         private boolean isCurrent() {
-            return connection != null && connection == own;
+            return connection != null && connection == outgoing;
         }
 
         private boolean isReplacement() {
@@ -147,14 +147,14 @@ final class TcpLink implements TransportLink {
 
         @Override
         public void opened() {
-            Connection outdated = own;
+            Connection outdated = outgoing;
             if (isReplacement() && outdated != null) {
                 useReplacement();
                 outdated.close();
             }
             if (isCurrent()) {
-                isOwnOpen = true;
-                isBeingMended = false;
+                isOutgoingOpen = true;
+                isReconnecting = false;
                 isRefused = false;
             }
         }
@@ -162,7 +162,7 @@ final class TcpLink implements TransportLink {
         @Override
         public void received(ByteBuffer packet) {
             if (isCurrent()) {
-                heard();
+                packetReceived();
                 listener.received(packet, remoteAddress);
             }
         }
@@ -171,12 +171,12 @@ final class TcpLink implements TransportLink {
         public void ended(String reason, boolean wasRefused) {
             if (isReplacement()) {
                 replacement = null;
-                replacementDelay.start(FIRST_PAUSE_NANOS);
+                replacementDelay.start(MIN_BACKOFF_NANOS);
             } else if (isCurrent() && replacement != null) {
                 useReplacement();
             } else if (isCurrent()) {
                 replacementDelay.cancel();
-                ownEnded(reason, wasRefused);
+                outgoingClosed(reason, wasRefused);
             }
         }
 
@@ -190,45 +190,45 @@ final class TcpLink implements TransportLink {
         /** No replacement can succeed, so there is no reason to keep connections with the old key. */
         @Override
         public void keyRejected() {
-            if (theirs != null) {
-                theirs.endIfOutdated();
+            if (incoming != null) {
+                incoming.closeIfOutdated();
             }
-            if (own != null) {
-                own.endIfOutdated();
+            if (outgoing != null) {
+                outgoing.closeIfOutdated();
             }
         }
     }
 
-    private void ownEnded(String reason, boolean wasRefused) {
-        boolean hasHeld = isOwnOpen && loop.nanoTime() - attemptNanos >= PROVEN_NANOS;
-        own = null;
-        isOwnOpen = false;
+    private void outgoingClosed(String reason, boolean wasRefused) {
+        boolean wasStable = isOutgoingOpen && loop.nanoTime() - attemptNanos >= STABLE_NANOS;
+        outgoing = null;
+        isOutgoingOpen = false;
         isRefused = wasRefused;
-        isBeingMended = hasHeld;
-        if (hasHeld) {
-            pauseNanos = FIRST_PAUSE_NANOS;
+        isReconnecting = wasStable;
+        if (wasStable) {
+            backoffNanos = MIN_BACKOFF_NANOS;
             connect();
         } else {
-            pause();
-            tellIfLost(reason);
+            scheduleRetry();
+            reportIfDown(reason);
         }
     }
 
-    private void pause() {
-        timer.start(pauseNanos);
-        pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
+    private void scheduleRetry() {
+        timer.start(backoffNanos);
+        backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
     }
 
-    private void timeIsUp() {
-        abortOwn();
+    private void restartOutgoing() {
+        abortOutgoing();
         connect();
     }
 
-    private void abortOwn() {
+    private void abortOutgoing() {
         abortReplacement();
-        Connection old = own;
-        own = null;
-        isOwnOpen = false;
+        Connection old = outgoing;
+        outgoing = null;
+        isOutgoingOpen = false;
         if (old != null) {
             old.abort();
         }
@@ -236,8 +236,8 @@ final class TcpLink implements TransportLink {
 
     /** Takes a connection that the peer has made, in the place of an earlier one: he has given that up, or will not miss it. */
     ConnectionListener accept(Connection connection) {
-        Connection old = theirs;
-        theirs = connection;
+        Connection old = incoming;
+        incoming = connection;
         if (old != null) {
             old.close();
         }
@@ -256,34 +256,34 @@ final class TcpLink implements TransportLink {
 
         @Override
         public void received(ByteBuffer packet) {
-            heard();
+            packetReceived();
             listener.received(packet, remoteAddress);
         }
 
         @Override
         public void ended(String reason, boolean wasRefused) {
-            if (connection == theirs) {
-                theirs = null;
-                tellIfLost(reason);
+            if (connection == incoming) {
+                incoming = null;
+                reportIfDown(reason);
             }
         }
     }
 
-    private void heard() {
-        if (!isHeard) {
-            isHeard = true;
-            if (isOwnOpen) {
+    private void packetReceived() {
+        if (!hasReceived) {
+            hasReceived = true;
+            if (isOutgoingOpen) {
                 timer.cancel();
             }
         }
     }
 
-    private void tellIfLost(String reason) {
+    private void reportIfDown(String reason) {
         if (isClosed || isConnected()) {
             return;
         }
         if (isRefused) {
-            listener.refused(this, reason);
+            listener.portClosed(this, reason);
         } else {
             listener.unreachable(this, reason);
         }
@@ -291,13 +291,13 @@ final class TcpLink implements TransportLink {
 
     @Override
     public void reconnect() {
-        Connection old = theirs;
-        theirs = null;
+        Connection old = incoming;
+        incoming = null;
         if (old != null) {
             old.abort();
         }
-        if (isOwnOpen) {
-            timeIsUp();
+        if (isOutgoingOpen) {
+            restartOutgoing();
         }
     }
 
@@ -308,14 +308,14 @@ final class TcpLink implements TransportLink {
 
     @Override
     public boolean isConnected() {
-        return isOwnOpen || theirs != null || isBeingMended || isChangingKey();
+        return isOutgoingOpen || incoming != null || isReconnecting || isChangingKey();
     }
 
     /** Notes a key change, which may end the connections although the peer is healthy. */
     void expectReconnect() {
         hasKeyChanged = isConnected();
         keyChangeNanos = loop.nanoTime();
-        pauseNanos = FIRST_PAUSE_NANOS;
+        backoffNanos = MIN_BACKOFF_NANOS;
     }
 
     private boolean isChangingKey() {
@@ -328,21 +328,21 @@ final class TcpLink implements TransportLink {
             throw new IllegalArgumentException("The packet size is " + packetSizeBytes + ", expected 1 or more.");
         }
         int sizeBytes = Math.min(packetSizeBytes, packets.remaining());
-        Connection way = isOwnOpen ? own : theirs;
-        if (way == null || sizeBytes == 0) {
+        Connection connection = isOutgoingOpen ? outgoing : incoming;
+        if (connection == null || sizeBytes == 0) {
             return;
         }
         if (sizeBytes > MAX_PACKET_BYTES) {
-            loop.execute(() -> tellTooLong(sizeBytes));
+            loop.execute(() -> reportTooLong(sizeBytes));
             return;
         }
-        lostPackets += way.send(packets, sizeBytes);
-        if (isOwnOpen && !isHeard && !timer.isRunning()) {
-            timer.start(SILENCE_NANOS);
+        lostPackets += connection.send(packets, sizeBytes);
+        if (isOutgoingOpen && !hasReceived && !timer.isRunning()) {
+            timer.start(RESPONSE_TIMEOUT_NANOS);
         }
     }
 
-    private void tellTooLong(int sizeBytes) {
+    private void reportTooLong(int sizeBytes) {
         if (!isClosed) {
             listener.packetTooLong(this, sizeBytes, 0);
         }
@@ -359,19 +359,19 @@ final class TcpLink implements TransportLink {
             return;
         }
         isClosed = true;
-        isBeingMended = false;
-        isOwnOpen = false;
+        isReconnecting = false;
+        isOutgoingOpen = false;
         timer.cancel();
         abortReplacement();
-        Connection made = own;
-        Connection taken = theirs;
-        own = null;
-        theirs = null;
-        if (made != null) {
-            made.close();
+        Connection oldOutgoing = outgoing;
+        Connection oldIncoming = incoming;
+        outgoing = null;
+        incoming = null;
+        if (oldOutgoing != null) {
+            oldOutgoing.close();
         }
-        if (taken != null) {
-            taken.close();
+        if (oldIncoming != null) {
+            oldIncoming.close();
         }
         whenClosed.accept(this);
     }

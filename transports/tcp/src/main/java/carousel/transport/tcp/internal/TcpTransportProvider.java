@@ -19,7 +19,7 @@ public final class TcpTransportProvider implements TransportProvider {
     /** Header of TCP, and the length. Packets share segments, so this is what a lonely one costs. */
     static final int OVERHEAD_BYTES = 20 + Wire.LENGTH_BYTES;
 
-    private final OpenEndpoints endpoints = new OpenEndpoints(() -> Seal.NONE);
+    private final OpenEndpoints endpoints = new OpenEndpoints(() -> ConnectionSecurity.NONE);
 
     @Override
     public String name() {

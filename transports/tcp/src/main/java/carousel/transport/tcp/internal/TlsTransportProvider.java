@@ -32,7 +32,7 @@ public final class TlsTransportProvider implements TransportProvider {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
     private static final String PURPOSE = "carousel link";
 
-    private final OpenEndpoints endpoints = new OpenEndpoints(this::newSeal);
+    private final OpenEndpoints endpoints = new OpenEndpoints(this::newSecurity);
     private final @Nullable LinkKeys initialKeys;
 
     /** Null until a link needs TLS. */
@@ -66,15 +66,15 @@ public final class TlsTransportProvider implements TransportProvider {
         return endpoints.open(loop, local, settings, listener);
     }
 
-    private synchronized Seal newSeal() {
+    private synchronized ConnectionSecurity newSecurity() {
         if (template == null) {
             template = CompletableFuture.supplyAsync(TlsTransportProvider::initializeTls);
         }
-        ClusterSeal seal = new ClusterSeal(template);
+        ClusterTlsContext security = new ClusterTlsContext(template);
         if (initialKeys != null) {
-            seal.useKeys(initialKeys);
+            security.useKeys(initialKeys);
         }
-        return seal;
+        return security;
     }
 
     /** Loads the JDK's TLS, which reads files and takes too long for the loop. No connection uses the key given here. */

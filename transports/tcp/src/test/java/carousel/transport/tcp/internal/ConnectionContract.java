@@ -47,7 +47,7 @@ abstract class ConnectionContract extends TransportContract {
     }
 
     @Test
-    void packetsOfEveryLengthArriveOverIpv6() throws Exception {
+    void deliversPacketsOfAllLengthsOverIpv6() throws Exception {
         TransportLink link = connect(open("::1", here), open("::1", there));
         for (int i = 0; i < 300; i++) {
             byte[] packet = bytes(i % 50 == 0 ? 65_535 : 1 + i * 6, i);
@@ -59,7 +59,7 @@ abstract class ConnectionContract extends TransportContract {
 
     /** What finds no room is lost and counted, sending never waits, and what arrives is whole and in order. */
     @Test
-    void aPeerThatIsBehindMakesTheSenderLosePackets() throws Exception {
+    void dropsPacketsWhenReceiverIsSlow() throws Exception {
         TransportLink link = connect(open("127.0.0.1", here), open("127.0.0.2", there));
         int sent = run(() -> {
             int count = 0;
@@ -85,7 +85,7 @@ abstract class ConnectionContract extends TransportContract {
 
     /** The node's goodbye. */
     @Test
-    void whatWasSentBeforeClosingStillGoesOutAndNothingAfter() throws Exception {
+    void flushesOnCloseAndSendsNothingAfterwards() throws Exception {
         TransportEndpoint one = open("127.0.0.1", here);
         TransportEndpoint other = open("127.0.0.2", there);
         TransportLink link = connect(one, other);
@@ -104,7 +104,7 @@ abstract class ConnectionContract extends TransportContract {
     }
 
     @Test
-    void aListenerMayCloseTheEndpointThatReads() throws Exception {
+    void listenerCanCloseEndpointDuringDelivery() throws Exception {
         TransportEndpoint one = open("127.0.0.1", here);
         TransportEndpoint[] closing = {one};
         AtomicInteger received = new AtomicInteger();
@@ -131,7 +131,7 @@ abstract class ConnectionContract extends TransportContract {
 
     /** In these words a node that finds another one on its machine knows it. */
     @Test
-    void anAddressThatIsTakenIsNamed() throws Exception {
+    void errorNamesAddressInUse() throws Exception {
         InetSocketAddress taken = open("127.0.0.1", here).localAddress();
         IOException refused = assertThrows(IOException.class, () -> open(taken, there));
         assertEquals("127.0.0.1:" + taken.getPort() + ": Address already in use", refused.getMessage());
@@ -142,7 +142,7 @@ abstract class ConnectionContract extends TransportContract {
         return new Socket(address.getAddress(), address.getPort(), InetAddress.getByName(from), 0);
     }
 
-    private static boolean isEnded(Socket caller) throws IOException {
+    private static boolean isClosedByPeer(Socket caller) throws IOException {
         caller.setSoTimeout(15_000);
         try {
             InputStream stream = caller.getInputStream();
@@ -156,41 +156,41 @@ abstract class ConnectionContract extends TransportContract {
     }
 
     @Test
-    void strangersAreCutOffAndDisturbNobody() throws Exception {
+    void disconnectsInvalidClientsWithoutAffectingLinks() throws Exception {
         TransportEndpoint one = open("127.0.0.1", here);
         TransportEndpoint other = open("127.0.0.2", there);
         TransportLink link = connect(one, other);
         try (Socket fromElsewhere = caller("127.0.0.9", other)) {
-            assertTrue(isEnded(fromElsewhere));
+            assertTrue(isClosedByPeer(fromElsewhere));
         }
         try (Socket browser = caller("127.0.0.1", other)) {
             browser.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-            assertTrue(isEnded(browser));
+            assertTrue(isClosedByPeer(browser));
         }
         send(link, new byte[] {1}, 1);
         assertEquals(ByteBuffer.wrap(new byte[] {1}), take(there).bytes());
         assertTrue(there.packets.isEmpty());
-        assertNull(here.news.poll());
+        assertNull(here.problems.poll());
     }
 
     /** They would cost memory for as long as they like. */
     @Test
-    void whoSaysNothingIsCutOffAndFewMayDoSoAtOnce() throws Exception {
+    void limitsAndTimesOutPendingHandshakes() throws Exception {
         TransportEndpoint one = open("127.0.0.1", here);
         TransportEndpoint other = open("127.0.0.2", there);
         run(() -> other.connect(one.localAddress()));
         List<Socket> silent = new ArrayList<>();
         try {
-            for (int i = 0; i < NettySockets.UNGREETED_CONNECTIONS; i++) {
+            for (int i = 0; i < NettySockets.MAX_PENDING_HANDSHAKES; i++) {
                 silent.add(caller("127.0.0.1", other));
             }
             long beginNanos = System.nanoTime();
             try (Socket tooMany = caller("127.0.0.1", other)) {
-                assertTrue(isEnded(tooMany));
+                assertTrue(isClosedByPeer(tooMany));
             }
-            assertTrue(System.nanoTime() - beginNanos < TcpConnection.GREETING_NANOS, "at once");
+            assertTrue(System.nanoTime() - beginNanos < TcpConnection.HANDSHAKE_TIMEOUT_NANOS, "at once");
             for (Socket caller : silent) {
-                assertTrue(isEnded(caller));
+                assertTrue(isClosedByPeer(caller));
             }
         } finally {
             for (Socket caller : silent) {

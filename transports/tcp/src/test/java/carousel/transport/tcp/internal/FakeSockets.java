@@ -44,12 +44,12 @@ final class FakeSockets implements Sockets {
         }
     }
 
-    final List<FakeConnection> made = new ArrayList<>();
+    final List<FakeConnection> opened = new ArrayList<>();
     boolean isClosed;
-    boolean refusesAtOnce;
+    boolean failsImmediately;
 
     FakeConnection last() {
-        return made.get(made.size() - 1);
+        return opened.get(opened.size() - 1);
     }
 
     @Override
@@ -59,11 +59,11 @@ final class FakeSockets implements Sockets {
 
     @Override
     public Connection connect(InetSocketAddress remote, ConnectionListener listener) throws IOException {
-        if (refusesAtOnce) {
+        if (failsImmediately) {
             throw new IOException("the node has no configuration yet");
         }
         FakeConnection connection = new FakeConnection(listener);
-        made.add(connection);
+        opened.add(connection);
         return connection;
     }
 

@@ -23,7 +23,7 @@ class PacketReaderTest {
 
     /** However the stream is cut, the same packets come out of it. */
     @Test
-    void packetsDoNotDependOnThePiecesThatTheyComeIn() {
+    void reassemblesPacketsFromArbitraryChunks() {
         Random random = new Random(7);
         for (int round = 0; round < 300; round++) {
             List<ByteBuffer> sent = new ArrayList<>();
@@ -35,13 +35,13 @@ class PacketReaderTest {
                 sent.add(ByteBuffer.wrap(packet));
                 stream.writeShort(packet.length).writeBytes(packet);
             }
-            int longestPiece = round % 3 == 0 ? 5 : round % 3 == 1 ? 2_000 : 200_000;
+            int maxChunkBytes = round % 3 == 0 ? 5 : round % 3 == 1 ? 2_000 : 200_000;
             while (stream.isReadable()) {
-                int bytes = Math.min(stream.readableBytes(), 1 + random.nextInt(longestPiece));
-                ByteBuf piece = Unpooled.directBuffer(bytes).writeBytes(stream, bytes);
-                reader.read(piece);
-                assertEquals(0, piece.readableBytes());
-                piece.release();
+                int bytes = Math.min(stream.readableBytes(), 1 + random.nextInt(maxChunkBytes));
+                ByteBuf chunk = Unpooled.directBuffer(bytes).writeBytes(stream, bytes);
+                reader.read(chunk);
+                assertEquals(0, chunk.readableBytes());
+                chunk.release();
             }
             stream.release();
             assertEquals(sent, received);
@@ -50,7 +50,7 @@ class PacketReaderTest {
     }
 
     @Test
-    void anEmptyPacketIsNone() {
+    void ignoresEmptyPacket() {
         reader.read(Unpooled.directBuffer().writeShort(0).writeShort(1).writeByte(9));
         assertEquals(List.of(ByteBuffer.wrap(new byte[] {9})), received);
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class TcpEndpointTest {
     private static final InetSocketAddress PEER = new InetSocketAddress("127.0.0.2", 5405);
 
-    private static final ConnectionListener NOBODY = new ConnectionListener() {
+    private static final ConnectionListener NO_LISTENER = new ConnectionListener() {
         @Override
         public void opened() {}
 
@@ -55,14 +55,14 @@ class TcpEndpointTest {
     }
 
     /** A connection that the peer made, and who is told of it. */
-    private record Arrival(FakeConnection connection, ConnectionListener listener) {}
+    private record Incoming(FakeConnection connection, ConnectionListener listener) {}
 
-    private Arrival arrival() {
-        FakeConnection connection = new FakeConnection(NOBODY);
-        ConnectionListener told = endpoint.accepted(connection, PEER);
-        assertNotNull(told);
-        told.opened();
-        return new Arrival(connection, told);
+    private Incoming incoming() {
+        FakeConnection connection = new FakeConnection(NO_LISTENER);
+        ConnectionListener accepted = endpoint.accepted(connection, PEER);
+        assertNotNull(accepted);
+        accepted.opened();
+        return new Incoming(connection, accepted);
     }
 
     @Test
@@ -71,7 +71,7 @@ class TcpEndpointTest {
         endpoint.useKeys(LinkKeys.NONE);
         system.last().listener.ended("the cluster key has changed", false);
         assertTrue(link.isConnected());
-        assertEquals(List.of(), List.copyOf(listener.news));
+        assertEquals(List.of(), List.copyOf(listener.problems));
         loop.advanceMillis(TimeUnit.NANOSECONDS.toMillis(TcpLink.KEY_CHANGE_NANOS));
         assertFalse(link.isConnected());
     }
@@ -83,14 +83,14 @@ class TcpEndpointTest {
         outdated.listener.outdated();
         system.last().listener.ended("Connection reset by peer", false);
         loop.advanceMillis(100);
-        assertEquals(3, system.made.size());
+        assertEquals(3, system.opened.size());
         send(link, 10, 10);
         system.last().listener.opened();
         send(link, 20, 20);
         assertEquals(10, outdated.sentBytes);
         assertTrue(outdated.isClosed);
         assertEquals(20, system.last().sentBytes);
-        assertEquals(List.of(), List.copyOf(listener.news));
+        assertEquals(List.of(), List.copyOf(listener.problems));
     }
 
     @Test
@@ -102,7 +102,7 @@ class TcpEndpointTest {
         assertTrue(link.isConnected());
         system.last().listener.opened();
         send(link, 20, 20);
-        assertEquals(2, system.made.size());
+        assertEquals(2, system.opened.size());
         assertEquals(20, system.last().sentBytes);
     }
 
@@ -115,7 +115,7 @@ class TcpEndpointTest {
     }
 
     @Test
-    void aLinkIsUpWhenItsConnectionIs() {
+    void linkIsUpWhileConnectionIsOpen() {
         TransportLink link = endpoint.connect(PEER);
         assertFalse(link.isConnected());
         send(link, 10, 10);
@@ -129,112 +129,112 @@ class TcpEndpointTest {
 
     /** A firewall lets connections out, and none in. */
     @Test
-    void aPeerThatCannotBeReachedIsSentToOnTheConnectionThatItMade() {
+    void sendsOnIncomingConnectionWhenOutgoingFails() {
         TransportLink link = endpoint.connect(PEER);
-        Arrival arrival = arrival();
+        Incoming incoming = incoming();
         system.last().listener.ended("connection timed out", false);
         assertTrue(link.isConnected());
-        assertNull(listener.news.poll(), "nothing is lost");
+        assertNull(listener.problems.poll(), "nothing is lost");
         send(link, 7, 7);
-        assertEquals(7, arrival.connection.sentBytes);
-        arrival.listener.ended("the peer closed the connection", false);
+        assertEquals(7, incoming.connection.sentBytes);
+        incoming.listener.ended("the peer closed the connection", false);
         assertFalse(link.isConnected());
-        assertEquals("unreachable: the peer closed the connection", listener.news.poll());
+        assertEquals("unreachable: the peer closed the connection", listener.problems.poll());
     }
 
     @Test
-    void itsOwnConnectionIsUsedBeforeThePeers() {
+    void prefersOutgoingConnection() {
         TransportLink link = endpoint.connect(PEER);
-        Arrival arrival = arrival();
+        Incoming incoming = incoming();
         send(link, 1, 1);
         system.last().listener.opened();
         send(link, 2, 2);
-        assertEquals(1, arrival.connection.sentBytes);
+        assertEquals(1, incoming.connection.sentBytes);
         assertEquals(2, system.last().sentBytes);
     }
 
     @Test
-    void attemptsBecomeRarerUpToOneASecond() {
+    void backsOffUpToOneSecond() {
         endpoint.connect(PEER);
         int attempts = 1;
-        for (int pauseMillis : new int[] {100, 200, 400, 800, 1_000, 1_000}) {
+        for (int backoffMillis : new int[] {100, 200, 400, 800, 1_000, 1_000}) {
             system.last().listener.ended("Connection refused", true);
-            assertEquals("refused: Connection refused", listener.news.poll());
-            loop.advanceMillis(pauseMillis - 1);
-            assertEquals(attempts, system.made.size());
+            assertEquals("refused: Connection refused", listener.problems.poll());
+            loop.advanceMillis(backoffMillis - 1);
+            assertEquals(attempts, system.opened.size());
             loop.advanceMillis(1);
-            assertEquals(++attempts, system.made.size());
+            assertEquals(++attempts, system.opened.size());
         }
     }
 
     /** Its process has ended: its host says so when it is asked, and until then the link is not given up. */
     @Test
-    void whetherAPeerIsGoneIsKnownByTheNextAttempt() {
+    void reportsPeerDownOnlyAfterReconnectFails() {
         TransportLink link = connected();
-        Arrival arrival = arrival();
+        Incoming incoming = incoming();
         loop.advanceMillis(5_000);
         system.last().listener.ended("the peer closed the connection", false);
-        assertEquals(2, system.made.size());
-        arrival.listener.ended("the peer closed the connection", false);
+        assertEquals(2, system.opened.size());
+        incoming.listener.ended("the peer closed the connection", false);
         assertTrue(link.isConnected());
-        assertNull(listener.news.poll());
+        assertNull(listener.problems.poll());
         system.last().listener.ended("Connection refused", true);
         assertFalse(link.isConnected());
-        assertEquals("refused: Connection refused", listener.news.poll());
+        assertEquals("refused: Connection refused", listener.problems.poll());
     }
 
     @Test
-    void aConnectionThatOnlyBrokeIsReplacedWithoutALinkThatGoesDown() {
+    void replacesBrokenConnectionWhileLinkStaysUp() {
         TransportLink link = connected();
         loop.advanceMillis(5_000);
         system.last().listener.ended("Connection reset by peer", false);
         system.last().listener.opened();
         assertTrue(link.isConnected());
-        assertNull(listener.news.poll());
+        assertNull(listener.problems.poll());
         send(link, 3, 3);
         assertEquals(3, system.last().sentBytes);
     }
 
     @Test
-    void whatCannotBeginIsTriedAgain() {
-        system.refusesAtOnce = true;
+    void retriesAfterImmediateConnectFailure() {
+        system.failsImmediately = true;
         TransportLink link = endpoint.connect(PEER);
-        assertNull(listener.news.poll(), "never within the call");
+        assertNull(listener.problems.poll(), "never within the call");
         loop.run();
-        assertEquals("unreachable: the node has no configuration yet", listener.news.poll());
-        system.refusesAtOnce = false;
+        assertEquals("unreachable: the node has no configuration yet", listener.problems.poll());
+        system.failsImmediately = false;
         loop.advanceMillis(100);
         system.last().listener.opened();
         assertTrue(link.isConnected());
     }
 
     @Test
-    void oneOnWhichNobodyAnswersIsGivenUp() {
+    void replacesConnectionWhenPeerIsSilent() {
         TransportLink link = connected();
         send(link, 1, 1);
         loop.advanceMillis(9_999);
         assertFalse(system.last().isAborted);
         loop.advanceMillis(1);
-        assertTrue(system.made.get(0).isAborted);
-        assertEquals(2, system.made.size());
+        assertTrue(system.opened.get(0).isAborted);
+        assertEquals(2, system.opened.size());
     }
 
     @Test
-    void oneOnWhichThePeerWasHeardStaysUntilItsOwnerMissesThePeer() {
+    void keepsConnectionToActivePeerUntilReconnect() {
         TransportLink link = connected();
         send(link, 1, 1);
-        Arrival arrival = arrival();
-        arrival.listener.received(ByteBuffer.allocate(3));
+        Incoming incoming = incoming();
+        incoming.listener.received(ByteBuffer.allocate(3));
         send(link, 1, 1);
         loop.advanceMillis(60_000);
-        assertEquals(1, system.made.size());
+        assertEquals(1, system.opened.size());
         link.reconnect();
-        assertTrue(system.made.get(0).isAborted && arrival.connection.isAborted);
-        assertEquals(2, system.made.size());
+        assertTrue(system.opened.get(0).isAborted && incoming.connection.isAborted);
+        assertEquals(2, system.opened.size());
     }
 
     @Test
-    void whatFindsNoRoomIsLostAndCounted() {
+    void countsPacketsDroppedWhenQueueIsFull() {
         TransportLink link = connected();
         system.last().isFull = true;
         send(link, 25, 10);
@@ -242,58 +242,58 @@ class TcpEndpointTest {
     }
 
     @Test
-    void aPacketWhoseLengthCannotBeWrittenIsReported() {
+    void reportsPacketTooLongForLengthField() {
         TransportLink link = connected();
         send(link, 65_536, 65_536);
-        assertNull(listener.news.poll(), "never within the call");
+        assertNull(listener.problems.poll(), "never within the call");
         loop.run();
-        assertEquals("too long: 65536", listener.news.poll());
+        assertEquals("too long: 65536", listener.problems.poll());
         assertEquals(0, system.last().sentBytes);
     }
 
     @Test
-    void onlyPeersOfALinkAreLetIn() {
+    void acceptsOnlyConfiguredPeers() {
         assertFalse(endpoint.admits(PEER.getAddress()));
         TransportLink link = endpoint.connect(PEER);
         assertTrue(endpoint.admits(PEER.getAddress()));
-        FakeConnection stranger = new FakeConnection(NOBODY);
-        assertNull(endpoint.accepted(stranger, new InetSocketAddress("127.0.0.2", 5406)));
-        Arrival arrival = arrival();
-        arrival.listener.received(ByteBuffer.wrap(new byte[] {1, 2}));
+        FakeConnection wrongPort = new FakeConnection(NO_LISTENER);
+        assertNull(endpoint.accepted(wrongPort, new InetSocketAddress("127.0.0.2", 5406)));
+        Incoming incoming = incoming();
+        incoming.listener.received(ByteBuffer.wrap(new byte[] {1, 2}));
         PacketRecorder.Packet packet = listener.packets.remove();
         assertEquals(ByteBuffer.wrap(new byte[] {1, 2}), packet.bytes());
         assertEquals(PEER, packet.source());
         link.close();
-        assertTrue(arrival.connection.isClosed);
+        assertTrue(incoming.connection.isClosed);
         assertFalse(endpoint.admits(PEER.getAddress()));
     }
 
     /** The peer knows of a lost connection before this end does. */
     @Test
-    void aNewConnectionOfThePeersTakesThePlaceOfTheOld() {
+    void newIncomingConnectionReplacesOld() {
         TransportLink link = endpoint.connect(PEER);
-        Arrival old = arrival();
-        Arrival next = arrival();
+        Incoming old = incoming();
+        Incoming next = incoming();
         assertTrue(old.connection.isClosed);
         old.listener.ended("late", false);
         send(link, 1, 1);
         assertEquals(1, next.connection.sentBytes);
-        assertNull(listener.news.poll());
+        assertNull(listener.problems.poll());
     }
 
     @Test
-    void nothingStaysBehindAnEndpoint() {
+    void closeReleasesConnectionsAndTimers() {
         TransportLink up = connected();
         endpoint.connect(new InetSocketAddress("127.0.0.3", 5405));
         system.last().listener.ended("Connection refused", true);
         endpoint.close();
         assertTrue(system.isClosed);
-        assertTrue(system.made.get(0).isClosed);
+        assertTrue(system.opened.get(0).isClosed);
         assertFalse(up.isConnected());
         assertEquals(0, loop.runningTimers());
         send(up, 1, 1);
         up.reconnect();
         loop.advanceMillis(60_000);
-        assertEquals(2, system.made.size());
+        assertEquals(2, system.opened.size());
     }
 }

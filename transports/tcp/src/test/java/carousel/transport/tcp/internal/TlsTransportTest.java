@@ -13,7 +13,7 @@ import carousel.api.transport.TransportProvider;
 import carousel.api.transport.TransportSettings;
 import carousel.itest.support.PacketRecorder;
 import carousel.loop.internal.NodeEventLoop;
-import carousel.transport.tcp.internal.Refusals.Cause;
+import carousel.transport.tcp.internal.RejectionLog.Cause;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -75,27 +75,27 @@ class TlsTransportTest extends ConnectionContract {
                 } catch (Exception e) {
                     throw new AssertionError(e);
                 } finally {
-                    peer.news.add("open");
+                    peer.problems.add("open");
                 }
             });
-            assertEquals("open", peer.news.poll(20, TimeUnit.SECONDS));
+            assertEquals("open", peer.problems.poll(20, TimeUnit.SECONDS));
             TransportLink link = run(() -> one.connect(other[0].localAddress()));
-            String news = here.news.poll(20, TimeUnit.SECONDS);
-            assertNotNull(news);
+            String problem = here.problems.poll(20, TimeUnit.SECONDS);
+            assertNotNull(problem);
             assertFalse(run(link::isConnected));
-            return news;
+            return problem;
         }
     }
 
     @Test
-    void aPeerWithoutTheClustersKeyIsRefused() throws Exception {
-        assertEquals("unreachable: " + Cause.OTHER_KEY.sentence(), reasonAgainst(tls(2)));
+    void rejectsPeerWithDifferentKey() throws Exception {
+        assertEquals("unreachable: " + Cause.WRONG_KEY.description(), reasonAgainst(tls(2)));
     }
 
     @Test
-    void aPeerWithoutTlsIsToldFromOneWithoutTheKey() throws Exception {
+    void distinguishesMissingTlsFromWrongKey() throws Exception {
         assertEquals(
-                "unreachable: " + Cause.ONLY_THIS_END_HAS_TLS.sentence(), reasonAgainst(new TcpTransportProvider()));
+                "unreachable: " + Cause.ONLY_THIS_END_HAS_TLS.description(), reasonAgainst(new TcpTransportProvider()));
     }
 
     /** A firewall may let only one of the two ends connect, so the listening end must notice the wrong key, too. */
@@ -144,14 +144,14 @@ class TlsTransportTest extends ConnectionContract {
         TransportEndpoint one = open("127.0.0.1", here);
         TransportEndpoint other = open("127.0.0.2", there);
         TransportLink link = connect(one, other);
-        here.news.clear();
+        here.problems.clear();
         for (int[] phase : new int[][] {{1, 2}, {2, 1}, {2, 2}}) {
             for (TransportEndpoint endpoint : List.of(one, other)) {
                 useKeys(endpoint, phase[0], phase[1]);
                 awaitDelivery(link);
             }
         }
-        assertEquals(List.of(), List.copyOf(here.news));
+        assertEquals(List.of(), List.copyOf(here.problems));
     }
 
     @Test
@@ -163,7 +163,7 @@ class TlsTransportTest extends ConnectionContract {
         TransportLink link = connect(one, other);
         awaitDelivery(link);
         useKeys(other, 2, 2);
-        await("the key is named", () -> there.news.contains("unreachable: " + Cause.OTHER_KEY.sentence()));
+        await("the key is named", () -> there.problems.contains("unreachable: " + Cause.WRONG_KEY.description()));
         await("the link is down", () -> !link.isConnected());
     }
 
@@ -217,7 +217,7 @@ class TlsTransportTest extends ConnectionContract {
         });
         await("the old connection is rejected", () -> {
             assertFalse(link.isConnected());
-            return there.news.contains("unreachable: the cluster key has changed");
+            return there.problems.contains("unreachable: the cluster key has changed");
         });
     }
 }

@@ -19,7 +19,7 @@ final class Backlog {
     private final DatagramSender sender;
     private final LoopTimer timer;
     private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
-    private boolean timerRuns;
+    private boolean isTimerRunning;
     private int bytes;
 
     Backlog(DatagramSender sender, EventLoop loop) {
@@ -37,8 +37,8 @@ final class Backlog {
         bytes += content.readableBytes();
         queue.add(new Waiting(link, content, packetSizeBytes));
         link.waitingChanged(1);
-        if (!timerRuns) {
-            timerRuns = true;
+        if (!isTimerRunning) {
+            isTimerRunning = true;
             timer.start(RETRY_NANOS);
         }
         return true;
@@ -54,7 +54,7 @@ final class Backlog {
             if (next.link.isClosed()) {
                 next.content.release();
             } else {
-                sender.sendAgain(next.link, next.content, next.packetSizeBytes);
+                sender.retry(next.link, next.content, next.packetSizeBytes);
             }
         }
         sender.flush();
@@ -71,8 +71,8 @@ final class Backlog {
 
     /** Cancels the timer only if it is running, because an endpoint that failed to bind may be closed on any thread. */
     private void stopTimer() {
-        if (timerRuns) {
-            timerRuns = false;
+        if (isTimerRunning) {
+            isTimerRunning = false;
             timer.cancel();
         }
     }

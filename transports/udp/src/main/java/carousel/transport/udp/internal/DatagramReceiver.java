@@ -54,7 +54,7 @@ final class DatagramReceiver extends ChannelInboundHandlerAdapter {
     /** Keeps the channel open, because datagrams are independent and the error may concern a packet that was sent. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (errorQueue != null && errorQueue.isInUse() && SendFailure.mayBeOfAnotherPacket(cause)) {
+        if (errorQueue != null && errorQueue.isInUse() && SendFailure.mayBeCausedByAnotherPacket(cause)) {
             errorQueue.drain();
         } else if (!closed) {
             LOGGER.warn("Receiving on {} failed.", context.channel().localAddress(), cause);

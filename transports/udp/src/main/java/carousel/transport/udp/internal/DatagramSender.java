@@ -97,7 +97,7 @@ final class DatagramSender {
             int end = start + Math.min(groupBytes, limit - start);
             packets.limit(end).position(start);
             if (link.isWaiting()) {
-                await(link, copy(packets), packetSizeBytes);
+                addToBacklog(link, copy(packets), packetSizeBytes);
             } else if (channel.isWritable()) {
                 collect(link, packets, packetSizeBytes);
             } else {
@@ -113,7 +113,7 @@ final class DatagramSender {
     private void collect(UdpLink link, ByteBuffer packets, int packetSizeBytes) {
         OpenGroup group = link.openGroup();
         if (!group.isEmpty()) {
-            if (group.takes(packets.remaining(), packetSizeBytes, groupBytes(group.packetSizeBytes()))) {
+            if (group.canAppend(packets.remaining(), packetSizeBytes, groupBytes(group.packetSizeBytes()))) {
                 group.append(packets);
                 return;
             }
@@ -132,7 +132,7 @@ final class DatagramSender {
             return;
         }
         if (link.isWaiting()) {
-            await(link, content, group.packetSizeBytes());
+            addToBacklog(link, content, group.packetSizeBytes());
         } else {
             write(link, content, group.packetSizeBytes(), false, 0);
         }
@@ -146,7 +146,7 @@ final class DatagramSender {
     }
 
     /** Retries content from the backlog. */
-    void sendAgain(UdpLink link, ByteBuf content, int packetSizeBytes) {
+    void retry(UdpLink link, ByteBuf content, int packetSizeBytes) {
         link.retried(packetCount(content.readableBytes(), packetSizeBytes));
         write(link, content, packetSizeBytes, false, 0);
     }
@@ -194,13 +194,13 @@ final class DatagramSender {
 
     /** Passes the content to Netty, which releases it. */
     @SuppressWarnings("FutureReturnValueIgnored") // the pending send is the future
-    private void write(UdpLink link, ByteBuf content, int packetSizeBytes, boolean ofRefusedGroup, int failures) {
+    private void write(UdpLink link, ByteBuf content, int packetSizeBytes, boolean fromRejectedGroup, int failures) {
         PendingSend pending = free.poll();
         if (pending == null) {
             pending = new PendingSend(channel, this);
         }
         int bytes = content.readableBytes();
-        pending.begin(link, content.retain(), Math.min(bytes, packetSizeBytes), ofRefusedGroup, failures);
+        pending.begin(link, content.retain(), Math.min(bytes, packetSizeBytes), fromRejectedGroup, failures);
         DatagramPacket datagram = bytes > packetSizeBytes
                 ? new SegmentedDatagramPacket(content, packetSizeBytes, link.remoteAddress())
                 : new DatagramPacket(content, link.remoteAddress());
@@ -221,7 +221,7 @@ final class DatagramSender {
     /** Handles a send that the kernel accepted. */
     void succeeded(PendingSend pending) {
         pending.content().release();
-        if (pending.isOfRefusedGroup() && segmentation) {
+        if (pending.isFromRejectedGroup() && segmentation) {
             segmentation = false;
             LOGGER.info(
                     "The kernel refuses segmented packets to {}: packets are sent one by one from now on.",
@@ -235,7 +235,7 @@ final class DatagramSender {
         UdpLink link = pending.link();
         ByteBuf content = pending.content();
         int packetSizeBytes = pending.packetSizeBytes();
-        boolean ofRefusedGroup = pending.isOfRefusedGroup();
+        boolean fromRejectedGroup = pending.isFromRejectedGroup();
         int failures = pending.failures();
         recycle(pending);
         if (closed) {
@@ -243,16 +243,16 @@ final class DatagramSender {
             return;
         }
         SendFailure failure = SendFailure.of(cause);
-        if (pendingErrors.isInUse() && isOfAnotherPacket(link, failure, cause, failures)) {
+        if (pendingErrors.isInUse() && isCausedByAnotherPacket(link, failure, cause, failures)) {
             if (failures < MAX_FAILURES) {
                 link.retried(packetCount(content.readableBytes(), packetSizeBytes));
-                write(link, content, packetSizeBytes, ofRefusedGroup, failures + 1);
+                write(link, content, packetSizeBytes, fromRejectedGroup, failures + 1);
                 flush();
             } else {
-                await(link, content, packetSizeBytes);
+                addToBacklog(link, content, packetSizeBytes);
             }
-        } else if (failure == SendFailure.NO_ROOM) {
-            await(link, content, packetSizeBytes);
+        } else if (failure == SendFailure.NO_BUFFER_SPACE) {
+            addToBacklog(link, content, packetSizeBytes);
         } else if (failure == SendFailure.INVALID && content.readableBytes() > packetSizeBytes) {
             resend(link, content, packetSizeBytes);
         } else {
@@ -268,13 +268,13 @@ final class DatagramSender {
      * socket error slightly after it fills the error queue. It is not the case if the kernel reported this packet as
      * too long.
      */
-    private boolean isOfAnotherPacket(UdpLink link, SendFailure failure, Throwable cause, int failures) {
-        if (!SendFailure.mayBeOfAnotherPacket(cause)) {
+    private boolean isCausedByAnotherPacket(UdpLink link, SendFailure failure, Throwable cause, int failures) {
+        if (!SendFailure.mayBeCausedByAnotherPacket(cause)) {
             return false;
         }
         boolean networkError = pendingErrors.drain();
-        boolean ownError = failure == SendFailure.TOO_LONG && link.findings().localMtuBytes > 0;
-        return !ownError && (networkError || failures == 0 || SendFailure.isOfTheNetwork(cause));
+        boolean ownError = failure == SendFailure.TOO_LONG && link.errors().localMtuBytes > 0;
+        return !ownError && (networkError || failures == 0 || SendFailure.isIcmpError(cause));
     }
 
     /**
@@ -299,7 +299,7 @@ final class DatagramSender {
     }
 
     /** Adds the content to the backlog, or drops it if the backlog is full. */
-    private void await(UdpLink link, ByteBuf content, int packetSizeBytes) {
+    private void addToBacklog(UdpLink link, ByteBuf content, int packetSizeBytes) {
         if (!backlog.add(link, content, packetSizeBytes)) {
             drop(link, packetCount(content.readableBytes(), packetSizeBytes));
             content.release();
@@ -342,7 +342,7 @@ final class DatagramSender {
     }
 
     private void recycle(PendingSend pending) {
-        pending.end();
+        pending.clear();
         if (free.size() < MAX_FREE) {
             free.push(pending);
         }

@@ -29,7 +29,7 @@ final class ErrorQueue implements PendingErrors {
     private static final int READ_LIMIT = 1024;
 
     /** Under continuous traffic, the queue is drained after this many wake-ups. */
-    private static final int WAKE_UPS_PER_LOOK = 64;
+    private static final int WAKE_UPS_PER_DRAIN = 64;
 
     private static final int IPPROTO_IP = 0;
     private static final int IPPROTO_IPV6 = 41;
@@ -87,7 +87,7 @@ final class ErrorQueue implements PendingErrors {
      * @param received whether a packet was received
      */
     void wokenUp(boolean received) {
-        if (service != null && (!received || ++wakeUps >= WAKE_UPS_PER_LOOK)) {
+        if (service != null && (!received || ++wakeUps >= WAKE_UPS_PER_DRAIN)) {
             drain();
         }
     }

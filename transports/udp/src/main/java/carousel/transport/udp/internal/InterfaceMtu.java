@@ -19,9 +19,9 @@ final class InterfaceMtu {
 
     private final EventLoop loop;
     private final Supplier<InetSocketAddress> local;
-    private @Nullable InetSocketAddress askedFor;
-    private int answerBytes;
-    private long askedNanos;
+    private @Nullable InetSocketAddress cachedAddress;
+    private int cachedMtuBytes;
+    private long cachedNanos;
 
     InterfaceMtu(EventLoop loop, Supplier<InetSocketAddress> local) {
         this.loop = loop;
@@ -31,15 +31,15 @@ final class InterfaceMtu {
     /** Returns the MTU in bytes of the interface that leads to this address, or 0 if it is unknown. */
     int towards(InetSocketAddress remote) {
         long now = loop.nanoTime();
-        if (!remote.equals(askedFor) || now - askedNanos >= VALID_NANOS) {
-            askedFor = remote;
-            askedNanos = now;
-            answerBytes = ask(local.get().getAddress(), remote);
+        if (!remote.equals(cachedAddress) || now - cachedNanos >= VALID_NANOS) {
+            cachedAddress = remote;
+            cachedNanos = now;
+            cachedMtuBytes = lookUp(local.get().getAddress(), remote);
         }
-        return answerBytes;
+        return cachedMtuBytes;
     }
 
-    private static int ask(InetAddress local, InetSocketAddress remote) {
+    private static int lookUp(InetAddress local, InetSocketAddress remote) {
         try {
             NetworkInterface sending = interfaceOf(local.isAnyLocalAddress() ? sourceTowards(remote) : local);
             return sending == null ? 0 : sending.getMTU();

@@ -51,7 +51,7 @@ final class LinkReports {
             if (peer.getPort() == 0
                     ? link.isTo(peer.getAddress())
                     : link.remoteAddress().equals(peer)) {
-                link.findings().refused = true;
+                link.errors().refused = true;
                 unreachable(link, reason);
             }
         }
@@ -68,7 +68,7 @@ final class LinkReports {
 
     /** Marks one link as unreachable. */
     void unreachable(UdpLink link, String reason) {
-        link.findings().unreachable = reason;
+        link.errors().unreachable = reason;
         schedule();
     }
 
@@ -80,8 +80,8 @@ final class LinkReports {
         int headerBytes = UDP_HEADER_BYTES + (host instanceof Inet6Address ? IPV6_HEADER_BYTES : IPV4_HEADER_BYTES);
         for (UdpLink link : links) {
             if (link.isTo(host) && pathMtuBytes > headerBytes) {
-                link.findings().pathMtuBytes = pathMtuBytes;
-                link.findings().refusedByPathBytes = pathMtuBytes - headerBytes + 1;
+                link.errors().pathMtuBytes = pathMtuBytes;
+                link.errors().rejectedByPathBytes = pathMtuBytes - headerBytes + 1;
                 schedule();
             }
         }
@@ -91,27 +91,27 @@ final class LinkReports {
     void localMtu(InetAddress host, int mtuBytes) {
         for (UdpLink link : links) {
             if (link.isTo(host)) {
-                link.findings().localMtuBytes = mtuBytes;
+                link.errors().localMtuBytes = mtuBytes;
             }
         }
     }
 
     /** Reports a packet that was too long for the local interface. */
     void tooLong(UdpLink link, int packetSizeBytes) {
-        int knownBytes = link.findings().localMtuBytes;
-        link.findings().localMtuBytes = 0;
+        int knownBytes = link.errors().localMtuBytes;
+        link.errors().localMtuBytes = 0;
         int mtuBytes = knownBytes > 0 ? knownBytes : interfaceMtu.towards(link.remoteAddress());
-        loop.execute(() -> tell(link, packetSizeBytes, mtuBytes));
+        loop.execute(() -> reportTooLong(link, packetSizeBytes, mtuBytes));
     }
 
     /**
      * Reports a packet that a packet filter rejected. It counts as too long, because some filters reject long packets.
      */
     void filtered(UdpLink link, int packetSizeBytes) {
-        loop.execute(() -> tell(link, packetSizeBytes, 0));
+        loop.execute(() -> reportTooLong(link, packetSizeBytes, 0));
     }
 
-    private void tell(UdpLink link, int packetSizeBytes, int mtuBytes) {
+    private void reportTooLong(UdpLink link, int packetSizeBytes, int mtuBytes) {
         if (!closed && !link.isClosed()) {
             listener.packetTooLong(link, packetSizeBytes, mtuBytes);
         }
@@ -127,19 +127,19 @@ final class LinkReports {
     private void report() {
         scheduled = false;
         for (UdpLink link : List.copyOf(links)) {
-            UdpLink.Findings findings = link.findings();
-            String reason = findings.unreachable;
-            int refusedBytes = findings.refusedByPathBytes;
-            boolean refused = findings.refused;
-            findings.unreachable = null;
-            findings.refused = false;
-            findings.refusedByPathBytes = 0;
-            if (refusedBytes > 0) {
-                tell(link, refusedBytes, findings.pathMtuBytes);
+            UdpLink.UnreportedErrors errors = link.errors();
+            String reason = errors.unreachable;
+            int rejectedBytes = errors.rejectedByPathBytes;
+            boolean refused = errors.refused;
+            errors.unreachable = null;
+            errors.refused = false;
+            errors.rejectedByPathBytes = 0;
+            if (rejectedBytes > 0) {
+                reportTooLong(link, rejectedBytes, errors.pathMtuBytes);
             }
             if (reason != null && !closed && !link.isClosed()) {
                 if (refused) {
-                    listener.refused(link, reason);
+                    listener.portClosed(link, reason);
                 } else {
                     listener.unreachable(link, reason);
                 }

@@ -34,13 +34,13 @@ final class OpenGroup {
      * @param sizeBytes the size of each new packet; the last may be shorter
      * @param limitBytes the maximum length of this group
      */
-    boolean takes(int bytes, int sizeBytes, int limitBytes) {
+    boolean canAppend(int bytes, int sizeBytes, int limitBytes) {
         ByteBuf open = content;
         if (open == null || open.readableBytes() + bytes > limitBytes) {
             return false;
         }
-        boolean endsWhole = open.readableBytes() % packetSizeBytes == 0;
-        return endsWhole && (sizeBytes == packetSizeBytes || bytes <= packetSizeBytes);
+        boolean endsWithFullPacket = open.readableBytes() % packetSizeBytes == 0;
+        return endsWithFullPacket && (sizeBytes == packetSizeBytes || bytes <= packetSizeBytes);
     }
 
     void begin(ByteBuf first, int sizeBytes) {

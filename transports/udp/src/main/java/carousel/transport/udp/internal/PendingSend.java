@@ -28,18 +28,18 @@ final class PendingSend extends DefaultChannelPromise {
      *
      * @param bytes one packet, or several for a segmented send; it needs a reference of its own, because Netty releases
      *     the buffer before it reports a failure
-     * @param ofRefusedGroup whether the packet was rejected earlier as part of a group
+     * @param fromRejectedGroup whether the packet was rejected earlier as part of a group
      * @param failedBefore how often it has failed with an error that may have been another packet's
      */
-    void begin(UdpLink sentOn, ByteBuf bytes, int sizeBytes, boolean ofRefusedGroup, int failedBefore) {
+    void begin(UdpLink sentOn, ByteBuf bytes, int sizeBytes, boolean fromRejectedGroup, int failedBefore) {
         link = sentOn;
         content = bytes;
         packetSizeBytes = sizeBytes;
-        split = ofRefusedGroup;
+        split = fromRejectedGroup;
         failures = failedBefore;
     }
 
-    void end() {
+    void clear() {
         link = null;
         content = null;
     }
@@ -57,7 +57,7 @@ final class PendingSend extends DefaultChannelPromise {
     }
 
     /** Returns whether this is a full-size packet from a rejected group. If it succeeds, segmentation was the cause. */
-    boolean isOfRefusedGroup() {
+    boolean isFromRejectedGroup() {
         return split;
     }
 

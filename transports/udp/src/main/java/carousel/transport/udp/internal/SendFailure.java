@@ -13,7 +13,7 @@ enum SendFailure {
     /** The peer is unreachable. */
     UNREACHABLE,
     /** The kernel currently has no buffer space. */
-    NO_ROOM,
+    NO_BUFFER_SPACE,
     /** The request is invalid: segmentation is not supported, or the source address is no longer local. */
     INVALID,
     /** Anything else; the packet is lost. */
@@ -46,7 +46,7 @@ enum SendFailure {
         if (cause instanceof PortUnreachableException) {
             return UNREACHABLE;
         }
-        return ofText(String.valueOf(cause.getMessage()));
+        return ofMessage(String.valueOf(cause.getMessage()));
     }
 
     /** Classifies an errno. For an ICMP error, the kernel derives the errno from the ICMP type and code. */
@@ -55,7 +55,7 @@ enum SendFailure {
             case EMSGSIZE -> TOO_LONG;
             case EPERM -> FILTERED;
             case EIO, EINVAL -> INVALID;
-            case ENOBUFS, ENOMEM -> NO_ROOM;
+            case ENOBUFS, ENOMEM -> NO_BUFFER_SPACE;
             case ENONET, ENETDOWN, ENETUNREACH, ECONNABORTED, ECONNREFUSED, EHOSTDOWN, EHOSTUNREACH -> UNREACHABLE;
             default -> OTHER;
         };
@@ -65,7 +65,7 @@ enum SendFailure {
      * Returns whether the error may stem from an ICMP message about another packet, to any peer. These are the errnos
      * that the kernel maps ICMP messages to.
      */
-    static boolean mayBeOfAnotherPacket(Throwable cause) {
+    static boolean mayBeCausedByAnotherPacket(Throwable cause) {
         if (cause instanceof NativeIoException refused) {
             return switch (-refused.expectedErr()) {
                 case EACCES,
@@ -86,7 +86,7 @@ enum SendFailure {
     }
 
     /** Returns whether the error can only stem from an ICMP message. A send cannot itself detect a closed port. */
-    static boolean isOfTheNetwork(Throwable cause) {
+    static boolean isIcmpError(Throwable cause) {
         return cause instanceof PortUnreachableException
                 || (cause instanceof NativeIoException refused && -refused.expectedErr() == ECONNREFUSED);
     }
@@ -108,7 +108,7 @@ enum SendFailure {
     }
 
     /** Classifies an error by its message, because NIO does not expose the errno. */
-    private static SendFailure ofText(String text) {
+    private static SendFailure ofMessage(String text) {
         if (text.contains("Message too long")) {
             return TOO_LONG;
         }
@@ -116,7 +116,7 @@ enum SendFailure {
             return FILTERED;
         }
         if (text.contains("No buffer space available") || text.contains("Cannot allocate memory")) {
-            return NO_ROOM;
+            return NO_BUFFER_SPACE;
         }
         if (text.contains("unreachable")
                 || text.contains("No route to host")

@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 /** The link from an endpoint to one remote address. UDP is connectionless, so there is nothing to establish. */
 final class UdpLink implements TransportLink {
     /** Errors that the kernel has reported for this link and that have not yet been passed to the listener. */
-    static final class Findings {
+    static final class UnreportedErrors {
         @Nullable
         String unreachable;
 
         /** Whether the peer is unreachable because its port is closed. */
         boolean refused;
 
-        int refusedByPathBytes;
+        int rejectedByPathBytes;
         int pathMtuBytes;
         int localMtuBytes;
     }
@@ -24,7 +24,7 @@ final class UdpLink implements TransportLink {
     private final DatagramSender sender;
     private final LinkReports reports;
     private final InetSocketAddress remoteAddress;
-    private final Findings findings = new Findings();
+    private final UnreportedErrors errors = new UnreportedErrors();
     private final OpenGroup openGroup = new OpenGroup();
     private int waitingPackets;
     private long lostPackets;
@@ -90,8 +90,8 @@ final class UdpLink implements TransportLink {
         return remoteAddress.getAddress().equals(host);
     }
 
-    Findings findings() {
-        return findings;
+    UnreportedErrors errors() {
+        return errors;
     }
 
     OpenGroup openGroup() {

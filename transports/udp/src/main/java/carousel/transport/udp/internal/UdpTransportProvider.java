@@ -40,7 +40,7 @@ public final class UdpTransportProvider implements TransportProvider {
 
     private final Set<UdpEndpoint> endpoints = ConcurrentHashMap.newKeySet();
     private volatile @Nullable SocketErrors socketErrors;
-    private boolean absenceTold;
+    private boolean isAbsenceLogged;
 
     @Override
     public String name() {
@@ -81,8 +81,8 @@ public final class UdpTransportProvider implements TransportProvider {
             throw openFailure(local, e);
         }
         endpoints.add(endpoint);
-        tellAbsence();
-        followSocketErrors(endpoint);
+        logServiceMissing();
+        applySocketErrors(endpoint);
         return endpoint;
     }
 
@@ -92,17 +92,17 @@ public final class UdpTransportProvider implements TransportProvider {
             policyOption = ReferencePolicyOption.GREEDY)
     void bindSocketErrors(SocketErrors service) {
         socketErrors = service;
-        tellPresence();
-        endpoints.forEach(this::followSocketErrors);
+        logServiceAvailable();
+        endpoints.forEach(this::applySocketErrors);
     }
 
     void unbindSocketErrors(SocketErrors service) {
         // When a higher-ranked service replaces this one, the new service is bound before this call.
         if (service.equals(socketErrors)) {
             socketErrors = null;
-            endpoints.forEach(this::followSocketErrors);
+            endpoints.forEach(this::applySocketErrors);
             if (!endpoints.isEmpty()) {
-                tellAbsence();
+                logServiceMissing();
             }
         }
     }
@@ -111,7 +111,7 @@ public final class UdpTransportProvider implements TransportProvider {
      * Applies the current service on the endpoint's loop. The task reads the field when it runs, so the order of the
      * tasks does not matter.
      */
-    private void followSocketErrors(UdpEndpoint endpoint) {
+    private void applySocketErrors(UdpEndpoint endpoint) {
         if (endpoint.loop().inEventLoop()) {
             endpoint.useSocketErrors(socketErrors);
             return;
@@ -123,17 +123,17 @@ public final class UdpTransportProvider implements TransportProvider {
         }
     }
 
-    private synchronized void tellAbsence() {
-        if (socketErrors == null && !absenceTold) {
-            absenceTold = true;
+    private synchronized void logServiceMissing() {
+        if (socketErrors == null && !isAbsenceLogged) {
+            isAbsenceLogged = true;
             LOGGER.info("transport: ICMP errors cannot be read without a service for them (carousel.native): only"
                     + " heartbeats tell that a peer is gone");
         }
     }
 
-    private synchronized void tellPresence() {
-        if (absenceTold) {
-            absenceTold = false;
+    private synchronized void logServiceAvailable() {
+        if (isAbsenceLogged) {
+            isAbsenceLogged = false;
             LOGGER.info("transport: ICMP errors are read from now on");
         }
     }

@@ -45,7 +45,7 @@ class DatagramSenderTest {
     }
 
     @Test
-    void packetsWaitForTheEndOfTheTurn() {
+    void flushesAtEndOfLoopIteration() {
         link.send(ByteBuffer.allocate(10), 10);
         assertEquals(List.of(), socket.taken);
         socket.runPendingTasks();
@@ -53,7 +53,7 @@ class DatagramSenderTest {
     }
 
     @Test
-    void aLongTurnIsSentInParts() {
+    void flushesEarlyDuringLongIteration() {
         for (int count = 0; count < 20; count++) {
             link.send(ByteBuffer.allocate(65_000), 65_000);
         }
@@ -79,7 +79,7 @@ class DatagramSenderTest {
     }
 
     @Test
-    void packetsOfOneSizeTravelTogetherWhateverMessageTheyAreOf() {
+    void groupsEqualSizedPacketsAcrossMessages() {
         for (int size : new int[] {10, 10, 10, 4, 10, 20, 8}) {
             link.send(ByteBuffer.allocate(size), size);
         }
@@ -90,7 +90,7 @@ class DatagramSenderTest {
     }
 
     @Test
-    void linksDoNotPartEachOthersGroups() {
+    void keepsSeparateGroupPerLink() {
         UdpLink other = new UdpLink(sender, reports, new InetSocketAddress("127.0.0.2", 5405));
         for (int count = 0; count < 3; count++) {
             link.send(ByteBuffer.allocate(10), 10);
@@ -101,7 +101,7 @@ class DatagramSenderTest {
     }
 
     @Test
-    void groupsOfManyMessagesKeepTheLimits() {
+    void groupsAcrossMessagesRespectLimits() {
         for (int count = 0; count < 70; count++) {
             link.send(ByteBuffer.allocate(100), 100);
         }
@@ -114,7 +114,7 @@ class DatagramSenderTest {
     }
 
     @Test
-    void whatWasSentBeforeTheSenderClosesGoesOut() {
+    void flushesOnClose() {
         link.send(ByteBuffer.allocate(10), 10);
         link.send(ByteBuffer.allocate(10), 10);
         sender.close();
@@ -122,7 +122,7 @@ class DatagramSenderTest {
     }
 
     @Test
-    void aFullSocketQueuesUpToALimitAndDropsTheNewest() {
+    void queuesUpToLimitAndDropsNewestWhenSocketIsFull() {
         socket.full = true;
         int packets = 2 * SocketOptions.QUEUE_LIMIT_BYTES / 65_000;
         for (int number = 0; number < packets; number++) {
@@ -142,7 +142,7 @@ class DatagramSenderTest {
     }
 
     @Test
-    void aRouteThatIsNotThereIsReported() throws Exception {
+    void reportsMissingRoute() throws Exception {
         socket.failure = new NativeIoException("sendmmsg", -113);
         link.send(ByteBuffer.allocate(300), 100);
         socket.runPendingTasks();
@@ -151,7 +151,7 @@ class DatagramSenderTest {
     }
 
     @Test
-    void aGroupThatIsTooLongIsReportedOnceWithItsPacketSize() throws Exception {
+    void reportsOversizedGroupOnceWithPacketSize() throws Exception {
         socket.failure = new NativeIoException("sendmmsg", -90);
         link.send(ByteBuffer.allocate(300), 100);
         socket.runPendingTasks();
@@ -162,9 +162,9 @@ class DatagramSenderTest {
     }
 
     @Test
-    void aSendThatFailsForAnotherPacketIsTriedAgainInTheSameTurn() {
+    void retriesImmediatelyAfterErrorOfAnotherPacket() {
         errors.inUse = true;
-        errors.standing = 4;
+        errors.pendingCount = 4;
         socket.failure = new NativeIoException("sendmmsg", -111);
         socket.failuresLeft = 4;
         link.send(ByteBuffer.allocate(300), 100);
@@ -177,7 +177,7 @@ class DatagramSenderTest {
     }
 
     @Test
-    void aRefusalOfItsOwnIsReportedAfterOneMoreTry() throws Exception {
+    void reportsOwnErrorAfterOneRetry() throws Exception {
         errors.inUse = true;
         socket.failure = new NativeIoException("sendmmsg", -113);
         link.send(ByteBuffer.allocate(10), 10);
@@ -187,7 +187,7 @@ class DatagramSenderTest {
     }
 
     @Test
-    void aLengthThatTheSystemRefusesIsNotTriedAgainAndReportedWithItsMtu() throws Exception {
+    void reportsOversizedPacketWithMtuWithoutRetry() throws Exception {
         errors.inUse = true;
         socket.failure = new NativeIoException("sendmmsg", -90);
         reports.localMtu(REMOTE.getAddress(), 1400);
@@ -198,10 +198,10 @@ class DatagramSenderTest {
     }
 
     @Test
-    void aFloodOfErrorsOfOthersDoesNotHoldTheLoopAndLosesNothing() throws Exception {
+    void errorFloodNeitherBlocksLoopNorLosesPackets() throws Exception {
         OnLoop.run(loop, () -> {
             errors.inUse = true;
-            errors.standing = Integer.MAX_VALUE;
+            errors.pendingCount = Integer.MAX_VALUE;
             socket.failure = new NativeIoException("sendmmsg", -111);
             link.send(ByteBuffer.allocate(10), 10);
             socket.runPendingTasks();
@@ -216,7 +216,7 @@ class DatagramSenderTest {
     }
 
     @Test
-    void withoutRoomPacketsWaitInTheirOrderAndOthersPassThem() throws Exception {
+    void backlogKeepsOrderAndDoesNotBlockOtherLinks() throws Exception {
         UdpLink other = new UdpLink(sender, reports, new InetSocketAddress("127.0.0.2", 5405));
         OnLoop.run(loop, () -> {
             socket.failure = new NativeIoException("sendmmsg", -105);
@@ -238,7 +238,7 @@ class DatagramSenderTest {
     }
 
     @Test
-    void whatWaitsForRoomHasALimitAndGoesWithTheSender() throws Exception {
+    void backlogIsBoundedAndReleasedOnClose() throws Exception {
         OnLoop.run(loop, () -> {
             socket.failure = new NativeIoException("sendmmsg", -105);
             int packets = 2 * SocketOptions.QUEUE_LIMIT_BYTES / 65_000;
@@ -255,7 +255,7 @@ class DatagramSenderTest {
     }
 
     @Test
-    void aPathThatIsTooNarrowIsToldByTheShortestRefusedLength() throws Exception {
+    void reportsSmallestLengthAbovePathMtu() throws Exception {
         OnLoop.run(loop, () -> {
             reports.tooLongOnPath(REMOTE.getAddress(), 1280);
             reports.tooLongOnPath(REMOTE.getAddress(), 1280);
@@ -267,16 +267,16 @@ class DatagramSenderTest {
     }
 
     @Test
-    void failuresAreToldApartByNumberOrText() {
+    void classifiesFailuresByErrnoOrMessage() {
         assertEquals(SendFailure.TOO_LONG, SendFailure.of(new NativeIoException("sendTo", -90)));
         assertEquals(SendFailure.FILTERED, SendFailure.of(new NativeIoException("sendTo", -1)));
         assertEquals(SendFailure.INVALID, SendFailure.of(new NativeIoException("sendmmsg", -22)));
         assertEquals(SendFailure.INVALID, SendFailure.of(new NativeIoException("sendmmsg", -5)));
         assertEquals(SendFailure.UNREACHABLE, SendFailure.of(new NativeIoException("sendTo", -101)));
-        assertEquals(SendFailure.NO_ROOM, SendFailure.of(new NativeIoException("sendTo", -105)));
+        assertEquals(SendFailure.NO_BUFFER_SPACE, SendFailure.of(new NativeIoException("sendTo", -105)));
         assertEquals(SendFailure.OTHER, SendFailure.of(new NativeIoException("sendTo", -9)));
         assertEquals(SendFailure.FILTERED, SendFailure.of(new IOException("Operation not permitted")));
-        assertEquals(SendFailure.NO_ROOM, SendFailure.of(new IOException("No buffer space available")));
+        assertEquals(SendFailure.NO_BUFFER_SPACE, SendFailure.of(new IOException("No buffer space available")));
         assertEquals(SendFailure.UNREACHABLE, SendFailure.of(new PortUnreachableException("refused")));
         assertEquals(SendFailure.TOO_LONG, SendFailure.of(new IOException("Message too long")));
         assertEquals(SendFailure.UNREACHABLE, SendFailure.of(new IOException("Network is unreachable")));
@@ -286,7 +286,7 @@ class DatagramSenderTest {
     /** Errors of other packets, as many as a test says. */
     private static final class FakeErrors implements PendingErrors {
         private boolean inUse;
-        private int standing;
+        private int pendingCount;
         private int reads;
 
         @Override
@@ -297,7 +297,7 @@ class DatagramSenderTest {
         @Override
         public boolean drain() {
             reads++;
-            return standing-- > 0;
+            return pendingCount-- > 0;
         }
     }
 

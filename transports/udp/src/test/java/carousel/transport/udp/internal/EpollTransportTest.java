@@ -58,7 +58,7 @@ class EpollTransportTest {
     }
 
     @Test
-    void socketOptionsAreThoseOfKnetWire61() throws Exception {
+    void setsSameSocketOptionsAsLibknet() throws Exception {
         DatagramChannel ipv4 = loop.newDatagramChannel(SocketProtocolFamily.INET);
         SocketOptions.apply(ipv4, false, TransportSettings.DEFAULT);
         assertEquals(3, ipv4.config().getOption(IP_MTU_DISCOVER));
@@ -75,7 +75,7 @@ class EpollTransportTest {
     }
 
     @Test
-    void aDscpTakesThePlaceOfLowDelayAndLeavesThePriority() throws Exception {
+    void dscpReplacesLowDelayAndKeepsPriority() throws Exception {
         DatagramChannel channel = loop.newDatagramChannel(SocketProtocolFamily.INET);
         SocketOptions.apply(channel, false, new TransportSettings(46));
         assertEquals(46 << 2, channel.config().getOption(IP_TOS));
@@ -84,7 +84,7 @@ class EpollTransportTest {
     }
 
     @Test
-    void nioSetsTheTypeOfServiceAndDontFragmentWhereTheJdkCan() throws Exception {
+    void nioSetsTypeOfServiceAndDontFragmentIfSupported() throws Exception {
         try (NodeEventLoop nio = NodeEventLoop.onNio()) {
             DatagramChannel channel = nio.newDatagramChannel(SocketProtocolFamily.INET);
             SocketOptions.apply(channel, false, TransportSettings.DEFAULT);
@@ -101,7 +101,7 @@ class EpollTransportTest {
     }
 
     @Test
-    void buffersAreWhatIsWantedOrAllThatTheSystemGives() throws Exception {
+    void setsBuffersToRequestedSizeOrSystemLimit() throws Exception {
         try (NodeEventLoop nio = NodeEventLoop.onNio()) {
             for (NodeEventLoop each : List.of(loop, nio)) {
                 DatagramChannel channel = each.newDatagramChannel(SocketProtocolFamily.INET);
@@ -122,13 +122,13 @@ class EpollTransportTest {
     }
 
     @Test
-    void anAddressThatDoesNotExistYetCanBeBound() throws Exception {
+    void bindsUnassignedAddress() throws Exception {
         TransportEndpoint endpoint = open("203.0.113.77");
         assertEquals("203.0.113.77", endpoint.localAddress().getAddress().getHostAddress());
     }
 
     @Test
-    void aForeignEventLoopIsRefusedWithWhatWasExpected() {
+    void rejectsNonNettyEventLoop() {
         EventLoop foreign = new DirectLoop();
         IOException refused = assertThrows(
                 IOException.class,
@@ -138,7 +138,7 @@ class EpollTransportTest {
     }
 
     @Test
-    void packetsOfARefusedGroupArriveOneByOneAndGroupsAreGivenUp() throws Exception {
+    void resendsRejectedGroupIndividuallyAndDisablesSegmentation() throws Exception {
         assumeTrue(
                 EpollDatagramChannel.isSegmentedDatagramPacketSupported(),
                 "the kernel does not segment packets of UDP");
@@ -165,7 +165,7 @@ class EpollTransportTest {
     }
 
     @Test
-    void segmentationStaysWhenTheAddressIsToBlame() throws Exception {
+    void keepsSegmentationWhenAddressCausesError() throws Exception {
         assumeTrue(
                 EpollDatagramChannel.isSegmentedDatagramPacketSupported(),
                 "the kernel does not segment packets of UDP");

@@ -53,12 +53,12 @@ class ErrorQueueTest {
     /** Counts how often somebody looks into a queue, which a loop that spins would do without end. */
     private static final class CountingErrors implements SocketErrors {
         private final LibCSocketErrors real = new LibCSocketErrors();
-        private final AtomicInteger looks = new AtomicInteger();
+        private final AtomicInteger reads = new AtomicInteger();
         private final AtomicInteger entries = new AtomicInteger();
 
         @Override
         public int read(int fileDescriptor, int limit, Handler handler) {
-            looks.incrementAndGet();
+            reads.incrementAndGet();
             int taken = real.read(fileDescriptor, limit, handler);
             entries.addAndGet(taken);
             return taken;
@@ -66,12 +66,12 @@ class ErrorQueueTest {
     }
 
     @BeforeAll
-    static void makeNetwork() throws Exception {
+    static void createNetwork() throws Exception {
         assumeTrue(Epoll.isAvailable(), "epoll is not available");
-        Optional<String> obstacle = TestNetwork.obstacle();
+        Optional<String> obstacle = TestNetwork.unavailableReason();
         assumeTrue(obstacle.isEmpty(), obstacle::get);
         network = new TestNetwork();
-        network.make();
+        network.create();
     }
 
     @AfterAll
@@ -94,8 +94,8 @@ class ErrorQueueTest {
         "fd77:1::1, fd77:1::2, fd77:2::1, 1",
         "fd77:1::1, fd77:1::2, fd77:2::1, 5"
     })
-    void aClosedPortIsReportedAtOnceAndAnotherPeerLosesNothing(
-            String local, String open, String closed, int packetsOfAFrame) throws Exception {
+    void reportsClosedPortWithoutLosingPacketsToOtherPeer(String local, String open, String closed, int packetsOfAFrame)
+            throws Exception {
         int frames = 6000 / packetsOfAFrame;
         openOn(routerLoop, network().router, open, router);
         TransportEndpoint endpoint = openOn(nodeLoop, network().node, local, node);
@@ -136,12 +136,12 @@ class ErrorQueueTest {
 
     @ParameterizedTest
     @CsvSource({"10.77.1.1, 10.77.2.1", "fd77:1::1, fd77:2::1"})
-    void theLoopDoesNotSpinWhileErrorsKeepComing(String local, String closed) throws Exception {
+    void loopDoesNotSpinUnderContinuousErrors(String local, String closed) throws Exception {
         TransportEndpoint endpoint = openOn(nodeLoop, network().node, local, node);
         TransportLink link = connect(endpoint, closed);
         long thread = OnLoop.run(nodeLoop, () -> Thread.currentThread().getId());
         sendOneByOne(link, WARM_UP_SENDS);
-        int looksBefore = errors.looks.get();
+        int readsBefore = errors.reads.get();
         int entriesBefore = errors.entries.get();
         long cpuBefore = ManagementFactory.getThreadMXBean().getThreadCpuTime(thread);
         int sends = 200;
@@ -149,8 +149,8 @@ class ErrorQueueTest {
         int entries = errors.entries.get() - entriesBefore;
         assertTrue(entries > sends / 2, entries + " errors read");
         long cpuMillis = (ManagementFactory.getThreadMXBean().getThreadCpuTime(thread) - cpuBefore) / 1_000_000;
-        int looksForAll = errors.looks.get() - looksBefore;
-        assertTrue(looksForAll <= 3 * sends, looksForAll + " looks into the queue for " + sends + " errors");
+        int totalReads = errors.reads.get() - readsBefore;
+        assertTrue(totalReads <= 3 * sends, totalReads + " looks into the queue for " + sends + " errors");
         assertTrue(cpuMillis < 500, cpuMillis + " ms of CPU time");
         int entriesOfAll = errors.entries.get();
         sendOneByOne(link, 1);
@@ -161,9 +161,9 @@ class ErrorQueueTest {
         }
         OnLoop.run(nodeLoop, () -> null);
         // with nothing sent the loop rests, which a spinning one would not
-        int looks = errors.looks.get();
+        int reads = errors.reads.get();
         TimeUnit.MILLISECONDS.sleep(50);
-        assertEquals(looks, errors.looks.get());
+        assertEquals(reads, errors.reads.get());
     }
 
     private void sendOneByOne(TransportLink link, int count) throws Exception {
@@ -178,7 +178,7 @@ class ErrorQueueTest {
 
     /** {@code sendmmsg} hides an error that failed one of its packets but the first, and takes it off the socket. */
     @Test
-    void anErrorThatNettyNeverSeesIsReportedAndDoesNotKeepTheLoopAwake() throws Exception {
+    void reportsErrorHiddenFromNettyWithoutSpinning() throws Exception {
         openOn(routerLoop, network().router, "10.77.1.2", router);
         TransportEndpoint endpoint = openOn(nodeLoop, network().node, "10.77.1.1", node);
         TransportLink toClosed = connect(endpoint, "10.77.1.2", port + 1000);
@@ -207,7 +207,7 @@ class ErrorQueueTest {
         "fd77:1::1, fd77:2::1, 48, ip link set r1 mtu 1300, ip link set r1 mtu 1500",
         "fd77:1::1, fd77:2::1, 48, ip route add fd77:2::1 dev r1 mtu lock 1300, ip route del fd77:2::1"
     })
-    void aNarrowPathIsReportedWithItsMtu(String local, String remote, int headerBytes, String narrow, String wide)
+    void reportsReducedPathMtu(String local, String remote, int headerBytes, String narrow, String wide)
             throws Exception {
         TestNetwork.in(network().router, narrow);
         try {
@@ -225,7 +225,7 @@ class ErrorQueueTest {
 
     @ParameterizedTest
     @CsvSource({"10.77.1.1, 10.77.1.2", "fd77:1::1, fd77:1::2"})
-    void anMtuOfTheOwnRouteIsNoLimitWhileThePathIsProbed(String local, String remote) throws Exception {
+    void ignoresLocalRouteMtuWhileProbing(String local, String remote) throws Exception {
         TestNetwork.in(network().node, "ip route add " + remote + " dev n0 mtu 1300");
         try {
             openOn(routerLoop, network().router, remote, router);
@@ -244,7 +244,7 @@ class ErrorQueueTest {
 
     @ParameterizedTest
     @CsvSource({"10.77.1.1, 10.77.2.1", "fd77:1::1, fd77:2::1"})
-    void aPacketTooLongForTheInterfaceIsReportedWithItsMtu(String local, String remote) throws Exception {
+    void reportsInterfaceMtuForOversizedPacket(String local, String remote) throws Exception {
         TestNetwork.in(network().node, "ip link set n0 mtu 1450");
         try {
             TransportEndpoint endpoint = openOn(nodeLoop, network().node, local, node);
@@ -266,7 +266,7 @@ class ErrorQueueTest {
         "fd77:1::1, fd99::1, unreachable, Network is unreachable (ICMPv6 type 1 code 0)",
         "fd77:1::1, fd99::1, , Network is unreachable (ICMPv6 type 1 code 0)",
     })
-    void whatARouterSaysIsReported(String local, String remote, @Nullable String route, String reason)
+    void reportsIcmpErrorsFromRouter(String local, String remote, @Nullable String route, String reason)
             throws Exception {
         if (route != null) {
             TestNetwork.in(network().router, "ip route add " + route + " " + remote);
@@ -288,7 +288,7 @@ class ErrorQueueTest {
 
     @ParameterizedTest
     @CsvSource({"10.77.1.1, 10.77.1.99, ipv4", "fd77:1::1, fd77:1::99, ipv6"})
-    void aNeighbourThatDoesNotAnswerIsReported(String local, String remote, String family) throws Exception {
+    void reportsUnresponsiveNeighbour(String local, String remote, String family) throws Exception {
         TestNetwork.in(network().node, "sysctl -qw net." + family + ".neigh.n0.retrans_time_ms=20");
         TransportEndpoint endpoint = openOn(nodeLoop, network().node, local, node);
         TransportLink link = connect(endpoint, remote);
@@ -300,7 +300,7 @@ class ErrorQueueTest {
     }
 
     @Test
-    void withoutTheServiceNothingIsReportedAndWithItOpenSocketsFollow() throws Exception {
+    void reportsErrorsOnlyWhileServiceIsBound() throws Exception {
         openOn(routerLoop, network().router, "10.77.1.2", router);
         TransportEndpoint endpoint = openOn(nodeLoop, network().node, "10.77.1.1", node);
         TransportLink toClosed = connect(endpoint, "10.77.2.1");
@@ -315,12 +315,12 @@ class ErrorQueueTest {
         provider.unbindSocketErrors(errors);
         sendAndTake(toClosed, toOpen, 2);
         int reports = node.unreachableCount();
-        int looks = errors.looks.get();
+        int reads = errors.reads.get();
         for (int number = 3; number < 100; number++) {
             sendAndTake(toClosed, toOpen, number);
         }
         assertEquals(reports, node.unreachableCount());
-        assertEquals(looks, errors.looks.get());
+        assertEquals(reads, errors.reads.get());
         provider.bindSocketErrors(errors);
         sendAndTake(toClosed, toOpen, 100);
         while (node.unreachableCount() == reports) {
@@ -329,7 +329,7 @@ class ErrorQueueTest {
     }
 
     @Test
-    void packetsThatAFullInterfaceQueueRefusesArriveLater() throws Exception {
+    void retriesPacketsRejectedByFullInterfaceQueue() throws Exception {
         boolean limited =
                 TestNetwork.succeedsIn(network().node, "tc qdisc add dev n0 root tbf rate 8mbit burst 2kb limit 4000");
         assumeTrue(limited, "the kernel has no token bucket filter (tc qdisc add ... tbf fails)");
@@ -356,7 +356,7 @@ class ErrorQueueTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 46})
-    void theTypeOfServiceAndTheDontFragmentFlagAreOnTheWire(int dscp) throws Exception {
+    void sendsTypeOfServiceAndDontFragmentFlag(int dscp) throws Exception {
         boolean counted = TestNetwork.succeedsIn(
                 network().router,
                 "sh -c 'nft add table inet seen && nft add chain inet seen input { type filter hook input priority 0 \\; }'");
@@ -372,14 +372,14 @@ class ErrorQueueTest {
                     "nft add rule inet seen input udp dport " + port + " ip6 dscp " + codePoint + " counter");
             openOn(routerLoop, network().router, "10.77.1.2", router);
             openOn(routerLoop, network().router, "fd77:1::2", router);
-            for (String[] way : new String[][] {{"10.77.1.1", "10.77.1.2"}, {"fd77:1::1", "fd77:1::2"}}) {
+            for (String[] route : new String[][] {{"10.77.1.1", "10.77.1.2"}, {"fd77:1::1", "fd77:1::2"}}) {
                 TransportEndpoint endpoint = openOn(
                         nodeLoop,
                         network().node,
-                        new InetSocketAddress(way[0], port),
+                        new InetSocketAddress(route[0], port),
                         new TransportSettings(dscp),
                         node);
-                TransportLink link = connect(endpoint, way[1]);
+                TransportLink link = connect(endpoint, route[1]);
                 OnLoop.run(nodeLoop, () -> {
                     link.send(ByteBuffer.allocate(100), 100);
                     return null;

@@ -39,7 +39,7 @@ final class TestNetwork {
     final String far = "carousel-f" + suffix;
 
     /** Makes it; what it made when it fails is left to {@link #remove}. */
-    void make() throws IOException, InterruptedException {
+    void create() throws IOException, InterruptedException {
         for (String namespace : new String[] {node, router, far}) {
             run("ip netns add " + namespace);
             in(namespace, "ip link set lo up");
@@ -50,8 +50,8 @@ final class TestNetwork {
                     "sysctl -qw net.ipv4.icmp_ratemask=0 net.ipv6.icmp.ratemask=2 net.ipv6.conf.default.accept_dad=0"
                             + " net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1");
         }
-        cable(node, "n0", "10.77.1.1/24", "fd77:1::1/64", router, "r0", "10.77.1.2/24", "fd77:1::2/64");
-        cable(router, "r1", "10.77.2.2/24", "fd77:2::2/64", far, "f0", "10.77.2.1/24", "fd77:2::1/64");
+        connect(node, "n0", "10.77.1.1/24", "fd77:1::1/64", router, "r0", "10.77.1.2/24", "fd77:1::2/64");
+        connect(router, "r1", "10.77.2.2/24", "fd77:2::2/64", far, "f0", "10.77.2.1/24", "fd77:2::1/64");
         in(node, "ip route add default via 10.77.1.2");
         in(node, "ip -6 route add default via fd77:1::2");
         in(far, "ip route add default via 10.77.2.2");
@@ -59,7 +59,7 @@ final class TestNetwork {
     }
 
     /** Why there can be none here. */
-    static Optional<String> obstacle() throws IOException, InterruptedException {
+    static Optional<String> unavailableReason() throws IOException, InterruptedException {
         String probe = "carousel-p" + ProcessHandle.current().pid();
         if (exit("ip netns add " + probe + " && ip netns del " + probe) == 0) {
             return Optional.empty();
@@ -67,15 +67,15 @@ final class TestNetwork {
         return Optional.of("network namespaces cannot be made here (ip netns add fails): that needs root and iproute2");
     }
 
-    private static void cable(
+    private static void connect(
             String one, String oneEnd, String one4, String one6, String two, String twoEnd, String two4, String two6)
             throws IOException, InterruptedException {
         run("ip link add " + oneEnd + " netns " + one + " type veth peer name " + twoEnd + " netns " + two);
-        end(one, oneEnd, one4, one6);
-        end(two, twoEnd, two4, two6);
+        configureInterface(one, oneEnd, one4, one6);
+        configureInterface(two, twoEnd, two4, two6);
     }
 
-    private static void end(String namespace, String name, String address4, String address6)
+    private static void configureInterface(String namespace, String name, String address4, String address6)
             throws IOException, InterruptedException {
         in(namespace, "ip addr add " + address4 + " dev " + name);
         in(namespace, "ip -6 addr add " + address6 + " dev " + name + " nodad");

@@ -54,14 +54,14 @@ class UdpTransportTest {
     }
 
     @Test
-    void isTheTransportUdpWithAnOverheadOfEightBytes() {
+    void reportsNameAndOverhead() {
         assertEquals("udp", provider.name());
         assertEquals(8, provider.overheadBytes());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "::1"})
-    void aPacketArrivesWithItsSource(String address) throws Exception {
+    void reportsSenderAddressAsSource(String address) throws Exception {
         assumeTrue(exists(address), () -> "this machine has no address " + address);
         TransportEndpoint here = open(address, sent);
         TransportEndpoint there = open(address, received);
@@ -73,7 +73,7 @@ class UdpTransportTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 1000, 1446, 16_000, 40_000})
-    void fragmentsOfAFrameArriveAsPacketsOfTheirOwn(int packetSizeBytes) throws Exception {
+    void deliversFragmentsAsSeparatePackets(int packetSizeBytes) throws Exception {
         TransportEndpoint here = open("127.0.0.1", sent);
         TransportEndpoint there = open("127.0.0.1", received);
         byte[] frame = new byte[packetSizeBytes * 99 + (packetSizeBytes + 1) / 2];
@@ -87,7 +87,7 @@ class UdpTransportTest {
     }
 
     @Test
-    void packetsOfOneTurnToSeveralHostsAllArrive() throws Exception {
+    void deliversBatchToSeveralHosts() throws Exception {
         TransportEndpoint here = open("127.0.0.1", sent);
         TransportEndpoint there = open("127.0.0.1", received);
         RecordingListener third = new RecordingListener();
@@ -115,7 +115,7 @@ class UdpTransportTest {
     }
 
     @Test
-    void theLongestDatagramPasses() throws Exception {
+    void deliversMaximumSizeDatagram() throws Exception {
         TransportEndpoint here = open("127.0.0.1", sent);
         TransportEndpoint there = open("127.0.0.1", received);
         byte[] packet = new byte[65_507];
@@ -125,7 +125,7 @@ class UdpTransportTest {
     }
 
     @Test
-    void aPacketThatIsTooLongIsReportedWithTheMtuOfTheInterface() throws Exception {
+    void reportsInterfaceMtuForOversizedPacket() throws Exception {
         TransportEndpoint here = open("127.0.0.1", sent);
         TransportEndpoint there = open("127.0.0.1", received);
         TransportLink link = send(here, there, new byte[65_508], 65_508);
@@ -136,7 +136,7 @@ class UdpTransportTest {
     }
 
     @Test
-    void theMtuIsFoundForLoopbackAndAnyAddresses() throws Exception {
+    void findsMtuForLoopbackAndWildcardAddresses() throws Exception {
         int mtu = NetworkInterface.getByInetAddress(InetAddress.getByName("127.0.0.1"))
                 .getMTU();
         for (String address : new String[] {"127.0.0.9", "0.0.0.0"}) {
@@ -151,7 +151,7 @@ class UdpTransportTest {
     }
 
     @Test
-    void emptyDatagramsAreIgnored() throws Exception {
+    void ignoresEmptyDatagrams() throws Exception {
         TransportEndpoint there = open("127.0.0.1", received);
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.send(new DatagramPacket(new byte[0], 0, there.localAddress()));
@@ -162,7 +162,7 @@ class UdpTransportTest {
     }
 
     @Test
-    void whatAListenerDoesToAPacketDoesNotReachTheNext() throws Exception {
+    void listenerChangesDoNotAffectNextPacket() throws Exception {
         TransportEndpoint here = open("127.0.0.1", sent);
         TransportEndpoint there = open("127.0.0.1", received);
         received.whenReceived(() -> {
@@ -177,7 +177,7 @@ class UdpTransportTest {
     }
 
     @Test
-    void whatWasSentBeforeClosingStillGoesOutAndNothingAfter() throws Exception {
+    void flushesOnCloseAndSendsNothingAfterwards() throws Exception {
         TransportEndpoint here = open("127.0.0.1", sent);
         TransportEndpoint there = open("127.0.0.1", received);
         OnLoop.run(loop, () -> {
@@ -196,7 +196,7 @@ class UdpTransportTest {
     }
 
     @Test
-    void aListenerMayCloseTheEndpointThatReads() throws Exception {
+    void listenerCanCloseEndpointDuringDelivery() throws Exception {
         TransportEndpoint there = open("127.0.0.1", received);
         received.whenReceived(there::close);
         TransportEndpoint here = open("127.0.0.1", sent);
@@ -207,7 +207,7 @@ class UdpTransportTest {
     }
 
     @Test
-    void aClosedLinkSendsNothing() throws Exception {
+    void closedLinkSendsNothing() throws Exception {
         TransportEndpoint here = open("127.0.0.1", sent);
         TransportEndpoint there = open("127.0.0.1", received);
         OnLoop.run(loop, () -> {
@@ -222,7 +222,7 @@ class UdpTransportTest {
     }
 
     @Test
-    void anAddressThatCannotBeBoundIsNamed() throws Exception {
+    void bindErrorNamesAddress() throws Exception {
         TransportEndpoint first = open("127.0.0.1", sent);
         IOException refused = assertThrows(
                 IOException.class,
@@ -240,7 +240,7 @@ class UdpTransportTest {
     }
 
     @Test
-    void endpointsCloseWithTheProvider() throws Exception {
+    void closesEndpointsOnDeactivation() throws Exception {
         TransportEndpoint first = open("127.0.0.1", sent);
         provider.deactivate();
         TransportEndpoint again = openWhenFree(first.localAddress());
@@ -260,7 +260,7 @@ class UdpTransportTest {
     }
 
     @Test
-    void anEndpointCanBeOpenedFromAnotherThread() throws Exception {
+    void opensEndpointFromAnotherThread() throws Exception {
         TransportEndpoint there =
                 provider.open(loop, new InetSocketAddress("127.0.0.1", 0), TransportSettings.DEFAULT, received);
         TransportEndpoint here = open("127.0.0.1", sent);
@@ -269,7 +269,7 @@ class UdpTransportTest {
     }
 
     @Test
-    void aLoopThatHasEndedIsRefused() {
+    void rejectsTerminatedEventLoop() {
         loop.close();
         IOException refused = assertThrows(
                 IOException.class,

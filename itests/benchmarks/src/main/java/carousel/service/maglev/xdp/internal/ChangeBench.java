@@ -33,7 +33,7 @@ public final class ChangeBench {
                 if (!kernel.install(state)) {
                     throw new IllegalStateException("The program has no room for the state.");
                 }
-                kernel.settle();
+                kernel.releasePreviousState();
                 if (round >= 0) {
                     micros[round] = (System.nanoTime() - begin) / 1000;
                 }

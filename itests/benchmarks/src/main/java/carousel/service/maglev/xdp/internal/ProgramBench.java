@@ -73,7 +73,7 @@ public final class ProgramBench {
         try (KernelState kernel =
                 new KernelState(state, BenchStates.CONNECTIONS / 8, ProgramBench::clock, null, null)) {
             kernel.install(state);
-            kernel.settle();
+            kernel.releasePreviousState();
             for (int row : kernel.members().keySet()) {
                 knowWay(kernel, row);
             }
@@ -85,7 +85,7 @@ public final class ProgramBench {
                 if (load.newFlowsPerSecond != state.settings().newFlowsPerSecond()) {
                     state = state(load.newFlowsPerSecond);
                     kernel.install(state);
-                    kernel.settle();
+                    kernel.releasePreviousState();
                 }
                 int[] nanos = bench.measure(kernel.program().entry("maglev"), load, rounds);
                 System.out.printf(

@@ -1,9 +1,9 @@
 package carousel.service.maglev.xdp.internal;
 
 import carousel.api.maglev.ForwardingState;
-import carousel.service.maglev.internal.packet.Batch;
 import carousel.service.maglev.internal.packet.Forwarder;
-import carousel.service.maglev.internal.packet.Sender;
+import carousel.service.maglev.internal.packet.PacketBatch;
+import carousel.service.maglev.internal.packet.PacketSender;
 import carousel.service.maglev.internal.table.MaglevTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -54,8 +54,8 @@ public final class UserBench {
         Forwarder forwarder = new Forwarder();
         forwarder.install(ProgramBench.state(Integer.MAX_VALUE));
         byte[] packet = ProgramBench.establishedPacket();
-        Batch batch = new Batch();
-        for (; batch.hasRoom(); batch.add(packet.length)) {
+        PacketBatch batch = new PacketBatch();
+        for (; batch.hasCapacity(); batch.add(packet.length)) {
             batch.bytes().put(batch.nextStart(), packet);
         }
         forwarder.acceptAll(batch, 0, (bytes, start, end) -> true);
@@ -73,7 +73,7 @@ public final class UserBench {
     }
 
     /** The longest time between two batches while another thread fills a table and installs a state; a collection for their sake is part of it. */
-    private static void printPauses(Forwarder forwarder, Batch batch, int length)
+    private static void printPauses(Forwarder forwarder, PacketBatch batch, int length)
             throws IOException, InterruptedException {
         AtomicLong longestNanos = new AtomicLong();
         Thread packets = new Thread(() -> {
@@ -109,9 +109,9 @@ public final class UserBench {
     }
 
     /** @param batch has packets in its memory, which stay as they are when they are wrapped */
-    private static double packetNanos(Forwarder forwarder, Batch batch, int length, int flows) {
+    private static double packetNanos(Forwarder forwarder, PacketBatch batch, int length, int flows) {
         int[] sent = {0};
-        Sender sender = (bytes, start, end) -> ++sent[0] > 0;
+        PacketSender sender = (bytes, start, end) -> ++sent[0] > 0;
         long begin = System.nanoTime();
         for (int i = 0; i < PACKETS; i += fill(batch, length, i, flows)) {
             forwarder.acceptAll(batch, begin, sender);
@@ -123,9 +123,9 @@ public final class UserBench {
         return (double) (System.nanoTime() - begin) / PACKETS;
     }
 
-    private static int fill(Batch batch, int length, int first, int flows) {
+    private static int fill(PacketBatch batch, int length, int first, int flows) {
         ByteBuffer room = batch.bytes();
-        for (; batch.hasRoom(); batch.add(length)) {
+        for (; batch.hasCapacity(); batch.add(length)) {
             int flow = ((first + batch.size()) * SPREADING) & (flows - 1);
             int start = batch.nextStart();
             room.putShort(start + SOURCE_PORT, (short) flow);

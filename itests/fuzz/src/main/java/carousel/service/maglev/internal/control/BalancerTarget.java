@@ -52,7 +52,7 @@ public final class BalancerTarget {
                 group,
                 () -> true,
                 () -> "1".repeat(32),
-                new Installer(DISCARD, new Announcer(DISCARD, loop::nanoTime, Duration.ZERO)),
+                new Installer(DISCARD, new RouteAnnouncer(DISCARD, loop::nanoTime, Duration.ZERO)),
                 (probe, answer) -> loop.execute(() -> answer.accept(true)));
         group.togglePeer();
     }
@@ -81,24 +81,36 @@ public final class BalancerTarget {
 
     /** Returns well-formed inputs. */
     public static List<byte[]> seeds() {
-        Messages.State own = (Messages.State)
-                Messages.decode(new BalancerTarget().group.drain().get(0)).orElseThrow();
+        BalancerMessages.State own = (BalancerMessages.State)
+                BalancerMessages.decode(new BalancerTarget().group.drain().get(0))
+                        .orElseThrow();
         int view = own.view();
         SortedMap<String, Integer> steps = new TreeMap<>(Map.of("web/10.77.0.11", 2));
         SortedMap<String, String> withHook = new TreeMap<>(KEYS);
         withHook.put(MapKeys.HOOK, "/foreign/hook");
-        ByteBuffer state = Messages.encode(new Messages.State(view, 1, 5, 9, KEYS, steps, Findings.NOTHING));
+        ByteBuffer state =
+                BalancerMessages.encode(new BalancerMessages.State(view, 1, 5, 9, KEYS, steps, HealthResults.NONE));
         return List.of(
-                GroupInput.of(Messages.encode(new Messages.State(view, 1, 5, 9, withHook, steps, Findings.NOTHING))),
+                GroupInput.of(BalancerMessages.encode(
+                        new BalancerMessages.State(view, 1, 5, 9, withHook, steps, HealthResults.NONE))),
                 GroupInput.of(state, change(view, "pool.web.backend.10.77.0.13.weight", "2")),
                 GroupInput.of(state, change(view, "tunnel6.1", "fd00::1"), change(view, "vip.web.proto", "udp")),
-                GroupInput.of(state, Messages.encode(new Messages.Steps(new TreeMap<>(Map.of("web/10.77.0.11", 3))))),
                 GroupInput.of(
-                        state, Messages.encode(new Messages.Health(new Findings(Set.of("web 10.77.0.11"), true)))),
-                GroupInput.of(change(view, "mtu", "1400"), Messages.encode(new Messages.Settle(view)), state));
+                        state,
+                        BalancerMessages.encode(
+                                new BalancerMessages.Steps(new TreeMap<>(Map.of("web/10.77.0.11", 3))))),
+                GroupInput.of(
+                        state,
+                        BalancerMessages.encode(
+                                new BalancerMessages.Health(new HealthResults(Set.of("web 10.77.0.11"), true)))),
+                GroupInput.of(
+                        change(view, "mtu", "1400"),
+                        BalancerMessages.encode(new BalancerMessages.Settle(view)),
+                        state));
     }
 
     private static ByteBuffer change(int view, String key, String value) {
-        return Messages.encode(new Messages.Change(view, new TreeMap<>(Map.of(key, Optional.of(value)))));
+        return BalancerMessages.encode(
+                new BalancerMessages.Change(view, new TreeMap<>(Map.of(key, Optional.of(value)))));
     }
 }

@@ -30,22 +30,22 @@ final class Attachments {
     private static final String DOT = "%2e";
 
     private final @Nullable Path pins;
-    private final boolean arePairsReady;
+    private final boolean vethPeersReady;
     private final Map<String, Integer> links = new HashMap<>();
 
     /** The last error logged for each interface, to avoid repeating it. A new state may arrive every second. */
-    private Map<String, String> complaints = Map.of();
+    private Map<String, String> loggedErrors = Map.of();
 
     /**
      * Creates an instance without attaching anything.
      *
      * @param pins the directory of pinned links, including those of an earlier process; null if links end with this
      *     process
-     * @param arePairsReady whether the peers of veth interfaces accept packets sent by native XDP
+     * @param vethPeersReady whether the peers of veth interfaces accept packets sent by native XDP
      */
-    Attachments(@Nullable Path pins, boolean arePairsReady) {
+    Attachments(@Nullable Path pins, boolean vethPeersReady) {
         this.pins = pins;
-        this.arePairsReady = arePairsReady;
+        this.vethPeersReady = vethPeersReady;
     }
 
     /**
@@ -56,26 +56,26 @@ final class Attachments {
      * @throws IOException the first interface's error, if no interface accepts the program
      */
     void attach(int program, List<String> interfaces) throws IOException {
-        Map<String, IOException> refusals = new LinkedHashMap<>();
+        Map<String, IOException> failures = new LinkedHashMap<>();
         for (String name : interfaces) {
             try {
                 attach(program, name);
             } catch (IOException e) {
-                refusals.put(name, e);
+                failures.put(name, e);
             }
         }
-        if (refusals.size() == interfaces.size()) {
-            throw refusals.values().iterator().next();
+        if (failures.size() == interfaces.size()) {
+            throw failures.values().iterator().next();
         }
         Map<String, String> next = new HashMap<>();
-        refusals.forEach((name, refusal) -> {
-            String complaint = String.valueOf(refusal.getMessage());
-            if (!complaint.equals(complaints.get(name))) {
-                LOG.warn("{}", complaint);
+        failures.forEach((name, failure) -> {
+            String message = String.valueOf(failure.getMessage());
+            if (!message.equals(loggedErrors.get(name))) {
+                LOG.warn("{}", message);
             }
-            next.put(name, complaint);
+            next.put(name, message);
         });
-        complaints = next;
+        loggedErrors = next;
     }
 
     private void attach(int program, String name) throws IOException {
@@ -132,30 +132,30 @@ final class Attachments {
 
     private int create(int program, String name, int index) throws IOException {
         // A veth peer without NAPI silently drops packets from native XDP, and the peer may be in another namespace.
-        boolean isBehindDriver = !arePairsReady && Driver.of(name).equals("veth");
-        int result = create(program, index, isBehindDriver ? GENERIC : NATIVE);
-        if (!isBehindDriver && result < 0 && result != -LibC.EBUSY && result != -LibC.EPERM) {
-            SystemCallException refusal = LibC.failure(-result);
+        boolean useGenericMode = !vethPeersReady && InterfaceDriver.of(name).equals("veth");
+        int result = create(program, index, useGenericMode ? GENERIC : NATIVE);
+        if (!useGenericMode && result < 0 && result != -LibC.EBUSY && result != -LibC.EPERM) {
+            SystemCallException failure = LibC.failure(-result);
             result = create(program, index, GENERIC);
             if (result >= 0) {
                 LOG.info(
                         "The driver of {} does not run the balancer's program ({}), so the kernel runs it behind the driver, which is slower.",
                         name,
-                        refusal.getMessage());
+                        failure.getMessage());
             }
         }
         if (result >= 0) {
             return result;
         }
-        SystemCallException refusal = LibC.failure(-result);
-        throw switch (refusal.errno()) {
-            case LibC.EPERM -> refusal;
+        SystemCallException failure = LibC.failure(-result);
+        throw switch (failure.errno()) {
+            case LibC.EPERM -> failure;
             case LibC.EBUSY ->
                 new IOException(
                         "Network interface " + name
                                 + " has an XDP program of somebody else, which \"bpftool net\" shows: take that off, or name another interface in maglev.interfaces.");
             default ->
-                new IOException("Network interface " + name + " takes no XDP program, " + refusal.getMessage()
+                new IOException("Network interface " + name + " takes no XDP program, " + failure.getMessage()
                         + ": name another one in maglev.interfaces.");
         };
     }
@@ -167,7 +167,7 @@ final class Attachments {
     }
 
     /** Detaches the program from all other interfaces, including those that an earlier process attached. */
-    void keep(List<String> interfaces) throws IOException {
+    void retainOnly(List<String> interfaces) throws IOException {
         for (String name : attached()) {
             if (!interfaces.contains(name)) {
                 detach(name);

@@ -40,7 +40,7 @@ final class BackendRows {
     private final Map<Long, Integer> byOwner = new HashMap<>();
 
     /** The rows that connections may refer to: those in use now or earlier. */
-    private final BitSet touched = new BitSet(ROWS);
+    private final BitSet referenced = new BitSet(ROWS);
 
     /** Reads the rows that an earlier process left. */
     BackendRows(ByteBuffer rows) {
@@ -48,7 +48,7 @@ final class BackendRows {
         for (int row = 0; row < ROWS; row++) {
             long owner = rows.getLong(row * ROW_BYTES + OWNER);
             if (owner != 0) {
-                touched.set(row);
+                referenced.set(row);
                 if (state(row) != FREE) {
                     byOwner.put(owner, row);
                 }
@@ -65,16 +65,16 @@ final class BackendRows {
         return state(row) != FREE;
     }
 
-    /** The row changes for a new state. Packets see none of them before {@link #raise}. */
+    /** The row changes for a new state. Packets see none of them before {@link #applyBeforeSwitch}. */
     final class Change {
         private final Map<Long, Integer> next = new HashMap<>();
-        private final List<Runnable> toRaise = new ArrayList<>();
-        private final List<Runnable> toLower = new ArrayList<>();
+        private final List<Runnable> beforeSwitch = new ArrayList<>();
+        private final List<Runnable> afterSwitch = new ArrayList<>();
 
         /**
          * Returns the rows of a pool's backends, in backend order.
          *
-         * @throws PlaneFullException if no row is free; {@link #forget} may release some
+         * @throws PlaneFullException if no row is free; {@link #releaseUnusedRows} may release some
          * @throws IOException if there is no tunnel address of a backend's family
          */
         List<Integer> of(Pool pool, ForwardingSettings settings) throws IOException {
@@ -94,12 +94,12 @@ final class BackendRows {
                     address,
                     backend.encapsulation().name());
             Integer known = next.containsKey(owner) ? next.get(owner) : byOwner.get(owner);
-            int row = known == null ? touched.nextClearBit(0) : known;
+            int row = known == null ? referenced.nextClearBit(0) : known;
             if (row >= ROWS) {
                 throw new PlaneFullException(next.size() + 1, "backends, counted in each pool", ROWS);
             }
             next.put(owner, row);
-            touched.set(row);
+            referenced.set(row);
             byte state = code(backend.state());
             Runnable write = () -> {
                 if (known == null) {
@@ -108,18 +108,18 @@ final class BackendRows {
                 put(row, SOURCE, source);
                 rows.put(row * ROW_BYTES + STATE, state);
             };
-            (known == null || backend.state() == State.UP ? toRaise : toLower).add(write);
+            (known == null || backend.state() == State.UP ? beforeSwitch : afterSwitch).add(write);
             return row;
         }
 
         /** Writes the rows of new and active backends. Call before packets see the new tables. */
-        void raise() {
-            toRaise.forEach(Runnable::run);
+        void applyBeforeSwitch() {
+            beforeSwitch.forEach(Runnable::run);
         }
 
         /** Marks the rows of draining, down and removed backends. Call after packets see the new tables. */
-        void lower() {
-            toLower.forEach(Runnable::run);
+        void applyAfterSwitch() {
+            afterSwitch.forEach(Runnable::run);
             byOwner.forEach((owner, row) -> {
                 if (!next.containsKey(owner)) {
                     rows.put(row * ROW_BYTES + STATE, FREE);
@@ -160,7 +160,7 @@ final class BackendRows {
     private void write(int row, long owner, Pool pool, Backend backend) {
         int at = row * ROW_BYTES;
         boolean isV4 = backend.address() instanceof Inet4Address;
-        int between = switch (backend.encapsulation()) {
+        int tunnelHeaderBytes = switch (backend.encapsulation()) {
             case GRE -> 4;
             case IPIP -> 0;
             case GUE -> 8;
@@ -168,7 +168,7 @@ final class BackendRows {
         };
         rows.put(at + ENCAPSULATION, code(backend.encapsulation()));
         rows.put(at + FAMILY, (byte) (isV4 ? EpochImage.FAMILY_V4 : EpochImage.FAMILY_V6));
-        rows.put(at + OVERHEAD, (byte) ((isV4 ? 20 : 40) + between));
+        rows.put(at + OVERHEAD, (byte) ((isV4 ? 20 : 40) + tunnelHeaderBytes));
         rows.putInt(at + POOL, poolNumber(pool.name()));
         put(row, DESTINATION, backend.address());
         rows.putLong(at + OWNER, owner);
@@ -184,11 +184,11 @@ final class BackendRows {
     }
 
     /** Releases the unused rows for reuse. No connection may refer to them any more. */
-    void forget() {
-        for (int row = touched.nextSetBit(0); row >= 0; row = touched.nextSetBit(row + 1)) {
+    void releaseUnusedRows() {
+        for (int row = referenced.nextSetBit(0); row >= 0; row = referenced.nextSetBit(row + 1)) {
             if (!isUsed(row)) {
                 rows.putLong(row * ROW_BYTES + OWNER, 0);
-                touched.clear(row);
+                referenced.clear(row);
             }
         }
     }

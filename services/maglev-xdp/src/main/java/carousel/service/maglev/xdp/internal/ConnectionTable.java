@@ -9,7 +9,7 @@ import java.util.function.IntPredicate;
 /** Sweeps and counts the entries of the BPF map {@code connections}, which the XDP program writes. */
 final class ConnectionTable {
     static final int BUCKET_BYTES = 64;
-    static final int CONNECTIONS_IN_BUCKET = 8;
+    static final int CONNECTIONS_PER_BUCKET = 8;
 
     private static final VarHandle LONGS = MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final int BACKEND_MASK = 0x3fff;
@@ -24,7 +24,7 @@ final class ConnectionTable {
     private static final int UNIT_SHIFT = 32;
 
     /** How far an entry's timestamp may be ahead of the start of a sweep, in the same units. */
-    private static final int AHEAD = 8;
+    private static final int MAX_CLOCK_LEAD = 8;
 
     private final ByteBuffer connections;
 
@@ -47,17 +47,17 @@ final class ConnectionTable {
             if (connection == 0) {
                 continue;
             }
-            boolean lives = lives(connection, now) && isUsed.test((int) connection & BACKEND_MASK);
-            if (lives || !LONGS.compareAndSet(connections, at, connection, 0L)) {
+            boolean isLive = isLive(connection, now) && isUsed.test((int) connection & BACKEND_MASK);
+            if (isLive || !LONGS.compareAndSet(connections, at, connection, 0L)) {
                 left++;
             }
         }
         return left;
     }
 
-    private static boolean lives(long connection, int now) {
-        int age = (now + AHEAD - (int) (connection >>> SEEN_SHIFT)) & SEEN_MASK;
-        return age <= AHEAD + LIFETIMES[(int) (connection >>> STATE_SHIFT) & STATE_MASK];
+    private static boolean isLive(long connection, int now) {
+        int age = (now + MAX_CLOCK_LEAD - (int) (connection >>> SEEN_SHIFT)) & SEEN_MASK;
+        return age <= MAX_CLOCK_LEAD + LIFETIMES[(int) (connection >>> STATE_SHIFT) & STATE_MASK];
     }
 
     /** Returns the number of live flows for each backend row. */
@@ -66,7 +66,7 @@ final class ConnectionTable {
         int now = (int) (nanoTime >>> UNIT_SHIFT);
         for (int at = 0; at < connections.capacity(); at += Long.BYTES) {
             long connection = (long) LONGS.getVolatile(connections, at);
-            if (connection != 0 && lives(connection, now)) {
+            if (connection != 0 && isLive(connection, now)) {
                 counts[(int) connection & BACKEND_MASK]++;
             }
         }

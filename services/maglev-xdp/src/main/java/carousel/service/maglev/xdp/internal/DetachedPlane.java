@@ -34,10 +34,10 @@ public final class DetachedPlane implements DataPlane, AutoCloseable {
                 kernel = running;
                 running.install(state);
             }
-            running.settle();
-            Ways.open(running);
+            running.releasePreviousState();
+            NextHops.markAllReachable(running);
         } catch (SystemCallException e) {
-            throw XdpPlane.explained(e);
+            throw XdpPlane.withRemedy(e);
         }
     }
 

@@ -54,7 +54,7 @@ final class EpochImage {
     private static final int OTHER_KEY = 4;
     private static final int KEY_SOURCE_PORT = 8;
     private static final int KEY_DESTINATION = 16;
-    private static final int LAST_RESORT = 32;
+    private static final int FALLBACK = 32;
 
     private final ByteBuffer image;
     private final int[] secrets = new int[SECRETS];
@@ -94,7 +94,7 @@ final class EpochImage {
 
     /** Adds a virtual address. Call after the settings are written. */
     void service(VirtualAddress address, int counters, int firstSlot, Pool pool) throws IOException {
-        int row = take(address, address.protocol(), address.port());
+        int row = allocateRow(address, address.protocol(), address.port());
         int flags = address.connections() ? 0 : NO_CONNECTIONS;
         if (address.flowKey() != FlowKey.FIVE_TUPLE) {
             flags |= OTHER_KEY;
@@ -104,8 +104,8 @@ final class EpochImage {
             case THREE_TUPLE -> KEY_DESTINATION;
             case SOURCE_PORT -> KEY_SOURCE_PORT;
         };
-        if (pool.lastResort() != null) {
-            flags |= LAST_RESORT;
+        if (pool.fallback() != null) {
+            flags |= FALLBACK;
         }
         image.putInt(row + FLAGS, flags);
         image.putInt(row + COUNTERS, counters);
@@ -116,14 +116,14 @@ final class EpochImage {
 
     /** Marks an address as virtual if it has no service for all protocols. Call after all services are added. */
     void mark(VirtualAddress address) throws IOException {
-        int row = take(address, 0, 0);
+        int row = allocateRow(address, 0, 0);
         if (image.getInt(row + POOL) == 0) {
             image.putInt(row + FLAGS, MARK);
         }
     }
 
     /** Returns the offset of a destination's row, allocating the row if necessary. */
-    private int take(VirtualAddress address, int protocol, int port) throws IOException {
+    private int allocateRow(VirtualAddress address, int protocol, int port) throws IOException {
         ByteBuffer words = ByteBuffer.allocate(4 * Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         words.put(address.address().getAddress());
         boolean isV4 = address.address() instanceof Inet4Address;

@@ -28,9 +28,9 @@ final class KernelState implements AutoCloseable {
     private static final int MAX_SLOTS = 1 << 28;
 
     /** The minimum interval between two counts of the flows. */
-    private static final long COUNT_NANOS = 10_000_000_000L;
+    private static final long COUNT_INTERVAL_NANOS = 10_000_000_000L;
 
-    private final Program program;
+    private final XdpProgram program;
     private final int buckets;
     private final LongSupplier nanoTime;
     private final BackendRows backends;
@@ -39,14 +39,14 @@ final class KernelState implements AutoCloseable {
     private final CounterRows counters;
     private Map<Integer, String> addressNames = Map.of();
     private Map<Integer, Member> members = Map.of();
-    private Runnable leftover = () -> {};
+    private Runnable pendingCleanup = () -> {};
     private int[] flows = new int[0];
     private long flowsNanos;
 
     /** A backend in its pool. */
     record Member(String pool, String backend) {}
 
-    /** Loads the program with enough capacity for the state. See {@link Program} for the other parameters. */
+    /** Loads the program with enough capacity for the state. See {@link XdpProgram} for the other parameters. */
     KernelState(
             ForwardingState state,
             int buckets,
@@ -57,7 +57,7 @@ final class KernelState implements AutoCloseable {
         this.buckets = buckets;
         this.nanoTime = nanoTime;
         int slotCount = slotsFor(state);
-        program = new Program(buckets, slotCount, pins, before == null ? null : before.program);
+        program = new XdpProgram(buckets, slotCount, pins, before == null ? null : before.program);
         try {
             backends = new BackendRows(program.memory("backends", BackendRows.ROWS * BackendRows.ROW_BYTES));
             slots = new SlotSpace(program.memory("slots", (long) slotCount * Short.BYTES), slotCount);
@@ -99,12 +99,12 @@ final class KernelState implements AutoCloseable {
         return pool;
     }
 
-    Program program() {
+    XdpProgram program() {
         return program;
     }
 
     /**
-     * Installs a state. Entries that only the previous state used remain until {@link #settle}.
+     * Installs a state. Entries that only the previous state used remain until {@link #releasePreviousState}.
      *
      * @return false if the tables do not fit; nothing has changed then
      */
@@ -113,7 +113,7 @@ final class KernelState implements AutoCloseable {
             return tryInstall(state);
         } catch (PlaneFullException e) {
             sweep();
-            backends.forget();
+            backends.releaseUnusedRows();
             return tryInstall(state);
         }
     }
@@ -127,7 +127,7 @@ final class KernelState implements AutoCloseable {
         for (Pool pool : usedPools(state)) {
             List<Integer> poolRows = rows.of(pool, settings);
             int first = tables.place(pool.name(), pool.table(), poolRows);
-            if (first == SlotSpace.NOWHERE) {
+            if (first == SlotSpace.NO_SPACE) {
                 return false;
             }
             firstSlots.put(pool.name(), first);
@@ -140,10 +140,10 @@ final class KernelState implements AutoCloseable {
                 counters.of(state.addresses().stream().map(VirtualAddress::name).collect(Collectors.toSet()));
         for (int row : nextMembers.keySet()) {
             if (!backends.isUsed(row)) {
-                program.clear("ways", row, Ways.ROW_BYTES);
+                program.clear("ways", row, NextHops.ROW_BYTES);
             }
         }
-        int epoch = Program.prepareEpoch(image -> {
+        int epoch = XdpProgram.prepareEpoch(image -> {
             image.settings(settings, buckets, nanoTime.getAsLong());
             image.interfaces(settings.interfaces().stream()
                     .mapToInt(LibC::if_nametoindex)
@@ -159,10 +159,10 @@ final class KernelState implements AutoCloseable {
                 image.mark(address);
             }
         });
-        rows.raise();
+        rows.applyBeforeSwitch();
         program.exchangeEpoch(epoch);
-        leftover = () -> {
-            rows.lower();
+        pendingCleanup = () -> {
+            rows.applyAfterSwitch();
             tables.commit();
         };
         addressNames =
@@ -172,9 +172,9 @@ final class KernelState implements AutoCloseable {
     }
 
     /** Removes the previous state's entries. Call when no packet uses that state any more. */
-    void settle() {
-        leftover.run();
-        leftover = () -> {};
+    void releasePreviousState() {
+        pendingCleanup.run();
+        pendingCleanup = () -> {};
     }
 
     /** Returns the names of the virtual addresses by counter row. */
@@ -194,13 +194,13 @@ final class KernelState implements AutoCloseable {
 
     /** Returns the packets, bytes and new flows of a backend. */
     long[] memberCounters(int row) throws IOException {
-        return program.sums("ways", row, Ways.ROW_BYTES, 3);
+        return program.sums("ways", row, NextHops.ROW_BYTES, 3);
     }
 
     /** Returns the number of a backend's active flows. The count may be up to ten seconds old. */
     long memberFlows(int row) {
         long now = nanoTime.getAsLong();
-        if (flows.length == 0 || now - flowsNanos >= COUNT_NANOS) {
+        if (flows.length == 0 || now - flowsNanos >= COUNT_INTERVAL_NANOS) {
             flows = connections.count(now);
             flowsNanos = now;
         }

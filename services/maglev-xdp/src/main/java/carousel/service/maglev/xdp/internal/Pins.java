@@ -23,7 +23,7 @@ final class Pins {
      * Returns a plane's directory, named after its device and network namespace. It must be unique, because it is
      * removed with all its contents and nodes in containers may share the file system.
      */
-    static Path folder(Path fileSystem, String device) {
+    static Path directory(Path fileSystem, String device) {
         return fileSystem.resolve("carousel-" + device.replaceAll("[^A-Za-z0-9_-]", "_") + network());
     }
 
@@ -37,16 +37,16 @@ final class Pins {
     }
 
     /** Creates the directory for the maps and removes those of other layout versions. */
-    static Path maps(Path fileSystem, Path folder) throws IOException {
+    static Path maps(Path fileSystem, Path directory) throws IOException {
         if (!Files.isDirectory(fileSystem)
                 || !Files.getFileStore(fileSystem).type().equals("bpf")) {
             throw new IOException(fileSystem
                     + " is no BPF file system, where the balancer's program outlives a restart: mount one by \"mount -t bpf bpf "
                     + fileSystem + "\".");
         }
-        Path maps = folder.resolve(MAPS_PREFIX + LAYOUT);
+        Path maps = directory.resolve(MAPS_PREFIX + LAYOUT);
         Files.createDirectories(maps);
-        for (Path other : list(folder)) {
+        for (Path other : list(directory)) {
             if (other.getFileName().toString().startsWith(MAPS_PREFIX) && !other.equals(maps)) {
                 remove(other);
             }
@@ -55,19 +55,19 @@ final class Pins {
     }
 
     /** Removes a directory recursively, if it exists. The kernel unloads a program that is no longer referenced. */
-    static void remove(Path folder) throws IOException {
-        if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
-            for (Path file : list(folder)) {
+    static void remove(Path directory) throws IOException {
+        if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
+            for (Path file : list(directory)) {
                 remove(file);
             }
         }
-        if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) { // only root can look into the file system
-            Files.delete(folder);
+        if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) { // only root can look into the file system
+            Files.delete(directory);
         }
     }
 
-    private static List<Path> list(Path folder) throws IOException {
-        try (var files = Files.list(folder)) {
+    private static List<Path> list(Path directory) throws IOException {
+        try (var files = Files.list(directory)) {
             return files.toList();
         }
     }

@@ -6,8 +6,8 @@ import java.io.IOException;
 final class PlaneFullException extends IOException {
     private static final long serialVersionUID = 1;
 
-    PlaneFullException(int wanted, String what, int most) {
-        super(wanted + " " + what + ", and the kernel's program holds " + most
+    PlaneFullException(int required, String what, int limit) {
+        super(required + " " + what + ", and the kernel's program holds " + limit
                 + ": take out some, or leave the interfaces to the plane in user space.");
     }
 }

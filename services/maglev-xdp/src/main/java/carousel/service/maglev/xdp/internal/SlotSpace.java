@@ -13,7 +13,7 @@ import java.util.TreeMap;
  */
 final class SlotSpace {
     /** Returned if a table does not fit. */
-    static final int NOWHERE = -1;
+    static final int NO_SPACE = -1;
 
     private final ByteBuffer slots;
     private final int capacity;
@@ -35,7 +35,7 @@ final class SlotSpace {
     final class Change {
         private final Map<String, Placed> next = new HashMap<>();
 
-        /** Places a pool's table and returns its first slot, or {@link #NOWHERE} if it does not fit. */
+        /** Places a pool's table and returns its first slot, or {@link #NO_SPACE} if it does not fit. */
         int place(String pool, LookupTable table, List<Integer> rows) {
             if (table.size() == 0) {
                 return 0;
@@ -45,8 +45,8 @@ final class SlotSpace {
                 next.put(pool, before);
                 return before.first;
             }
-            int first = room(table.size());
-            if (first != NOWHERE) {
+            int first = findSpace(table.size());
+            if (first != NO_SPACE) {
                 for (int slot = 0; slot < table.size(); slot++) {
                     slots.putShort(
                             (first + slot) * Short.BYTES,
@@ -57,7 +57,7 @@ final class SlotSpace {
             return first;
         }
 
-        private int room(int wanted) {
+        private int findSpace(int wanted) {
             TreeMap<Integer, Integer> taken = new TreeMap<>();
             current.values().forEach(placed -> taken.put(placed.first, placed.table.size()));
             next.values().forEach(placed -> taken.put(placed.first, placed.table.size()));
@@ -68,7 +68,7 @@ final class SlotSpace {
                 }
                 first = other.getKey() + other.getValue();
             }
-            return capacity - first >= wanted ? first : NOWHERE;
+            return capacity - first >= wanted ? first : NO_SPACE;
         }
 
         /** Frees the previous state's space. Call when no packet uses that state any more. */

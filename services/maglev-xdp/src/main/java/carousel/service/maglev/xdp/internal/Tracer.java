@@ -18,7 +18,7 @@ final class Tracer {
         if (packet.remaining() + ETHERNET_BYTES > TestRun.MAX_FRAME_BYTES) {
             return new Verdict.Passed(); // too long for a test run
         }
-        Program program = state.program();
+        XdpProgram program = state.program();
         program.put("traces", 0, Structs.zeroed(TRACE_BYTES));
         TestRun.Result result = TestRun.once(program.entry("trace"), frame(packet));
         Memory trace = program.get("traces", 0, TRACE_BYTES);

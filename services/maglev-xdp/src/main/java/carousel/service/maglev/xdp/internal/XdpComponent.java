@@ -25,7 +25,7 @@ public final class XdpComponent {
     /** Sees packets before the user-space plane, which has the lowest ranking. */
     private static final int RANKING = 100;
 
-    private static final long MILLIS_BETWEEN_SWEEPS = 600_000;
+    private static final long SWEEP_INTERVAL_MILLIS = 600_000;
 
     private final Timer timer = new Timer("maglev-xdp", true);
     private final XdpPlane plane = new XdpPlane(
@@ -44,8 +44,8 @@ public final class XdpComponent {
                         plane.sweep();
                     }
                 },
-                MILLIS_BETWEEN_SWEEPS,
-                MILLIS_BETWEEN_SWEEPS);
+                SWEEP_INTERVAL_MILLIS,
+                SWEEP_INTERVAL_MILLIS);
     }
 
     /** Unregisters the plane. A persistent program continues to forward in the kernel. */

@@ -29,7 +29,7 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
     private final Path pinFileSystem;
     private final LongSupplier nanoTime;
     private final int processors;
-    private final boolean arePairsReady;
+    private final boolean vethPeersReady;
     private @Nullable KernelState kernel;
     private @Nullable Attachments attachments;
     private @Nullable ForwardingSettings settings;
@@ -48,13 +48,13 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
     /**
      * Creates a plane for networks in which veth interfaces stand in for physical ones.
      *
-     * @param arePairsReady whether the veth peers have NAPI enabled, so that the program can run in native mode
+     * @param vethPeersReady whether the veth peers have NAPI enabled, so that the program can run in native mode
      */
-    public XdpPlane(Path pinFileSystem, LongSupplier nanoTime, int processors, boolean arePairsReady) {
+    public XdpPlane(Path pinFileSystem, LongSupplier nanoTime, int processors, boolean vethPeersReady) {
         this.pinFileSystem = pinFileSystem;
         this.nanoTime = nanoTime;
         this.processors = processors;
-        this.arePairsReady = arePairsReady;
+        this.vethPeersReady = vethPeersReady;
     }
 
     @Override
@@ -66,12 +66,12 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
     public synchronized void install(ForwardingState state) throws IOException {
         try {
             if (state.addresses().isEmpty() || state.settings().interfaces().isEmpty()) {
-                leave(folder(state.settings()), null);
-            } else if (!goOn(state)) {
-                begin(state);
+                detachAndUnpin(pinDirectory(state.settings()), null);
+            } else if (!updateRunningProgram(state)) {
+                loadNewProgram(state);
             }
         } catch (SystemCallException e) {
-            throw explained(e);
+            throw withRemedy(e);
         } catch (FileSystemException e) {
             throw new IOException(
                     "The balancer's program cannot be kept in " + e.getFile()
@@ -81,7 +81,7 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
     }
 
     /** Installs the state in the running program. Returns false if a new program is needed. */
-    private boolean goOn(ForwardingState state) throws IOException {
+    private boolean updateRunningProgram(ForwardingState state) throws IOException {
         ForwardingSettings before = settings;
         ForwardingSettings wanted = state.settings();
         KernelState running = kernel;
@@ -89,7 +89,7 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
         if (running == null
                 || links == null
                 || before == null
-                || !isSamePlace(before, wanted)
+                || !sharesPinDirectory(before, wanted)
                 || before.connections() != wanted.connections()) {
             return false;
         }
@@ -99,57 +99,57 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
                 return false;
             }
         } catch (IOException e) {
-            links.keep(before.interfaces());
+            links.retainOnly(before.interfaces());
             throw e;
         }
-        running.settle();
-        links.keep(wanted.interfaces());
+        running.releasePreviousState();
+        links.retainOnly(wanted.interfaces());
         settings = wanted;
         return true;
     }
 
-    private static boolean isSamePlace(ForwardingSettings one, ForwardingSettings other) {
+    private static boolean sharesPinDirectory(ForwardingSettings one, ForwardingSettings other) {
         return one.persistent() == other.persistent() && one.device().equals(other.device());
     }
 
     /** Loads a new program and replaces the previous one, which may belong to an earlier process. */
-    private void begin(ForwardingState state) throws IOException {
+    private void loadNewProgram(ForwardingState state) throws IOException {
         load();
         ForwardingSettings wanted = state.settings();
-        boolean isSamePlace = settings != null && isSamePlace(settings, wanted);
-        Path folder = folder(wanted);
-        Path maps = wanted.persistent() ? Pins.maps(pinFileSystem, folder) : null;
+        boolean sharesPinDirectory = settings != null && sharesPinDirectory(settings, wanted);
+        Path pinDirectory = pinDirectory(wanted);
+        Path maps = wanted.persistent() ? Pins.maps(pinFileSystem, pinDirectory) : null;
         int buckets = buckets(wanted);
         if (maps != null) {
-            Program.dropOtherSize(maps, buckets);
+            XdpProgram.unpinIfResized(maps, buckets);
         }
-        KernelState next = new KernelState(state, buckets, nanoTime, maps, isSamePlace ? kernel : null);
-        Attachments links = isSamePlace && attachments != null
+        KernelState next = new KernelState(state, buckets, nanoTime, maps, sharesPinDirectory ? kernel : null);
+        Attachments links = sharesPinDirectory && attachments != null
                 ? attachments
-                : new Attachments(maps == null ? null : folder, arePairsReady);
+                : new Attachments(maps == null ? null : pinDirectory, vethPeersReady);
         try {
             if (!next.install(state)) {
                 throw new IllegalStateException("A new program has room for its first state.");
             }
-            if (!isSamePlace) {
-                leave(folder, maps); // two programs cannot share an interface
+            if (!sharesPinDirectory) {
+                detachAndUnpin(pinDirectory, maps); // two programs cannot share an interface
             }
             links.attach(next.program().entry("maglev"), wanted.interfaces());
         } catch (IOException e) {
             next.close();
-            if (!isSamePlace) {
+            if (!sharesPinDirectory) {
                 links.close();
             }
             throw e;
         }
-        next.settle();
+        next.releasePreviousState();
         if (kernel != null) {
             kernel.close();
         }
         kernel = next;
         attachments = links;
         settings = wanted;
-        links.keep(wanted.interfaces());
+        links.retainOnly(wanted.interfaces());
     }
 
     /** Loads libbpf on demand. A failure is retried on each call, because the library may have been installed since. */
@@ -165,13 +165,13 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
         }
     }
 
-    private Path folder(ForwardingSettings of) {
-        return Pins.folder(pinFileSystem, of.device());
+    private Path pinDirectory(ForwardingSettings of) {
+        return Pins.directory(pinFileSystem, of.device());
     }
 
     private int buckets(ForwardingSettings of) {
         long connections = (long) of.connections() * Integer.highestOneBit(Math.max(1, 2 * processors - 1));
-        return (int) Math.min(MAX_BUCKETS, Math.max(1, connections / ConnectionTable.CONNECTIONS_IN_BUCKET));
+        return (int) Math.min(MAX_BUCKETS, Math.max(1, connections / ConnectionTable.CONNECTIONS_PER_BUCKET));
     }
 
     /**
@@ -180,10 +180,10 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
      * @param next the directory that will be used from now on
      * @param pinned the maps already pinned there for the next program; null if there are none
      */
-    private void leave(Path next, @Nullable Path pinned) throws IOException {
-        Path before = settings == null ? next : folder(settings);
+    private void detachAndUnpin(Path next, @Nullable Path pinned) throws IOException {
+        Path before = settings == null ? next : pinDirectory(settings);
         if (attachments != null) {
-            attachments.keep(List.of());
+            attachments.retainOnly(List.of());
         }
         close();
         if (!before.equals(next)) {
@@ -194,7 +194,7 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
         }
     }
 
-    static IOException explained(SystemCallException e) {
+    static IOException withRemedy(SystemCallException e) {
         String remedy = switch (e.errno()) {
             case LibC.EPERM -> "run the node as root, or with the capabilities CAP_BPF, CAP_NET_ADMIN and CAP_PERFMON.";
             case LibC.ENOMEM -> "give the node more memory, or make maglev.connections smaller.";

@@ -28,8 +28,8 @@ class BackendRowsTest {
         BackendRows.Change change = rows.new Change();
         Pool pool = Objects.requireNonNull(state.pools().get("all"));
         List<Integer> found = change.of(pool, state.settings());
-        change.raise();
-        change.lower();
+        change.applyBeforeSwitch();
+        change.applyAfterSwitch();
         return found;
     }
 
@@ -38,7 +38,7 @@ class BackendRowsTest {
     }
 
     @Test
-    void keepsRowsAlsoForTheNextProcess() throws IOException {
+    void keepsRowsAcrossRestarts() throws IOException {
         backend(1, State.UP);
         backend(3, State.UP);
         List<Integer> before = install();
@@ -50,7 +50,7 @@ class BackendRowsTest {
     }
 
     @Test
-    void givesARowAwayOnlyWhenNobodyCanRememberIt() throws IOException {
+    void reusesRowOnlyWhenNoConnectionRefersToIt() throws IOException {
         backend(1, State.UP);
         int first = install().get(0);
         states.without("all", "10.77.0.1");
@@ -60,24 +60,24 @@ class BackendRowsTest {
         rows = new BackendRows(memory);
         backend(3, State.UP);
         assertFalse(install().contains(first));
-        rows.forget();
+        rows.releaseUnusedRows();
         backend(4, State.UP);
         assertTrue(install().contains(first));
     }
 
     @Test
-    void refusesMoreBackendsThanThereAreRows() throws IOException {
+    void rejectsMoreBackendsThanRows() throws IOException {
         backend(1, State.UP);
         ForwardingState state = states.build();
         BackendRows.Change change = rows.new Change();
         Pool pool = Objects.requireNonNull(state.pools().get("all"));
-        IOException refusal = assertThrows(PlaneFullException.class, () -> {
+        IOException failure = assertThrows(PlaneFullException.class, () -> {
             for (int i = 0; i <= BackendRows.ROWS; i++) {
                 change.of(new Pool("pool" + i, pool.backends(), pool.table()), state.settings());
             }
         });
         assertEquals(
                 "16385 backends, counted in each pool, and the kernel's program holds 16384: take out some, or leave the interfaces to the plane in user space.",
-                refusal.getMessage());
+                failure.getMessage());
     }
 }

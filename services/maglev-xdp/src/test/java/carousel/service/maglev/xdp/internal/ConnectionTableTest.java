@@ -13,7 +13,7 @@ class ConnectionTableTest {
     private static final String BACKEND = "10.77.0.11";
 
     @Test
-    void dropsFlowsWhenTheirTimeIsOver() throws IOException {
+    void removesExpiredFlows() throws IOException {
         Kernel kernel = Kernel.with(States.usual()
                 .backend("all", BACKEND, Encapsulation.GRE, State.UP)
                 .slots("all", 13, BACKEND)
@@ -35,7 +35,7 @@ class ConnectionTableTest {
     }
 
     @Test
-    void dropsFlowsToRowsThatNobodyHas() throws IOException {
+    void removesFlowsToUnusedRows() throws IOException {
         Kernel kernel = Kernel.with(States.usual()
                 .backend("all", BACKEND, Encapsulation.GRE, State.UP)
                 .slots("all", 13, BACKEND)

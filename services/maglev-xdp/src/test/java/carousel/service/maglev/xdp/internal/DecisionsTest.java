@@ -43,7 +43,7 @@ class DecisionsTest {
     }
 
     @Test
-    void dropsWhatIsBroken() throws IOException {
+    void dropsMalformedPackets() throws IOException {
         ends(Outcome.DROP_BAD_VERSION, udp().put(0, (byte) 0x55));
         ends(Outcome.DROP_BAD_IHL, udp().put(0, (byte) 0x44));
         ends(Outcome.DROP_BAD_LENGTH, udp().putShort(2, (short) 19));
@@ -63,7 +63,7 @@ class DecisionsTest {
     }
 
     @Test
-    void leavesTheUnusualToTheNextPlane() throws IOException {
+    void passesUnusualPacketsToNextPlane() throws IOException {
         ends(Outcome.UP_FRAGMENT, Packets.sealed(udp().putShort(6, (short) 0x2000)));
         ends(Outcome.UP_FRAGMENT, Packets.sealed(udp().putShort(6, (short) 5)));
         ends(Outcome.UP_FRAGMENT, Packets.ip("2001:db8::5", States.WEB6, 44, ByteBuffer.allocate(20)));
@@ -74,7 +74,7 @@ class DecisionsTest {
     }
 
     @Test
-    void leavesWhatDoesNotFitTheTunnel() throws IOException {
+    void passesOversizedPacketsToNextPlane() throws IOException {
         int most = 1500 - 24 - 28;
         assertEquals(
                 TestRun.TX,
@@ -85,7 +85,7 @@ class DecisionsTest {
     }
 
     @Test
-    void leavesATracedClientToTheNextPlane() throws IOException {
+    void passesTracedClientToNextPlane() throws IOException {
         ByteBuffer six = Packets.tcp("2001:db8::5", 9, States.WEB6, 443, Packets.SYN);
         states.tracer = new InetSocketAddress(Packets.address(CLIENT), 7010);
         kernel.install(states.build());
@@ -101,7 +101,7 @@ class DecisionsTest {
     }
 
     @Test
-    void touchesNothingForOthers() throws IOException {
+    void ignoresPacketsForOtherAddresses() throws IOException {
         for (ByteBuffer packet : new ByteBuffer[] {
             Packets.udp(CLIENT, 9, "192.0.2.11", 53, 10),
             Packets.udp(CLIENT, 9, "192.0.2.11", 53, 10).put(8, (byte) 63),
@@ -118,7 +118,7 @@ class DecisionsTest {
     }
 
     @Test
-    void looksForTheMostExactService() throws IOException {
+    void prefersMostSpecificService() throws IOException {
         ends(Outcome.DROP_NO_VIP, Packets.udp(CLIENT, 9, States.WEB, 54, 10));
         states.address("any-port", States.WEB, 17, 0, "ports", FlowKey.FIVE_TUPLE)
                 .backend("ports", "10.77.0.12", Encapsulation.GRE, State.UP)
@@ -150,7 +150,7 @@ class DecisionsTest {
     }
 
     @Test
-    void dropsWhatNobodyServes() throws IOException {
+    void dropsPacketsWithoutServiceOrBackend() throws IOException {
         kernel.install(States.usual().build());
         assertEquals(TestRun.DROP, kernel.run(udp()).action());
         assertEquals(new Verdict.Dropped(DropReason.NO_BACKEND), Tracer.trace(kernel.state, udp()));

@@ -29,7 +29,7 @@ class FlowKeysTest {
         "SOURCE, 2001:db8::5, 51000, 2001:db8:f::10, 443, 17, 2d3996d1f745327b",
         "SOURCE_PORT, 2001:db8::5, 51000, 2001:db8:f::10, 443, 17, 1e75d8fca0464f03"
     })
-    void hashesByTheKey(FlowKey key, String from, int fromPort, String to, int port, int protocol, String hash)
+    void hashesFieldsOfFlowKey(FlowKey key, String from, int fromPort, String to, int port, int protocol, String hash)
             throws IOException {
         States states = new States()
                 .address("service", to, protocol, port, "all", key)

@@ -34,7 +34,7 @@ class ForwardingTest {
         "GUE, 4500004400004000401125ee0a6300010a4d000bc7cd17c000300000",
         "GUE_HEADER, 4500004800004000401125ea0a6300010a4d000bc7cd17c00034000000040000"
     })
-    void wrapsForIpv4(Encapsulation encapsulation, String header) throws IOException {
+    void encapsulatesInIpv4(Encapsulation encapsulation, String header) throws IOException {
         Kernel kernel = kernel(encapsulation, "10.77.0.11");
         assertEquals(header + SYN, kernel.sent(hex(SYN)));
     }
@@ -46,7 +46,7 @@ class ForwardingTest {
         "GUE, 00301140, c7cd17c000300000",
         "GUE_HEADER, 00341140, c7cd17c00034000000040000"
     })
-    void wrapsForIpv6(Encapsulation encapsulation, String second, String tunnel) throws IOException {
+    void encapsulatesInIpv6(Encapsulation encapsulation, String second, String tunnel) throws IOException {
         Kernel kernel = kernel(encapsulation, "2001:db8:77::11");
         String addresses = "20010db8009900000000000000000001" + "20010db8007700000000000000000011";
         assertEquals("600287cd" + second + addresses + tunnel + SYN, kernel.sent(hex(SYN)));
@@ -54,7 +54,7 @@ class ForwardingTest {
     }
 
     @Test
-    void cutsPaddingOfTheFrame() throws IOException {
+    void removesFramePadding() throws IOException {
         Kernel kernel = kernel(Encapsulation.IPIP, "10.77.0.11");
         assertEquals("4500003c00004000400426030a6300010a4d000b" + SYN, kernel.sent(hex(SYN + "eeeeeeeeeeee")));
     }

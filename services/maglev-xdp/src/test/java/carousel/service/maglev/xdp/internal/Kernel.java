@@ -35,7 +35,7 @@ final class Kernel {
 
     /** The program with a state; skips the test where none can be loaded. */
     static Kernel with(ForwardingState first) throws IOException {
-        int buckets = first.settings().connections() / ConnectionTable.CONNECTIONS_IN_BUCKET;
+        int buckets = first.settings().connections() / ConnectionTable.CONNECTIONS_PER_BUCKET;
         Kernel kernel = LOADED.get(buckets);
         if (kernel == null) {
             kernel = new Kernel(load(first, buckets), buckets);
@@ -62,18 +62,18 @@ final class Kernel {
 
     void install(ForwardingState next) throws IOException {
         assertTrue(state.install(next), "there is room");
-        state.settle();
-        Ways.open(state);
+        state.releasePreviousState();
+        NextHops.markAllReachable(state);
     }
 
     /** Takes away what tests before have left. */
     private void forget() throws IOException {
-        Program program = state.program();
+        XdpProgram program = state.program();
         assertEquals(0, connections.sweep(row -> false, System.nanoTime()), "connections that are left");
         for (int row : state.members().keySet()) {
-            program.clear("ways", row, Ways.ROW_BYTES);
+            program.clear("ways", row, NextHops.ROW_BYTES);
         }
-        Ways.open(state);
+        NextHops.markAllReachable(state);
         for (int row : state.addressNames().keySet()) {
             program.clear("service_counters", row, ADDRESS_BYTES);
         }

@@ -49,7 +49,7 @@ class OracleTest {
     private final int[] actions = new int[TestRun.TX + 1];
 
     @Test
-    void decidesLikeThePlaneInMemory() throws IOException {
+    void decidesLikeMemoryPlane() throws IOException {
         for (int life = 0; life < PACKETS / PACKETS_OF_A_LIFE; life++) {
             live(SEED + life);
         }

@@ -15,21 +15,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PinsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @ParameterizedTest
     @ValueSource(strings = {"", "..", "/", "/etc", "../other", "maglev.1"})
-    void theFolderOfADeviceIsInTheFileSystemWhateverItsName(String device) {
-        Path own = Pins.folder(folder, device);
-        assertEquals(folder, own.normalize().getParent());
+    void keepsDirectoryInsideFileSystemForAnyDeviceName(String device) {
+        Path own = Pins.directory(directory, device);
+        assertEquals(directory, own.normalize().getParent());
         assertFalse(own.getFileName().toString().contains("."), "the file system takes no dots");
     }
 
     @Test
-    void removesAFolderAndNothingThatItOnlyPointsTo() throws IOException {
-        Path kept = Files.createDirectories(folder.resolve("kept"));
+    void removesDirectoryWithoutFollowingLinks() throws IOException {
+        Path kept = Files.createDirectories(directory.resolve("kept"));
         Path file = Files.createFile(kept.resolve("file"));
-        Path own = folder.resolve("own");
+        Path own = directory.resolve("own");
         Files.createDirectories(own.resolve("maps-1"));
         Files.createFile(own.resolve("maps-1").resolve("backends"));
         Files.createSymbolicLink(own.resolve("link"), kept);
@@ -40,12 +40,13 @@ class PinsTest {
     }
 
     @Test
-    void saysHowToGetABpfFileSystem() {
-        IOException refusal = assertThrows(IOException.class, () -> Pins.maps(folder, Pins.folder(folder, "maglev")));
+    void explainsHowToMountBpfFileSystem() {
+        IOException failure =
+                assertThrows(IOException.class, () -> Pins.maps(directory, Pins.directory(directory, "maglev")));
         assertEquals(
-                folder
+                directory
                         + " is no BPF file system, where the balancer's program outlives a restart: mount one by \"mount -t bpf bpf "
-                        + folder + "\".",
-                refusal.getMessage());
+                        + directory + "\".",
+                failure.getMessage());
     }
 }

@@ -30,12 +30,12 @@ final class RestartLife {
         if (System.in.read() < 0) {
             return;
         }
-        System.out.println("driver " + Driver.of("balancer"));
+        System.out.println("driver " + InterfaceDriver.of("balancer"));
         System.out.println("counted " + plane.counters().get("vip.dns.packets"));
         System.out.println("ways " + way(plane, 53) + " " + way(plane, 54));
         states.interfaces = List.of();
         plane.install(states.build());
-        System.out.println("left " + (Files.exists(Pins.folder(Pins.FILE_SYSTEM, states.device)) ? 1 : 0));
+        System.out.println("left " + (Files.exists(Pins.directory(Pins.FILE_SYSTEM, states.device)) ? 1 : 0));
     }
 
     private static String way(XdpPlane plane, int port) {

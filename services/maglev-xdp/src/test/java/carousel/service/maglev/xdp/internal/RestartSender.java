@@ -11,7 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 /** Sends datagrams to the virtual address until its input ends, few enough at a time for all queues, and says how many came back. */
 final class RestartSender {
     private static final int BETWEEN_NANOS = 200_000;
-    private static final int PATIENCE_MILLIS = 5000;
+    private static final int TIMEOUT_MILLIS = 5000;
     private static final int AT_A_TIME = 64;
 
     private RestartSender() {}
@@ -36,7 +36,7 @@ final class RestartSender {
                 LockSupport.parkNanos(BETWEEN_NANOS);
             }
         }
-        long until = System.currentTimeMillis() + PATIENCE_MILLIS;
+        long until = System.currentTimeMillis() + TIMEOUT_MILLIS;
         while (received() - before < sent && System.currentTimeMillis() < until) {
             LockSupport.parkNanos(BETWEEN_NANOS);
         }

@@ -58,13 +58,13 @@ class RestartTest {
         command.addAll(List.of("sh", "-c", NETWORK, "network"));
         command.addAll(RestartScenario.java(RestartScenario.class));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        Map<String, String> said = new TreeMap<>();
+        Map<String, String> printed = new TreeMap<>();
         StringBuilder all = new StringBuilder();
         try (BufferedReader lines = process.inputReader()) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 all.append(line).append('\n');
                 String[] parts = line.split(" ", 2);
-                said.put(parts[0], parts[parts.length - 1]);
+                printed.put(parts[0], parts[parts.length - 1]);
             }
         } catch (IOException e) {
             all.append(e);
@@ -72,11 +72,11 @@ class RestartTest {
             process.destroy();
         }
         assertEquals(0, process.waitFor(), all::toString);
-        assertTrue(Long.parseLong(said.getOrDefault("sent", "0")) > 1000, all::toString);
-        assertEquals(said.get("sent"), said.get("received"), all::toString);
-        assertEquals(said.get("sent"), said.get("counted"), all::toString);
-        assertEquals("Forwarded Passed", said.get("ways"), all::toString);
-        assertEquals("veth", said.get("driver"), all::toString);
-        assertEquals("0", said.get("left"), all::toString);
+        assertTrue(Long.parseLong(printed.getOrDefault("sent", "0")) > 1000, all::toString);
+        assertEquals(printed.get("sent"), printed.get("received"), all::toString);
+        assertEquals(printed.get("sent"), printed.get("counted"), all::toString);
+        assertEquals("Forwarded Passed", printed.get("ways"), all::toString);
+        assertEquals("veth", printed.get("driver"), all::toString);
+        assertEquals("0", printed.get("left"), all::toString);
     }
 }

@@ -16,7 +16,7 @@ class SlotSpaceTest {
     private final SlotSpace space = new SlotSpace(memory, 10);
 
     @Test
-    void leavesTheTableInPlaceThatPacketsAreLookedUpIn() {
+    void doesNotOverwriteTableInUse() {
         LookupTable table = new LookupTable(0, 1, 1);
         SlotSpace.Change change = space.new Change();
         int first = change.place("a", table, ROWS);
@@ -32,13 +32,13 @@ class SlotSpaceTest {
     }
 
     @Test
-    void usesRoomAgainWhenNobodyLooksThere() {
+    void reusesSpaceOfRetiredTables() {
         for (int i = 0; i < 10; i++) {
             SlotSpace.Change change = space.new Change();
-            assertNotEquals(SlotSpace.NOWHERE, change.place("a", new LookupTable(0, 0, 1), ROWS));
-            assertNotEquals(SlotSpace.NOWHERE, change.place("b", new LookupTable(1, 0), ROWS));
+            assertNotEquals(SlotSpace.NO_SPACE, change.place("a", new LookupTable(0, 0, 1), ROWS));
+            assertNotEquals(SlotSpace.NO_SPACE, change.place("b", new LookupTable(1, 0), ROWS));
             change.commit();
         }
-        assertEquals(SlotSpace.NOWHERE, space.new Change().place("a", new LookupTable(0, 0, 0, 0, 0, 0), ROWS));
+        assertEquals(SlotSpace.NO_SPACE, space.new Change().place("a", new LookupTable(0, 0, 0, 0, 0, 0), ROWS));
     }
 }

@@ -14,35 +14,35 @@ import org.junit.jupiter.api.io.TempDir;
 /** What the plane says when it cannot follow. Nothing is attached to a network interface here. */
 class XdpPlaneTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final States states = States.usual();
 
-    private String refusal(List<String> interfaces) throws IOException {
+    private String failure(List<String> interfaces) throws IOException {
         Kernel.with(states.build()); // skips the test where nothing can be loaded
         states.interfaces = interfaces;
-        try (XdpPlane plane = new XdpPlane(folder, System::nanoTime, 1)) {
-            IOException refusal = assertThrows(IOException.class, () -> plane.install(states.build()));
+        try (XdpPlane plane = new XdpPlane(directory, System::nanoTime, 1)) {
+            IOException failure = assertThrows(IOException.class, () -> plane.install(states.build()));
             assertEquals(Map.of(), plane.counters());
             assertEquals(new Verdict.Passed(), plane.trace(Packets.tcp("10.9.1.5", 1, States.WEB, 80, Packets.SYN)));
-            return String.valueOf(refusal.getMessage());
+            return String.valueOf(failure.getMessage());
         }
     }
 
     @Test
-    void namesAnInterfaceThatIsNotThere() throws IOException {
+    void reportsMissingInterface() throws IOException {
         assertEquals(
                 "There is no network interface no-such-one: correct maglev.interfaces.",
-                refusal(List.of("no-such-one", "lo")));
+                failure(List.of("no-such-one", "lo")));
     }
 
     @Test
-    void needsAFileSystemToOutliveARestart() throws IOException {
+    void requiresBpfFileSystemForPersistence() throws IOException {
         states.persistent = true;
         assertEquals(
-                folder
+                directory
                         + " is no BPF file system, where the balancer's program outlives a restart: mount one by \"mount -t bpf bpf "
-                        + folder + "\".",
-                refusal(List.of("lo")));
+                        + directory + "\".",
+                failure(List.of("lo")));
     }
 }

@@ -1,12 +1,12 @@
 package carousel.service.maglev.internal.control;
 
 import carousel.api.cpg.GroupMember;
-import carousel.service.maglev.internal.control.Messages.Change;
-import carousel.service.maglev.internal.control.Messages.Health;
-import carousel.service.maglev.internal.control.Messages.Message;
-import carousel.service.maglev.internal.control.Messages.Settle;
-import carousel.service.maglev.internal.control.Messages.State;
-import carousel.service.maglev.internal.control.Messages.Steps;
+import carousel.service.maglev.internal.control.BalancerMessages.Change;
+import carousel.service.maglev.internal.control.BalancerMessages.Health;
+import carousel.service.maglev.internal.control.BalancerMessages.Message;
+import carousel.service.maglev.internal.control.BalancerMessages.Settle;
+import carousel.service.maglev.internal.control.BalancerMessages.State;
+import carousel.service.maglev.internal.control.BalancerMessages.Steps;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -48,16 +48,16 @@ final class Agreement {
     /** Told of what was agreed on. */
     interface Listener {
         /** Something has changed. */
-        void agreed(Agreed now);
+        void agreed(AgreedState now);
 
         /** A change was proposed and not made, since others came first: wishes are to be looked at again. */
-        void overtaken();
+        void proposalDiscarded();
     }
 
     private final LongSupplier nanoTime;
     private final Consumer<ByteBuffer> group;
     private final Listener listener;
-    private Agreed agreed;
+    private AgreedState agreed;
 
     /** Since when these keys, or those they have come from, serve. */
     private long sinceNanos;
@@ -65,7 +65,7 @@ final class Agreement {
     /** What the keys say that were agreed on, or those before when this version does not know them. */
     private Configuration configuration;
 
-    private boolean isUnderstood = true;
+    private boolean isConfigurationValid = true;
 
     /** The participants of the group. */
     private List<GroupMember> members = List.of();
@@ -73,9 +73,9 @@ final class Agreement {
     /** The members that {@link #view} is computed from. Balancers of release 0.2.0 include the observers. */
     private List<GroupMember> viewMembers = List.of();
 
-    private final Votes votes = new Votes();
+    private final HealthVotes votes = new HealthVotes();
 
-    private Findings own = Findings.NOTHING;
+    private HealthResults localResults = HealthResults.NONE;
 
     /** Null but while members' states are awaited. */
     private @Nullable Map<GroupMember, State> states;
@@ -84,19 +84,19 @@ final class Agreement {
      * @param keys what this node would begin with if it were the first
      * @param nanoTime for the age of what is agreed on
      * @param group takes messages to all members, this one included
-     * @throws ConfigurationProblemException when the keys do not go together
+     * @throws InvalidConfigurationException when the keys do not go together
      */
     Agreement(SortedMap<String, String> keys, LongSupplier nanoTime, Consumer<ByteBuffer> group, Listener listener)
-            throws ConfigurationProblemException {
+            throws InvalidConfigurationException {
         configuration = ConfigurationParser.parse(keys);
-        agreed = new Agreed(0, 0, keys, new TreeMap<>(), Set.of(), Set.of());
+        agreed = new AgreedState(0, 0, keys, new TreeMap<>(), Set.of(), Set.of());
         this.nanoTime = nanoTime;
         this.group = group;
         this.listener = listener;
         sinceNanos = nanoTime.getAsLong();
     }
 
-    Agreed agreed() {
+    AgreedState agreed() {
         return agreed;
     }
 
@@ -105,8 +105,8 @@ final class Agreement {
     }
 
     /** Whether the configuration is what the keys say. */
-    boolean isUnderstood() {
-        return isUnderstood;
+    boolean isConfigurationValid() {
+        return isConfigurationValid;
     }
 
     /** Whether changes may be proposed: the members know what they have. */
@@ -121,27 +121,27 @@ final class Agreement {
 
     /** Proposes other values for keys; empty ones take them away. None at all make the keys of a file those of the cluster. */
     void propose(SortedMap<String, Optional<String>> changes) {
-        group.accept(Messages.encode(new Change(view(), changes)));
+        group.accept(BalancerMessages.encode(new Change(view(), changes)));
     }
 
     /** Tells the others what this node has found out. */
-    void report(Findings findings) {
-        own = findings;
+    void report(HealthResults results) {
+        localResults = results;
         if (!members.isEmpty()) {
-            group.accept(Messages.encode(new Health(findings)));
+            group.accept(BalancerMessages.encode(new Health(results)));
         }
     }
 
     /** Proposes next steps of backends that have come. */
     void proposeSteps(SortedMap<String, Integer> steps) {
-        group.accept(Messages.encode(new Steps(steps)));
+        group.accept(BalancerMessages.encode(new Steps(steps)));
     }
 
     /** Waits no longer for members that say nothing; false when all have. */
     boolean settle() {
         boolean isWaiting = states != null;
         if (isWaiting) {
-            group.accept(Messages.encode(new Settle(view())));
+            group.accept(BalancerMessages.encode(new Settle(view())));
         }
         return isWaiting;
     }
@@ -152,30 +152,36 @@ final class Agreement {
      * @param now the participants
      * @param commonView the participants, and the observers if some participant counts them
      */
-    void membershipChanged(List<GroupMember> now, List<GroupMember> commonView, boolean somebodyCame) {
+    void membershipChanged(List<GroupMember> now, List<GroupMember> commonView, boolean memberJoined) {
         members = List.copyOf(now);
         viewMembers = List.copyOf(commonView);
-        votes.keep(now);
-        if (somebodyCame || states != null) {
+        votes.retainOnly(now);
+        if (memberJoined || states != null) {
             states = new HashMap<>();
-            group.accept(Messages.encode(new State(
-                    view(), agreed.epoch(), agreed.version(), ageMillis(), agreed.keys(), agreed.steps(), own)));
+            group.accept(BalancerMessages.encode(new State(
+                    view(),
+                    agreed.epoch(),
+                    agreed.version(),
+                    ageMillis(),
+                    agreed.keys(),
+                    agreed.steps(),
+                    localResults)));
         } else {
-            become(agreed.at(agreed.epoch() + EPOCHS_PER_VIEW));
-            count();
+            publish(agreed.withEpoch(agreed.epoch() + EPOCHS_PER_VIEW));
+            recountVotes();
         }
     }
 
     /** Returns a state message without keys, backends and findings, which observers must not read. */
     ByteBuffer publicState() {
-        return Messages.encode(new State(
+        return BalancerMessages.encode(new State(
                 view(),
                 agreed.epoch(),
                 agreed.version(),
                 ageMillis(),
                 new TreeMap<>(),
                 new TreeMap<>(),
-                Findings.NOTHING));
+                HealthResults.NONE));
     }
 
     private long ageMillis() {
@@ -187,7 +193,7 @@ final class Agreement {
         members = List.of();
         viewMembers = List.of();
         states = null;
-        votes.keep(List.of());
+        votes.retainOnly(List.of());
     }
 
     /** The same number for the same members on every Java. */
@@ -201,7 +207,7 @@ final class Agreement {
 
     /** A message of a member; others' bytes are passed over. */
     void delivered(GroupMember sender, ByteBuffer bytes) {
-        Optional<Message> message = Messages.decode(bytes);
+        Optional<Message> message = BalancerMessages.decode(bytes);
         if (message.isEmpty() || !members.contains(sender)) {
             return;
         }
@@ -214,19 +220,19 @@ final class Agreement {
                 settle(awaited);
             } else if (awaited.size() == members.size()) {
                 // Old balancers would wait for the observers. This message ends the exchange for all at the same point.
-                group.accept(Messages.encode(new Settle(view())));
+                group.accept(BalancerMessages.encode(new Settle(view())));
             }
         } else if (message.get() instanceof Health health) {
-            awaited.computeIfPresent(sender, (member, state) -> with(state, health.findings()));
+            awaited.computeIfPresent(sender, (member, state) -> with(state, health.results()));
         } else if (message.get() instanceof Settle settle && settle.view() == view() && !awaited.isEmpty()) {
             settle(awaited);
         }
         // changes and steps were for other members: whoever wants them proposes them again
     }
 
-    private static State with(State state, Findings findings) {
+    private static State with(State state, HealthResults results) {
         return new State(
-                state.view(), state.epoch(), state.version(), state.ageMillis(), state.keys(), state.steps(), findings);
+                state.view(), state.epoch(), state.version(), state.ageMillis(), state.keys(), state.steps(), results);
     }
 
     private void settle(Map<GroupMember, State> all) {
@@ -234,15 +240,15 @@ final class Agreement {
         State newest = all.entrySet().stream().max(NEWEST).orElseThrow().getValue();
         sinceNanos = nanoTime.getAsLong() - TimeUnit.MILLISECONDS.toNanos(newest.ageMillis());
         long epoch = all.values().stream().mapToLong(State::epoch).max().orElseThrow();
-        votes.keep(List.of());
-        all.forEach((member, state) -> votes.put(member, state.findings()));
+        votes.retainOnly(List.of());
+        all.forEach((member, state) -> votes.put(member, state.results()));
         try {
             configuration = ConfigurationParser.parse(newest.keys());
-            isUnderstood = true;
-        } catch (ConfigurationProblemException e) {
-            isUnderstood = false; // the listener finds the same keys in its map, and says what is wrong
+            isConfigurationValid = true;
+        } catch (InvalidConfigurationException e) {
+            isConfigurationValid = false; // the listener finds the same keys in its map, and says what is wrong
         }
-        become(new Agreed(
+        publish(new AgreedState(
                 epoch + EPOCHS_PER_VIEW, newest.version(), newest.keys(), newest.steps(), votes.dead(), votes.nodes()));
     }
 
@@ -250,11 +256,11 @@ final class Agreement {
         if (message instanceof Change change) {
             apply(change);
         } else if (message instanceof Health health && votes.has(sender)) {
-            votes.put(sender, health.findings());
-            count();
+            votes.put(sender, health.results());
+            recountVotes();
         } else if (message instanceof State late && late.view() == view() && !votes.has(sender)) {
-            votes.put(sender, late.findings());
-            count();
+            votes.put(sender, late.results());
+            recountVotes();
         } else if (message instanceof Steps next) {
             apply(next);
         }
@@ -266,14 +272,14 @@ final class Agreement {
         next.steps().forEach((backend, step) -> steps.replace(backend, step - 1, step));
         steps.values().removeIf(step -> step == STEPS);
         if (!steps.equals(agreed.steps())) {
-            become(agreed.withSteps(steps));
+            publish(agreed.withSteps(steps));
         }
     }
 
     /** Leaves alone what was proposed to other members: quorum may have gone with them. */
     private void apply(Change change) {
         if (change.view() != view()) {
-            listener.overtaken();
+            listener.proposalDiscarded();
             return;
         }
         SortedMap<String, String> keys = new TreeMap<>(agreed.keys());
@@ -293,25 +299,25 @@ final class Agreement {
             Set<String> dead = agreed.dead();
             SortedMap<String, Integer> steps = SlowStart.next(agreed.steps(), configuration, dead, after, dead);
             configuration = after;
-            isUnderstood = true;
-            become((isSame ? agreed.adopted() : agreed.withKeys(keys)).withStepsOf(steps));
-        } catch (ConfigurationProblemException e) {
-            listener.overtaken();
+            isConfigurationValid = true;
+            publish((isSame ? agreed.adopted() : agreed.withKeys(keys)).withStepsInSameEpoch(steps));
+        } catch (InvalidConfigurationException e) {
+            listener.proposalDiscarded();
         }
     }
 
     /** Who is dead may have changed. */
-    private void count() {
+    private void recountVotes() {
         Set<String> dead = votes.dead();
         Set<Integer> nodes = votes.nodes();
         if (!dead.equals(agreed.dead()) || !nodes.equals(agreed.nodes())) {
             SortedMap<String, Integer> steps =
                     SlowStart.next(agreed.steps(), configuration, agreed.dead(), configuration, dead);
-            become(agreed.withMembers(dead, nodes).withStepsOf(steps));
+            publish(agreed.withMembers(dead, nodes).withStepsInSameEpoch(steps));
         }
     }
 
-    private void become(Agreed next) {
+    private void publish(AgreedState next) {
         agreed = next;
         listener.agreed(next);
     }

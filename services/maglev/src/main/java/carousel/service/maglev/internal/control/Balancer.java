@@ -13,7 +13,7 @@ import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
-import carousel.service.maglev.internal.control.Configuration.PoolPlan;
+import carousel.service.maglev.internal.control.Configuration.PoolSettings;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.List;
@@ -38,15 +38,15 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
     /** Keys that are set one after another become one change. */
-    private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long BATCH_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Planes that do not follow try again after so many. */
-    private static final int LOOKS_PER_RETRY = 10;
+    private static final int POLLS_PER_RETRY = 10;
 
     /** How long states are awaited. A participant on a node of release 0.2.0 may be a silent client. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long STATE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final String HASH_KEY = "hash_key";
 
@@ -58,18 +58,18 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
     private final Supplier<String> ownHashKey;
     private final Installer installer;
     private final HealthMonitor health;
-    private final Ramps ramps;
-    private final Handover handover;
+    private final SlowStartTimers slowStartTimers;
+    private final StartupGate startupGate;
     private final LoopTimer proposal;
-    private final LoopTimer look;
-    private final LoopTimer patience;
+    private final LoopTimer pollTimer;
+    private final LoopTimer stateTimeout;
     private final LoopTimer stateForObservers;
     private final CmapTrack track;
     private @Nullable Agreement agreement;
     private @Nullable CpgSession session;
     private SortedMap<String, String> written = new TreeMap<>();
     private String problem = "";
-    private int looks;
+    private int pollCount;
 
     /** The group still tells of what comes before this node's leaving. */
     private boolean isStopped;
@@ -95,14 +95,14 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         this.ownHashKey = ownHashKey;
         this.installer = installer;
         health = new HealthMonitor(loop, prober, this::report);
-        ramps = new Ramps(loop, this::step);
-        handover = new Handover(nodeId, loop, installer);
+        slowStartTimers = new SlowStartTimers(loop, this::step);
+        startupGate = new StartupGate(nodeId, loop, installer);
         proposal = loop.newTimer(this::propose);
-        look = loop.newTimer(this::lookAround);
-        patience = loop.newTimer(this::settle);
+        pollTimer = loop.newTimer(this::poll);
+        stateTimeout = loop.newTimer(this::settle);
         stateForObservers = loop.newTimer(this::sendStateToObservers);
         track = map.trackAll(
-                MapKeys.PREFIX, EnumSet.allOf(CmapEvent.Kind.class), loop, event -> proposal.start(GATHER_NANOS));
+                MapKeys.PREFIX, EnumSet.allOf(CmapEvent.Kind.class), loop, event -> proposal.start(BATCH_DELAY_NANOS));
         if (!keys.read().isEmpty()) {
             join();
         }
@@ -111,29 +111,29 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
     /** Joins the group, for the first time or again: what was agreed on and found out before still counts. */
     private void join() {
         if (agreement == null) {
-            agreement = begin();
+            agreement = createAgreement();
         }
         try {
             session = cpg.join(JoinRequest.of(GROUP).onLoop(loop), this);
-            look.start(LOOK_NANOS);
+            pollTimer.start(POLL_INTERVAL_NANOS);
         } catch (CorosyncException e) {
             LOG.debug("The process groups are just going; with others comes another balancer", e);
         }
     }
 
-    private Agreement begin() {
+    private Agreement createAgreement() {
         written = keys.read();
         SortedMap<String, String> own = new TreeMap<>(written);
         own.computeIfAbsent(HASH_KEY, key -> ownHashKey.get());
         try {
             return new Agreement(own, loop::nanoTime, this::send, this);
-        } catch (ConfigurationProblemException e) {
-            refused(e.sentence());
+        } catch (InvalidConfigurationException e) {
+            reportProblem(e.reason());
         }
         written = new TreeMap<>();
         try {
             return new Agreement(written, loop::nanoTime, this::send, this);
-        } catch (ConfigurationProblemException impossible) {
+        } catch (InvalidConfigurationException impossible) {
             throw new IllegalStateException("no keys are no problem", impossible);
         }
     }
@@ -150,158 +150,159 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
 
     @Override
     public void delivered(GroupMember sender, ByteBuffer message) {
-        Agreement with = agreement;
-        if (with != null && !isStopped) {
-            with.delivered(sender, message);
+        Agreement current = agreement;
+        if (current != null && !isStopped) {
+            current.delivered(sender, message);
         }
     }
 
     @Override
     public void groupChanged(InternalGroupChange change) {
-        Agreement with = agreement;
-        if (with == null || isStopped) {
+        Agreement current = agreement;
+        if (current == null || isStopped) {
             return;
         }
         List<GroupMember> balancers = change.participants().members();
         if (balancers.stream().noneMatch(member -> member.nodeId() == nodeId)) {
-            with.left();
+            current.left();
         } else if (change.concernsParticipants()) {
-            with.membershipChanged(balancers, change.commonView(), change.startsStateExchange());
-            patience.start(PATIENCE_NANOS);
+            current.membershipChanged(balancers, change.commonView(), change.startsStateExchange());
+            stateTimeout.start(STATE_TIMEOUT_NANOS);
         } else if (!change.all().joined().isEmpty() && !stateForObservers.isRunning()) {
-            stateForObservers.start(GATHER_NANOS); // the delay limits the traffic that observers can cause
+            stateForObservers.start(BATCH_DELAY_NANOS); // the delay limits the traffic that observers can cause
         }
     }
 
     /** A program that joins the group to find the balancers waits for a state message from each. */
     private void sendStateToObservers() {
-        Agreement with = agreement;
+        Agreement current = agreement;
         CpgSession group = session;
-        if (with != null && group != null) {
-            var unused = group.multicastToObservers(with.publicState()); // no balancer depends on it
+        if (current != null && group != null) {
+            var unused = group.multicastToObservers(current.publicState()); // no balancer depends on it
         }
     }
 
     @Override
-    public void ended(String reason) {
-        Agreement with = agreement;
-        if (with != null && !isStopped) {
+    public void sessionEnded(String reason) {
+        Agreement current = agreement;
+        if (current != null && !isStopped) {
             LOG.warn("This node goes on alone for a moment: {}", reason);
-            with.left();
+            current.left();
             session = null;
-            proposal.start(LOOK_NANOS);
+            proposal.start(POLL_INTERVAL_NANOS);
         }
     }
 
     private void settle() {
-        Agreement with = agreement;
-        if (with != null && with.settle()) {
-            patience.start(PATIENCE_NANOS);
+        Agreement current = agreement;
+        if (current != null && current.settle()) {
+            stateTimeout.start(STATE_TIMEOUT_NANOS);
         }
     }
 
     /** Brings what somebody wrote into the map to the others, when it goes together. */
     private void propose() {
-        Agreement with = agreement;
-        SortedMap<String, String> wished = keys.read();
-        if (with == null || session == null) {
-            if (!wished.isEmpty()) {
+        Agreement current = agreement;
+        SortedMap<String, String> desired = keys.read();
+        if (current == null || session == null) {
+            if (!desired.isEmpty()) {
                 join();
             }
             return;
         }
-        if (!with.isSettled()) {
+        if (!current.isSettled()) {
             return; // agreed() comes back to it
         }
-        Agreed agreed = with.agreed();
+        AgreedState agreed = current.agreed();
         String hashKey = agreed.keys().get(HASH_KEY);
-        wished.computeIfAbsent(HASH_KEY, key -> hashKey == null ? ownHashKey.get() : hashKey);
-        SortedMap<String, Optional<String>> changes = MapKeys.difference(agreed.keys(), wished);
-        if (changes.isEmpty() && with.isUnderstood()) {
+        desired.computeIfAbsent(HASH_KEY, key -> hashKey == null ? ownHashKey.get() : hashKey);
+        SortedMap<String, Optional<String>> changes = MapKeys.difference(agreed.keys(), desired);
+        if (changes.isEmpty() && current.isConfigurationValid()) {
             problem = "";
             if (agreed.version() > 0) {
                 return;
             }
         }
         try {
-            ConfigurationParser.parse(wished);
-        } catch (ConfigurationProblemException e) {
-            refused(e.sentence());
+            ConfigurationParser.parse(desired);
+        } catch (InvalidConfigurationException e) {
+            reportProblem(e.reason());
             return;
         }
         if (isQuorate.getAsBoolean()) {
-            with.propose(changes);
+            current.propose(changes);
             problem = "";
             return;
         }
         if (!changes.isEmpty()) {
-            refused("Without quorum the configuration stays as it is; the change is made when there is quorum again.");
+            reportProblem(
+                    "Without quorum the configuration stays as it is; the change is made when there is quorum again.");
         }
-        proposal.start(LOOK_NANOS);
+        proposal.start(POLL_INTERVAL_NANOS);
     }
 
-    private void refused(String sentence) {
-        if (!sentence.equals(problem)) {
-            problem = sentence;
-            LOG.error("{} What was there before stays.", sentence);
+    private void reportProblem(String message) {
+        if (!message.equals(problem)) {
+            problem = message;
+            LOG.error("{} What was there before stays.", message);
         }
     }
 
     /** Wishes are looked for soon, however much else is agreed on until then. */
     @Override
-    public void overtaken() {
+    public void proposalDiscarded() {
         if (!proposal.isRunning()) {
-            proposal.start(GATHER_NANOS);
+            proposal.start(BATCH_DELAY_NANOS);
         }
     }
 
     @Override
-    public void agreed(Agreed now) {
-        Agreement with = agreement;
-        if (with == null) {
+    public void agreed(AgreedState now) {
+        Agreement current = agreement;
+        if (current == null) {
             return;
         }
         if (!written.equals(now.keys())) {
-            keys.follow(written, now.keys());
+            keys.applyChanges(written, now.keys());
             written = now.keys();
         }
-        overtaken();
-        health.follow(with.configuration());
-        ramps.follow(now, with.configuration());
-        handover.follow(now, with.configuration());
+        proposalDiscarded();
+        health.apply(current.configuration());
+        slowStartTimers.apply(now, current.configuration());
+        startupGate.apply(now, current.configuration());
     }
 
-    private void report(Findings findings) {
-        Agreement with = agreement;
-        if (with != null) {
-            with.report(findings);
+    private void report(HealthResults results) {
+        Agreement current = agreement;
+        if (current != null) {
+            current.report(results);
         }
     }
 
     private void step(SortedMap<String, Integer> next) {
-        Agreement with = agreement;
-        if (with != null && with.isLeader(nodeId)) {
-            with.proposeSteps(next);
+        Agreement current = agreement;
+        if (current != null && current.isLeader(nodeId)) {
+            current.proposeSteps(next);
         }
     }
 
     /** Asks backends at once that routers called unreachable since the last look, and has tried again what has failed. */
-    private void lookAround() {
-        look.start(LOOK_NANOS);
-        installer.announcer().repeat();
-        if (++looks % LOOKS_PER_RETRY == 0) {
+    private void poll() {
+        pollTimer.start(POLL_INTERVAL_NANOS);
+        installer.announcer().retryFailed();
+        if (++pollCount % POLLS_PER_RETRY == 0) {
             installer.retry();
         }
-        installer.count(counters -> {
-            var unused = loop.tryExecute(() -> health.hear(counters));
+        installer.readCounters(counters -> {
+            var unused = loop.tryExecute(() -> health.checkUnreachableBackends(counters));
         });
     }
 
     /** What is agreed on; null before the first key. */
     @Nullable
-    Agreed agreed() {
-        Agreement with = agreement;
-        return with == null ? null : with.agreed();
+    AgreedState agreed() {
+        Agreement current = agreement;
+        return current == null ? null : current.agreed();
     }
 
     HealthMonitor health() {
@@ -311,9 +312,9 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
     /** Shares that are wished for, by {@link SlowStart#name}. */
     Map<String, Integer> weights() {
         Map<String, Integer> weights = new TreeMap<>();
-        Agreement with = agreement;
-        if (with != null) {
-            for (PoolPlan pool : with.configuration().pools().values()) {
+        Agreement current = agreement;
+        if (current != null) {
+            for (PoolSettings pool : current.configuration().pools().values()) {
                 pool.backends().forEach(backend -> weights.put(SlowStart.name(pool, backend), backend.weight()));
             }
         }
@@ -322,19 +323,19 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
 
     /** Why what stands in the map is not what is forwarded by; empty when it is. */
     String problem() {
-        return problem.isEmpty() && handover.isWaiting() ? Handover.WAITING : problem;
+        return problem.isEmpty() && startupGate.isWaiting() ? StartupGate.WAITING : problem;
     }
 
     void stop() {
         isStopped = true;
         track.close();
         proposal.cancel();
-        look.cancel();
-        patience.cancel();
+        pollTimer.cancel();
+        stateTimeout.cancel();
         stateForObservers.cancel();
         health.stop();
-        ramps.stop();
-        handover.stop();
+        slowStartTimers.stop();
+        startupGate.stop();
         CpgSession group = session;
         if (group != null) {
             group.close();

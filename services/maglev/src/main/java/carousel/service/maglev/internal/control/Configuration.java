@@ -31,7 +31,7 @@ record Configuration(
         boolean persistent,
         @Nullable InetSocketAddress tracer,
         List<VirtualAddress> addresses,
-        Map<String, PoolPlan> pools) {
+        Map<String, PoolSettings> pools) {
 
     /**
      * A configured pool.
@@ -39,25 +39,26 @@ record Configuration(
      * @param backends sorted by the bytes of their names
      * @param check null if the backends have no health check
      * @param slowStartMillis how long a new or recovered backend gets less than its full share; 0 disables slow start
-     * @param lastResort the fallback pool, which gets new flows while no backend of this pool can; null for none
+     * @param fallback the fallback pool, which gets new flows while no backend of this pool can; null for none
      */
-    record PoolPlan(
+    record PoolSettings(
             String name,
             int tableSize,
-            List<BackendPlan> backends,
+            List<BackendSettings> backends,
             @Nullable Check check,
             int slowStartMillis,
-            @Nullable String lastResort) {}
+            @Nullable String fallback) {}
 
     /** The administrative state of a backend. */
-    enum Wish {
+    enum AdminState {
         UP,
         DRAINING,
         DISABLED
     }
 
     /** A configured backend. */
-    record BackendPlan(String name, InetAddress address, int weight, Wish wish, Encapsulation encapsulation) {}
+    record BackendSettings(
+            String name, InetAddress address, int weight, AdminState adminState, Encapsulation encapsulation) {}
 
     /** The kinds of health check. */
     enum CheckType {

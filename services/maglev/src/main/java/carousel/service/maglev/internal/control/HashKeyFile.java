@@ -27,7 +27,7 @@ final class HashKeyFile {
     private final Executor threads;
 
     /** The key in the file, or null if there is none yet. */
-    private @Nullable String kept;
+    private @Nullable String stored;
 
     /**
      * Reads the file, and so must not be called on the loop.
@@ -37,18 +37,18 @@ final class HashKeyFile {
     HashKeyFile(Path stateDirectory, Executor threads) {
         file = stateDirectory.resolve(NAME);
         this.threads = threads;
-        kept = read(file);
+        stored = read(file);
     }
 
     /** Returns the stored key, or a fresh one, which is then stored. Does not touch the disk on the calling thread. */
     String key(Supplier<String> fresh) {
-        if (kept != null) {
-            return kept;
+        if (stored != null) {
+            return stored;
         }
-        String made = fresh.get();
-        kept = made;
-        threads.execute(() -> write(made));
-        return made;
+        String generated = fresh.get();
+        stored = generated;
+        threads.execute(() -> write(generated));
+        return generated;
     }
 
     private static @Nullable String read(Path file) {

@@ -2,9 +2,9 @@ package carousel.service.maglev.internal.control;
 
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
-import carousel.service.maglev.internal.control.Configuration.BackendPlan;
+import carousel.service.maglev.internal.control.Configuration.BackendSettings;
 import carousel.service.maglev.internal.control.Configuration.Check;
-import carousel.service.maglev.internal.control.Configuration.PoolPlan;
+import carousel.service.maglev.internal.control.Configuration.PoolSettings;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -24,108 +24,108 @@ final class HealthMonitor {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
     /** Results within this time are reported together, because a pulled cable can take down thousands of backends. */
-    private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long BATCH_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final EventLoop loop;
     private final Prober prober;
-    private final Consumer<Findings> changed;
-    private final LoopTimer telling;
+    private final Consumer<HealthResults> changed;
+    private final LoopTimer reportTimer;
 
     /** The configuration being monitored; null before the first one. */
-    private @Nullable Configuration followed;
+    private @Nullable Configuration monitored;
 
     /** By probe name. */
-    private Map<String, Watch> watches = new HashMap<>();
+    private Map<String, ProbeState> watches = new HashMap<>();
 
-    private Findings told = Findings.NOTHING;
+    private HealthResults reported = HealthResults.NONE;
     private Map<String, Long> signals = Map.of();
 
     /** Creates a monitor that calls {@code changed} whenever the results differ from the previous ones. */
-    HealthMonitor(EventLoop loop, Prober prober, Consumer<Findings> changed) {
+    HealthMonitor(EventLoop loop, Prober prober, Consumer<HealthResults> changed) {
         this.loop = loop;
         this.prober = prober;
         this.changed = changed;
-        telling = loop.newTimer(this::tell);
+        reportTimer = loop.newTimer(this::report);
     }
 
     /** The health state of one address under one check. */
-    private final class Watch {
+    private final class ProbeState {
         final Probe probe;
-        final LoopTimer timer = loop.newTimer(this::ask);
+        final LoopTimer timer = loop.newTimer(this::check);
         boolean isDead;
-        Answered answers = Answered.NEVER;
+        ProbeStatistics statistics = ProbeStatistics.NONE;
 
         /** The number of consecutive results that contradict the current state. */
-        private int against;
+        private int contraryResults;
 
-        private boolean isAsking;
-        private long askedNanos;
+        private boolean isPending;
+        private long startedNanos;
 
         /** Inherits the state of {@code before}, the watch with the same name but different settings, if any. */
-        Watch(Probe probe, @Nullable Watch before) {
+        ProbeState(Probe probe, @Nullable ProbeState before) {
             this.probe = probe;
             if (before != null) {
                 isDead = before.isDead;
-                answers = before.answers;
+                statistics = before.statistics;
             }
         }
 
         boolean isKnown() {
-            return !answers.equals(Answered.NEVER);
+            return !statistics.equals(ProbeStatistics.NONE);
         }
 
-        void ask() {
+        void check() {
             timer.start(TimeUnit.MILLISECONDS.toNanos(probe.check().intervalMillis()));
-            if (!isAsking) {
-                isAsking = true;
-                askedNanos = loop.nanoTime();
-                prober.ask(probe, this::answered);
+            if (!isPending) {
+                isPending = true;
+                startedNanos = loop.nanoTime();
+                prober.check(probe, this::recordResult);
             }
         }
 
         /** Records a result. The first result applies immediately, because there is no known state to protect. */
-        private void answered(boolean lives) {
-            isAsking = false;
+        private void recordResult(boolean isAlive) {
+            isPending = false;
             if (!equals(watches.get(probe.name()))) {
                 return; // the watch was removed or replaced
             }
             boolean isFirst = !isKnown();
-            answers = answers.and(lives, TimeUnit.NANOSECONDS.toMicros(loop.nanoTime() - askedNanos));
-            against = lives == isDead ? against + 1 : 0;
+            statistics = statistics.withResult(isAlive, TimeUnit.NANOSECONDS.toMicros(loop.nanoTime() - startedNanos));
+            contraryResults = isAlive == isDead ? contraryResults + 1 : 0;
             Check check = probe.check();
-            if (against > 0 && (isFirst || against >= (lives ? check.rise() : check.fall()))) {
-                isDead = !lives;
-                against = 0;
+            if (contraryResults > 0 && (isFirst || contraryResults >= (isAlive ? check.rise() : check.fall()))) {
+                isDead = !isAlive;
+                contraryResults = 0;
                 LOG.info(
                         "{} is found {} by the check {}",
                         probe.address().getHostAddress(),
-                        lives ? "alive" : "dead",
+                        isAlive ? "alive" : "dead",
                         check.name());
             }
-            if (!telling.isRunning()) {
-                telling.start(GATHER_NANOS);
+            if (!reportTimer.isRunning()) {
+                reportTimer.start(BATCH_DELAY_NANOS);
             }
         }
     }
 
     /** Monitors exactly the backends of this configuration. */
-    void follow(Configuration configuration) {
-        if (configuration.equals(followed)) {
+    void apply(Configuration configuration) {
+        if (configuration.equals(monitored)) {
             return;
         }
-        followed = configuration;
-        Map<String, Watch> before = watches;
-        Map<String, Watch> next = new HashMap<>();
-        for (PoolPlan pool : configuration.pools().values()) {
+        monitored = configuration;
+        Map<String, ProbeState> before = watches;
+        Map<String, ProbeState> next = new HashMap<>();
+        for (PoolSettings pool : configuration.pools().values()) {
             Check check = pool.check();
             if (check == null) {
                 continue;
             }
-            for (BackendPlan backend : pool.backends()) {
+            for (BackendSettings backend : pool.backends()) {
                 Probe probe = new Probe(check, backend.address());
                 next.computeIfAbsent(probe.name(), name -> {
-                    Watch known = before.get(name);
-                    return known != null && known.probe.equals(probe) ? known : new Watch(probe, known);
+                    ProbeState known = before.get(name);
+                    return known != null && known.probe.equals(probe) ? known : new ProbeState(probe, known);
                 });
             }
         }
@@ -137,29 +137,29 @@ final class HealthMonitor {
         });
         next.forEach((name, watch) -> {
             if (!watch.equals(before.get(name))) {
-                watch.ask();
+                watch.check();
             }
         });
-        tell();
+        report();
     }
 
     /**
      * Immediately checks each backend that a router has reported unreachable since the last call, according to the
      * counters of the data planes.
      */
-    void hear(Map<String, Long> counters) {
+    void checkUnreachableBackends(Map<String, Long> counters) {
         Map<String, Long> before = signals;
         signals = counters;
-        if (followed == null) {
+        if (monitored == null) {
             return;
         }
-        for (PoolPlan pool : followed.pools().values()) {
-            for (BackendPlan backend : pool.backends()) {
+        for (PoolSettings pool : monitored.pools().values()) {
+            for (BackendSettings backend : pool.backends()) {
                 String name = "backend." + pool.name() + "." + backend.name() + ".passive_signals";
                 if (counters.getOrDefault(name, 0L) > before.getOrDefault(name, 0L)) {
                     watches.values().stream()
                             .filter(watch -> watch.probe.address().equals(backend.address()))
-                            .forEach(Watch::ask);
+                            .forEach(ProbeState::check);
                 }
             }
         }
@@ -169,31 +169,31 @@ final class HealthMonitor {
      * Reports changed results. Once complete they stay complete, so a new backend does not void this node's other
      * votes.
      */
-    private void tell() {
+    private void report() {
         Set<String> dead = new HashSet<>();
         boolean isComplete = true;
-        for (Map.Entry<String, Watch> entry : watches.entrySet()) {
+        for (Map.Entry<String, ProbeState> entry : watches.entrySet()) {
             isComplete &= entry.getValue().isKnown();
             if (entry.getValue().isDead) {
                 dead.add(entry.getKey());
             }
         }
-        Findings found = new Findings(dead, isComplete || told.isComplete());
-        if (!found.equals(told)) {
-            told = found;
+        HealthResults found = new HealthResults(dead, isComplete || reported.isComplete());
+        if (!found.equals(reported)) {
+            reported = found;
             changed.accept(found);
         }
     }
 
     /** Returns the check statistics by probe name. */
-    Map<String, Answered> answers() {
-        Map<String, Answered> answers = new TreeMap<>();
-        watches.forEach((name, watch) -> answers.put(name, watch.answers));
-        return answers;
+    Map<String, ProbeStatistics> statistics() {
+        Map<String, ProbeStatistics> statistics = new TreeMap<>();
+        watches.forEach((name, watch) -> statistics.put(name, watch.statistics));
+        return statistics;
     }
 
     void stop() {
-        telling.cancel();
+        reportTimer.cancel();
         watches.values().forEach(watch -> watch.timer.cancel());
         watches = new HashMap<>();
     }

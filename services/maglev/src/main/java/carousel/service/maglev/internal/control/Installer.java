@@ -34,15 +34,15 @@ public final class Installer {
     private static final long WITHDRAWAL_MILLIS = 2000;
 
     /** The timeout for the hook program that withdraws the addresses. */
-    private static final long PATIENCE_SECONDS = 10;
+    private static final long HOOK_TIMEOUT_SECONDS = 10;
 
     /** A state to install. */
-    private record Order(int nodeId, Agreed agreed, Configuration configuration) {}
+    private record Request(int nodeId, AgreedState agreed, Configuration configuration) {}
 
     /** The sort key of a data plane. */
-    private record Place(int ranking, long serviceId) implements Comparable<Place> {
+    private record Rank(int ranking, long serviceId) implements Comparable<Rank> {
         @Override
-        public int compareTo(Place other) {
+        public int compareTo(Rank other) {
             return ranking != other.ranking
                     ? Integer.compare(ranking, other.ranking)
                     : Long.compare(other.serviceId, serviceId);
@@ -50,11 +50,11 @@ public final class Installer {
     }
 
     private final Executor thread;
-    private final Announcer announcer;
-    private final AtomicReference<@Nullable Order> next = new AtomicReference<>();
+    private final RouteAnnouncer announcer;
+    private final AtomicReference<@Nullable Request> next = new AtomicReference<>();
 
     /** Guarded by itself. Only the installer thread installs states in the planes. */
-    private final TreeMap<Place, DataPlane> planes = new TreeMap<>();
+    private final TreeMap<Rank, DataPlane> planes = new TreeMap<>();
 
     private final Map<String, String> problems = new ConcurrentSkipListMap<>();
 
@@ -71,18 +71,18 @@ public final class Installer {
      * @param thread runs tasks one at a time; the tasks may block
      * @param announcer is notified of the addresses that are served
      */
-    public Installer(Executor thread, Announcer announcer) {
+    public Installer(Executor thread, RouteAnnouncer announcer) {
         this.thread = thread;
         this.announcer = announcer;
     }
 
-    Announcer announcer() {
+    RouteAnnouncer announcer() {
         return announcer;
     }
 
     /** Schedules the installation of the agreed state. Does not block. */
-    void install(int nodeId, Agreed agreed, Configuration configuration) {
-        if (next.getAndSet(new Order(nodeId, agreed, configuration)) == null) {
+    void install(int nodeId, AgreedState agreed, Configuration configuration) {
+        if (next.getAndSet(new Request(nodeId, agreed, configuration)) == null) {
             execute(this::installNext);
         }
     }
@@ -96,17 +96,17 @@ public final class Installer {
     }
 
     private void installNext() {
-        Order order = next.getAndSet(null);
-        if (order == null) {
+        Request request = next.getAndSet(null);
+        if (request == null) {
             return;
         }
         StateFactory states = factory;
-        if (states == null || factoryNode != order.nodeId()) {
-            states = new StateFactory(order.nodeId());
+        if (states == null || factoryNode != request.nodeId()) {
+            states = new StateFactory(request.nodeId());
             factory = states;
-            factoryNode = order.nodeId();
+            factoryNode = request.nodeId();
         }
-        ForwardingState state = states.build(order.agreed(), order.configuration());
+        ForwardingState state = states.build(request.agreed(), request.configuration());
         planes().forEach(plane -> install(plane, state));
         pools = states.reports();
         current = state;
@@ -125,9 +125,9 @@ public final class Installer {
             plane.install(state);
             problems.remove(plane.name());
         } catch (IOException | RuntimeException | LinkageError e) {
-            String sentence = String.valueOf(e.getMessage());
-            if (!sentence.equals(problems.put(plane.name(), sentence))) {
-                LOG.error("The data plane {} does not follow: {}", plane.name(), sentence);
+            String message = String.valueOf(e.getMessage());
+            if (!message.equals(problems.put(plane.name(), message))) {
+                LOG.error("The data plane {} does not follow: {}", plane.name(), message);
             }
         }
     }
@@ -151,15 +151,15 @@ public final class Installer {
         if (planes().stream().anyMatch(plane -> !problems.containsKey(plane.name()) && plane.isForwarding())) {
             for (VirtualAddress address : state.addresses()) {
                 Pool pool = state.pools().get(address.pool());
-                Pool lastResort = pool == null || pool.lastResort() == null
+                Pool fallback = pool == null || pool.fallback() == null
                         ? null
-                        : state.pools().get(pool.lastResort());
-                if (hasSlots(pool) || hasSlots(lastResort)) {
+                        : state.pools().get(pool.fallback());
+                if (hasSlots(pool) || hasSlots(fallback)) {
                     served.add(address.address());
                 }
             }
         }
-        announcer.serve(served);
+        announcer.setAddresses(served);
     }
 
     private static boolean hasSlots(@Nullable Pool pool) {
@@ -169,7 +169,7 @@ public final class Installer {
     /** Adds a data plane and installs the current state in it. */
     public void add(DataPlane plane, int ranking, long serviceId) {
         synchronized (planes) {
-            planes.put(new Place(ranking, serviceId), plane);
+            planes.put(new Rank(ranking, serviceId), plane);
         }
         execute(() -> {
             ForwardingState state = current;
@@ -210,7 +210,7 @@ public final class Installer {
     }
 
     /** Reads the counters of all planes on the installer thread and passes them to {@code reader}. */
-    void count(Consumer<Map<String, Long>> reader) {
+    void readCounters(Consumer<Map<String, Long>> reader) {
         execute(() -> reader.accept(counters()));
     }
 
@@ -232,11 +232,12 @@ public final class Installer {
                 return;
             }
             try {
-                if (announcer.end().get(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+                if (announcer.withdrawAll().get(HOOK_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                     TimeUnit.MILLISECONDS.sleep(WITHDRAWAL_MILLIS);
                 }
             } catch (TimeoutException | ExecutionException e) {
-                LOG.error("Addresses may not be withdrawn: maglev.hook has not ended within {} s.", PATIENCE_SECONDS);
+                LOG.error(
+                        "Addresses may not be withdrawn: maglev.hook has not ended within {} s.", HOOK_TIMEOUT_SECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

@@ -29,7 +29,7 @@ public final class MaglevService implements LocalService {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
     private static final int SERVICE_ID = 33;
     private static final int HASH_KEY_BYTES = 16;
-    private static final long PATIENCE_SECONDS = 5;
+    private static final long REPORT_TIMEOUT_SECONDS = 5;
 
     private final Installer installer;
     private final Executor disk;
@@ -59,13 +59,13 @@ public final class MaglevService implements LocalService {
     }
 
     /** There is a map. */
-    public void map(Icmap newMap) {
+    public void bindMap(Icmap newMap) {
         map = newMap;
         restartOnLoop();
     }
 
     /** A map has gone, perhaps behind the coming of another. */
-    public void mapGone(Icmap oldMap) {
+    public void unbindMap(Icmap oldMap) {
         if (oldMap.equals(map)) {
             map = null;
             restartOnLoop();
@@ -73,13 +73,13 @@ public final class MaglevService implements LocalService {
     }
 
     /** There are process groups. */
-    public void cpg(Cpg newCpg) {
+    public void bindCpg(Cpg newCpg) {
         cpg = newCpg;
         restartOnLoop();
     }
 
     /** Process groups have gone, perhaps behind the coming of others. */
-    public void cpgGone(Cpg oldCpg) {
+    public void unbindCpg(Cpg oldCpg) {
         if (oldCpg.equals(cpg)) {
             cpg = null;
             restartOnLoop();
@@ -87,12 +87,12 @@ public final class MaglevService implements LocalService {
     }
 
     /** There is somebody who knows of quorum. */
-    public void quorum(Quorum newQuorum) {
+    public void bindQuorum(Quorum newQuorum) {
         quorum = newQuorum;
     }
 
     /** Without anybody who knows of quorum the configuration may be changed. */
-    public void quorumGone(Quorum oldQuorum) {
+    public void unbindQuorum(Quorum oldQuorum) {
         if (oldQuorum.equals(quorum)) {
             quorum = null;
         }
@@ -106,7 +106,7 @@ public final class MaglevService implements LocalService {
     }
 
     private void restart() {
-        end();
+        stopBalancer();
         ServiceContext node = context;
         Icmap keys = map;
         Cpg groups = cpg;
@@ -143,7 +143,7 @@ public final class MaglevService implements LocalService {
 
     /** The hook runs as root, so it is read from this node's configuration and never from the map or the group. */
     private void useHook(ClusterConfiguration configuration) {
-        installer.announcer().use(configuration.keys().getOrDefault(MapKeys.PREFIX + MapKeys.HOOK, ""));
+        installer.announcer().setHook(configuration.keys().getOrDefault(MapKeys.PREFIX + MapKeys.HOOK, ""));
     }
 
     private String newHashKey() {
@@ -152,39 +152,39 @@ public final class MaglevService implements LocalService {
         return HexFormat.of().formatHex(key);
     }
 
-    private void end() {
+    private void stopBalancer() {
         Balancer running = balancer;
         balancer = null;
         if (running != null) {
             running.stop();
         }
-        NetworkProber asking = prober;
+        NetworkProber runningProber = prober;
         prober = null;
-        if (asking != null) {
-            asking.close();
+        if (runningProber != null) {
+            runningProber.close();
         }
     }
 
     /** What the balancer says of itself; empty values while there is none, or the node's loop does not get to it within some seconds. */
     public CompletableFuture<Report> report() {
-        CompletableFuture<Report> answer = new CompletableFuture<>();
+        CompletableFuture<Report> result = new CompletableFuture<>();
         ServiceContext node = context;
-        if (node == null || !node.loop().tryExecute(() -> answer.complete(current()))) {
-            answer.complete(Report.NOTHING);
+        if (node == null || !node.loop().tryExecute(() -> result.complete(current()))) {
+            result.complete(Report.EMPTY);
         }
-        return answer.completeOnTimeout(Report.NOTHING, PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return result.completeOnTimeout(Report.EMPTY, REPORT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     private Report current() {
         Balancer running = balancer;
-        Agreed agreed = running == null ? null : running.agreed();
+        AgreedState agreed = running == null ? null : running.agreed();
         return running == null || agreed == null
-                ? Report.NOTHING
+                ? Report.EMPTY
                 : new Report(
                         running.problem(),
                         agreed.steps(),
                         agreed.dead(),
-                        running.health().answers(),
+                        running.health().statistics(),
                         running.weights());
     }
 
@@ -194,16 +194,16 @@ public final class MaglevService implements LocalService {
      * @param problem why the map's keys are not followed; empty when they are
      * @param steps backends that get less than their share yet, by pool and name with a slash between, of ten
      * @param dead names of checks with addresses that most nodes find dead
-     * @param answers to this node, by the same names
+     * @param probes to this node, by the same names
      * @param weights of backends, named as the steps are
      */
     public record Report(
             String problem,
             Map<String, Integer> steps,
             Set<String> dead,
-            Map<String, Answered> answers,
+            Map<String, ProbeStatistics> probes,
             Map<String, Integer> weights) {
-        static final Report NOTHING = new Report("", Map.of(), Set.of(), Map.of(), Map.of());
+        static final Report EMPTY = new Report("", Map.of(), Set.of(), Map.of(), Map.of());
     }
 
     @Override
@@ -238,6 +238,6 @@ public final class MaglevService implements LocalService {
     public void detach() {
         context = null;
         ownHashKey = null;
-        end();
+        stopBalancer();
     }
 }

@@ -22,8 +22,8 @@ public final class MaglevValidator implements SectionValidator {
         try {
             ConfigurationParser.parse(keys);
             return List.of();
-        } catch (ConfigurationProblemException e) {
-            return List.of("maglev: the section is rejected: " + e.sentence());
+        } catch (InvalidConfigurationException e) {
+            return List.of("maglev: the section is rejected: " + e.reason());
         }
     }
 }

@@ -25,7 +25,7 @@ final class MapKeys {
     /** Returns whether a key from another node may be adopted. It must not name a program, and must fit into the map. */
     static boolean isShareable(String key, String value) {
         return !key.equals(HOOK)
-                && Keys.isWellFormed(key)
+                && KeyReader.isWellFormed(key)
                 && value.indexOf('\0') < 0
                 && value.getBytes(StandardCharsets.UTF_8).length <= Icmap.MAX_VALUE_BYTES;
     }
@@ -52,7 +52,7 @@ final class MapKeys {
     }
 
     /** Writes what the nodes have changed, and leaves alone what somebody is about to change here. */
-    void follow(SortedMap<String, String> before, SortedMap<String, String> agreed) {
+    void applyChanges(SortedMap<String, String> before, SortedMap<String, String> agreed) {
         Map<String, CmapValue> values = new HashMap<>();
         difference(before, agreed).forEach((key, value) -> {
             CmapValue present = map.get(PREFIX + key);

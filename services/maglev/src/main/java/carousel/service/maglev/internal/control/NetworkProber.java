@@ -23,13 +23,13 @@ import org.slf4j.LoggerFactory;
  */
 final class NetworkProber implements Prober, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
-    private static final int PINGS_AT_ONCE = 32;
+    private static final int MAX_CONCURRENT_PINGS = 32;
 
     private final Executor loop;
     private final Selector selector;
-    private final Queue<Inquiry> begun = new ConcurrentLinkedQueue<>();
+    private final Queue<HealthCheckAttempt> submitted = new ConcurrentLinkedQueue<>();
     private final ExecutorService pings =
-            Executors.newFixedThreadPool(PINGS_AT_ONCE, task -> background(task, "maglev-ping"));
+            Executors.newFixedThreadPool(MAX_CONCURRENT_PINGS, task -> background(task, "maglev-ping"));
     private volatile boolean closed;
 
     /** Starts the selector thread. Results are delivered on {@code loop}. */
@@ -46,10 +46,10 @@ final class NetworkProber implements Prober, AutoCloseable {
     }
 
     @Override
-    public void ask(Probe probe, Consumer<Boolean> answer) {
-        Consumer<Boolean> onLoop = lives -> loop.execute(() -> answer.accept(lives));
+    public void check(Probe probe, Consumer<Boolean> callback) {
+        Consumer<Boolean> onLoop = isAlive -> loop.execute(() -> callback.accept(isAlive));
         if (probe.check().type() != CheckType.ICMP) {
-            begun.add(new Inquiry(probe, System.nanoTime(), onLoop));
+            submitted.add(new HealthCheckAttempt(probe, System.nanoTime(), onLoop));
             selector.wakeup();
             return;
         }
@@ -72,21 +72,23 @@ final class NetworkProber implements Prober, AutoCloseable {
         try (selector) {
             while (!closed) {
                 selector.select(millisToWait());
-                for (Inquiry inquiry = begun.poll(); inquiry != null; inquiry = begun.poll()) {
-                    Inquiry next = inquiry;
-                    take(next, () -> next.begin(selector));
+                for (HealthCheckAttempt attempt = submitted.poll(); attempt != null; attempt = submitted.poll()) {
+                    HealthCheckAttempt next = attempt;
+                    runStep(next, () -> next.start(selector));
                 }
                 List<SelectionKey> ready = new ArrayList<>(selector.selectedKeys());
                 selector.selectedKeys().clear();
                 for (SelectionKey key : ready) {
-                    if (key.isValid() && key.attachment() instanceof Inquiry inquiry) {
-                        take(inquiry, () -> inquiry.advance(key));
+                    if (key.isValid() && key.attachment() instanceof HealthCheckAttempt attempt) {
+                        runStep(attempt, () -> attempt.advance(key));
                     }
                 }
                 long now = System.nanoTime();
-                open().stream().filter(inquiry -> inquiry.leftNanos(now) <= 0).forEach(inquiry -> inquiry.end(false));
+                open().stream()
+                        .filter(attempt -> attempt.remainingNanos(now) <= 0)
+                        .forEach(attempt -> attempt.finish(false));
             }
-            open().forEach(Inquiry::abandon);
+            open().forEach(HealthCheckAttempt::abandon);
         } catch (IOException e) {
             LOG.error("Backends are not asked any more, and stay what they are; restart the node: {}", e.getMessage());
         }
@@ -101,20 +103,20 @@ final class NetworkProber implements Prober, AutoCloseable {
      * Runs a step. If it fails, for example without a route or support for the address family, this node counts the
      * check as failed. Other checks continue.
      */
-    private static void take(Inquiry inquiry, Step step) {
+    private static void runStep(HealthCheckAttempt attempt, Step step) {
         try {
             step.run();
         } catch (IOException | RuntimeException e) {
             LOG.debug("A health check has failed", e);
-            inquiry.end(false);
+            attempt.finish(false);
         }
     }
 
-    private List<Inquiry> open() {
-        List<Inquiry> open = new ArrayList<>();
+    private List<HealthCheckAttempt> open() {
+        List<HealthCheckAttempt> open = new ArrayList<>();
         for (SelectionKey key : selector.keys()) {
-            if (key.isValid() && key.attachment() instanceof Inquiry inquiry) {
-                open.add(inquiry);
+            if (key.isValid() && key.attachment() instanceof HealthCheckAttempt attempt) {
+                open.add(attempt);
             }
         }
         return open;
@@ -124,7 +126,7 @@ final class NetworkProber implements Prober, AutoCloseable {
     private long millisToWait() {
         long now = System.nanoTime();
         return open().stream()
-                .mapToLong(inquiry -> Math.max(0, TimeUnit.NANOSECONDS.toMillis(inquiry.leftNanos(now))) + 1)
+                .mapToLong(attempt -> Math.max(0, TimeUnit.NANOSECONDS.toMillis(attempt.remainingNanos(now))) + 1)
                 .min()
                 .orElse(0);
     }

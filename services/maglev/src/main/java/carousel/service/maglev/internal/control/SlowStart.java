@@ -1,9 +1,9 @@
 package carousel.service.maglev.internal.control;
 
-import carousel.service.maglev.internal.control.Configuration.BackendPlan;
+import carousel.service.maglev.internal.control.Configuration.AdminState;
+import carousel.service.maglev.internal.control.Configuration.BackendSettings;
 import carousel.service.maglev.internal.control.Configuration.Check;
-import carousel.service.maglev.internal.control.Configuration.PoolPlan;
-import carousel.service.maglev.internal.control.Configuration.Wish;
+import carousel.service.maglev.internal.control.Configuration.PoolSettings;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -16,7 +16,7 @@ final class SlowStart {
     private SlowStart() {}
 
     /** Returns a name for the backend that is unique across pools. */
-    static String name(PoolPlan pool, BackendPlan backend) {
+    static String name(PoolSettings pool, BackendSettings backend) {
         return pool.name() + "/" + backend.name();
     }
 
@@ -32,16 +32,16 @@ final class SlowStart {
             Configuration after,
             Set<String> deadAfter) {
         SortedMap<String, Integer> next = new TreeMap<>();
-        for (PoolPlan pool : after.pools().values()) {
-            PoolPlan old = before.pools().get(pool.name());
+        for (PoolSettings pool : after.pools().values()) {
+            PoolSettings old = before.pools().get(pool.name());
             if (pool.slowStartMillis() == 0 || old == null) {
                 continue;
             }
             Set<String> served = old.backends().stream()
                     .filter(backend -> isServing(old, backend, deadBefore))
-                    .map(BackendPlan::name)
+                    .map(BackendSettings::name)
                     .collect(Collectors.toSet());
-            for (BackendPlan backend : pool.backends()) {
+            for (BackendSettings backend : pool.backends()) {
                 Integer step = served.contains(backend.name()) ? steps.get(name(pool, backend)) : Integer.valueOf(1);
                 if (step != null && isServing(pool, backend, deadAfter)) {
                     next.put(name(pool, backend), step);
@@ -51,11 +51,11 @@ final class SlowStart {
         return next;
     }
 
-    static boolean isServing(PoolPlan pool, BackendPlan backend, Set<String> dead) {
-        return backend.wish() == Wish.UP && !isDead(pool.check(), backend, dead);
+    static boolean isServing(PoolSettings pool, BackendSettings backend, Set<String> dead) {
+        return backend.adminState() == AdminState.UP && !isDead(pool.check(), backend, dead);
     }
 
-    static boolean isDead(@Nullable Check check, BackendPlan backend, Set<String> dead) {
+    static boolean isDead(@Nullable Check check, BackendSettings backend, Set<String> dead) {
         return check != null && dead.contains(new Probe(check, backend.address()).name());
     }
 }

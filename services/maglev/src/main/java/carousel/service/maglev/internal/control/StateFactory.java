@@ -6,9 +6,9 @@ import carousel.api.maglev.ForwardingSettings;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.LookupTable;
 import carousel.api.maglev.Pool;
-import carousel.service.maglev.internal.control.Configuration.BackendPlan;
-import carousel.service.maglev.internal.control.Configuration.PoolPlan;
-import carousel.service.maglev.internal.control.Configuration.Wish;
+import carousel.service.maglev.internal.control.Configuration.AdminState;
+import carousel.service.maglev.internal.control.Configuration.BackendSettings;
+import carousel.service.maglev.internal.control.Configuration.PoolSettings;
 import carousel.service.maglev.internal.table.MaglevTable;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
@@ -49,10 +49,10 @@ final class StateFactory {
     }
 
     /** Builds a state. It has no virtual addresses if this node has no tunnel address and so is not a balancer. */
-    ForwardingState build(Agreed agreed, Configuration configuration) {
+    ForwardingState build(AgreedState agreed, Configuration configuration) {
         Map<String, Filled> kept = new HashMap<>();
         Map<String, Pool> pools = new HashMap<>();
-        for (PoolPlan plan : configuration.pools().values()) {
+        for (PoolSettings plan : configuration.pools().values()) {
             pools.put(plan.name(), pool(plan, agreed, kept));
         }
         Inet4Address tunnel4 = configuration.tunnels4().get(nodeId);
@@ -76,11 +76,11 @@ final class StateFactory {
                 agreed.epoch(), settings, isBalancer ? configuration.addresses() : List.of(), pools, balancers);
     }
 
-    private Pool pool(PoolPlan plan, Agreed agreed, Map<String, Filled> kept) {
+    private Pool pool(PoolSettings plan, AgreedState agreed, Map<String, Filled> kept) {
         List<Backend> backends = new ArrayList<>();
         List<String> names = new ArrayList<>();
         List<Integer> weights = new ArrayList<>();
-        for (BackendPlan backend : plan.backends()) {
+        for (BackendSettings backend : plan.backends()) {
             Backend.State state = state(plan, backend, agreed);
             backends.add(new Backend(backend.name(), backend.address(), backend.encapsulation(), state));
             names.add(backend.name());
@@ -88,14 +88,16 @@ final class StateFactory {
             weights.add(state == Backend.State.UP ? backend.weight() * step : 0);
         }
         LookupTable table = table(plan.name(), new Shares(plan.tableSize(), names, weights), kept);
-        return new Pool(plan.name(), backends, table, plan.lastResort());
+        return new Pool(plan.name(), backends, table, plan.fallback());
     }
 
-    private static Backend.State state(PoolPlan pool, BackendPlan backend, Agreed agreed) {
-        if (backend.wish() == Wish.DISABLED || SlowStart.isDead(pool.check(), backend, agreed.dead())) {
+    private static Backend.State state(PoolSettings pool, BackendSettings backend, AgreedState agreed) {
+        if (backend.adminState() == AdminState.DISABLED || SlowStart.isDead(pool.check(), backend, agreed.dead())) {
             return Backend.State.DOWN;
         }
-        return backend.wish() == Wish.DRAINING || backend.weight() == 0 ? Backend.State.DRAINING : Backend.State.UP;
+        return backend.adminState() == AdminState.DRAINING || backend.weight() == 0
+                ? Backend.State.DRAINING
+                : Backend.State.UP;
     }
 
     private LookupTable table(String pool, Shares shares, Map<String, Filled> kept) {
@@ -117,7 +119,7 @@ final class StateFactory {
             int backend = table.backend(slot);
             counts[backend]++;
             bytes.putInt(backend);
-            if (before != null && !leadsTo(before, slot, shares.names().get(backend))) {
+            if (before != null && !slotHasBackend(before, slot, shares.names().get(backend))) {
                 changed++;
             }
         }
@@ -128,13 +130,13 @@ final class StateFactory {
                 served.getCount() == 0 ? 0 : served.getMin(),
                 served.getCount() == 0 ? 0 : served.getMax(),
                 changed,
-                before == null ? 1 : before.report().fills() + 1,
+                before == null ? 1 : before.report().rebuilds() + 1,
                 micros,
                 digest(bytes));
         return new Filled(shares, table, report);
     }
 
-    private static boolean leadsTo(Filled before, int slot, String name) {
+    private static boolean slotHasBackend(Filled before, int slot, String name) {
         LookupTable table = before.table();
         return slot < table.size()
                 && before.shares().names().get(table.backend(slot)).equals(name);
@@ -166,7 +168,7 @@ final class StateFactory {
      * redirect fragments.
      */
     private Pool balancers(
-            Agreed agreed, Configuration configuration, @Nullable Inet4Address own4, Map<String, Filled> kept) {
+            AgreedState agreed, Configuration configuration, @Nullable Inet4Address own4, Map<String, Filled> kept) {
         List<Backend> backends = new ArrayList<>();
         for (int node : agreed.nodes()) {
             InetAddress address = own4 == null

@@ -3,8 +3,15 @@ package carousel.service.maglev.internal.packet;
 import carousel.api.maglev.DropReason;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.Verdict;
-import carousel.service.maglev.internal.packet.Passage.Fate;
-import carousel.service.maglev.internal.packet.Passage.Kind;
+import carousel.service.maglev.internal.packet.PacketContext.Disposition;
+import carousel.service.maglev.internal.packet.PacketContext.Kind;
+import carousel.service.maglev.internal.packet.counter.CounterRegistry;
+import carousel.service.maglev.internal.packet.selection.BackendSelector;
+import carousel.service.maglev.internal.packet.selection.FlowTable;
+import carousel.service.maglev.internal.packet.selection.ForwardingTables;
+import carousel.service.maglev.internal.packet.selection.Target;
+import carousel.service.maglev.internal.packet.selection.TargetRegistry;
+import carousel.service.maglev.internal.packet.selection.VirtualService;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,26 +23,26 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Forwarder {
     /** The free space that a buffer needs before a packet. */
-    public static final int HEADROOM = Encapsulation.HEADROOM;
+    public static final int HEADROOM = Encapsulator.HEADROOM;
 
-    private static final int COUNTED_AT_ONCE = 65_536;
-    private static final long FLOWS_AGE_NANOS = 5_000_000_000L;
+    private static final int ENTRIES_PER_SCAN = 65_536;
+    private static final long MAX_FLOW_COUNT_AGE_NANOS = 5_000_000_000L;
 
-    private final Ledger ledger = new Ledger();
-    private final Targets targets = new Targets(ledger);
-    private final Selection selection;
-    private final Answers answers = new Answers();
-    private final Departure departure = new Departure(answers);
+    private final CounterRegistry registry = new CounterRegistry();
+    private final TargetRegistry targets = new TargetRegistry(registry);
+    private final BackendSelector selector;
+    private final IcmpResponder responder = new IcmpResponder();
+    private final PacketOutput output = new PacketOutput(responder);
     private final IcmpInput icmp;
     private final FragmentInput fragments;
-    private final Reports reports = new Reports();
-    private final Passage single = new Passage();
+    private final TraceReporter traceReporter = new TraceReporter();
+    private final PacketContext single = new PacketContext();
 
     /** Null until the first state is installed. */
-    private @Nullable Tables tables;
+    private @Nullable ForwardingTables tables;
 
     /** Serializes installing and reporting. Packet processing never takes this lock. */
-    private final Object book = new Object();
+    private final Object controlLock = new Object();
 
     // Guarded by book.
 
@@ -44,9 +51,9 @@ public final class Forwarder {
 
     /** Creates a forwarder that drops all packets until a state is installed. */
     public Forwarder() {
-        selection = new Selection(targets, new Connections(4));
-        icmp = new IcmpInput(selection, departure, answers);
-        fragments = new FragmentInput(selection, departure, targets);
+        selector = new BackendSelector(targets, new FlowTable(4));
+        icmp = new IcmpInput(selector, output, responder);
+        fragments = new FragmentInput(selector, output, targets);
     }
 
     /**
@@ -55,13 +62,13 @@ public final class Forwarder {
      * @throws IllegalArgumentException if packets could not be sent with this state; the previous state stays installed
      */
     public void install(ForwardingState state) {
-        synchronized (book) {
-            Targets.Update update = targets.update(state.settings());
-            Tables next = Tables.of(state, update, ledger);
+        synchronized (controlLock) {
+            TargetRegistry.Update update = targets.update(state.settings());
+            ForwardingTables next = ForwardingTables.of(state, update, registry);
             update.commit();
             synchronized (this) {
                 update.publish();
-                selection.renew(state.settings().connections());
+                selector.reset(state.settings().connections());
                 tables = next;
             }
         }
@@ -77,10 +84,10 @@ public final class Forwarder {
      * @return the reason if the packet was dropped, otherwise null
      */
     public synchronized @Nullable DropReason accept(
-            ByteBuffer bytes, int start, int end, long nowNanos, Sender sender) {
-        selection.tick(nowNanos);
+            ByteBuffer bytes, int start, int end, long nowNanos, PacketSender sender) {
+        selector.tick(nowNanos);
         fragments.expire(nowNanos);
-        single.begin(bytes, start, end, nowNanos);
+        single.reset(bytes, start, end, nowNanos);
         prepare(single);
         return finish(single, sender);
     }
@@ -89,18 +96,18 @@ public final class Forwarder {
      * Processes the packets like repeated calls of {@link #accept}, and empties the batch. With many flows this is
      * twice as fast, because the CPU prefetches all their connection entries together.
      */
-    public synchronized void acceptAll(Batch batch, long nowNanos, Sender sender) {
-        selection.tick(nowNanos);
+    public synchronized void acceptAll(PacketBatch batch, long nowNanos, PacketSender sender) {
+        selector.tick(nowNanos);
         fragments.expire(nowNanos);
         boolean areRecent = true;
         for (int i = 0; i < batch.size(); i++) {
-            Passage packet = batch.packet(i);
+            PacketContext packet = batch.packet(i);
             packet.nowNanos = nowNanos;
             prepare(packet);
             areRecent &= packet.isKnown;
         }
         for (int i = 0; !areRecent && i < batch.size(); i++) {
-            selection.fetch(batch.packet(i));
+            selector.prefetch(batch.packet(i));
         }
         for (int i = 0; i < batch.size(); i++) {
             finish(batch.packet(i), sender);
@@ -109,36 +116,36 @@ public final class Forwarder {
     }
 
     /** Does the work that does not depend on earlier packets of the batch. */
-    private void prepare(Passage packet) {
-        Tables now = tables;
+    private void prepare(PacketContext packet) {
+        ForwardingTables now = tables;
         if (now != null) {
-            packet.kind = Triage.of(packet, now);
+            packet.kind = PacketClassifier.classify(packet, now);
             if (packet.kind == Kind.FLOW) {
-                selection.prepare(packet, now);
+                selector.prepare(packet, now);
             }
         }
     }
 
-    private @Nullable DropReason finish(Passage packet, Sender sender) {
-        Fate fate = decide(packet, sender);
-        Service service = packet.service;
-        if (fate == Fate.DROPPED && packet.reason != null) {
-            (service == null ? ledger.drops : service.drops()).increment(packet.reason);
+    private @Nullable DropReason finish(PacketContext packet, PacketSender sender) {
+        Disposition disposition = decide(packet, sender);
+        VirtualService service = packet.service;
+        if (disposition == Disposition.DROPPED && packet.reason != null) {
+            (service == null ? registry.drops : service.drops()).increment(packet.reason);
             return packet.reason;
         }
-        if (fate == Fate.FORWARDED && service != null) {
+        if (disposition == Disposition.FORWARDED && service != null) {
             service.traffic().add(packet.arrivedBytes);
-            Tables now = tables;
+            ForwardingTables now = tables;
             Target target = packet.target;
             if (now != null && target != null && now.isTraced(packet.flow)) {
-                reports.tell(packet, service, target, now.settings(), sender);
+                traceReporter.report(packet, service, target, now.settings(), sender);
             }
         }
         return null;
     }
 
-    private Fate decide(Passage packet, Sender sender) {
-        Tables now = tables;
+    private Disposition decide(PacketContext packet, PacketSender sender) {
+        ForwardingTables now = tables;
         if (now == null) {
             return packet.drop(DropReason.NO_VIP);
         }
@@ -147,21 +154,21 @@ public final class Forwarder {
             case FRAGMENT -> fragments.accept(packet, now, sender);
             case ICMP_TO_SERVICE -> icmp.toService(packet, now, sender);
             case ICMP_TO_SELF -> icmp.toSelf(packet, now);
-            case REFUSED -> Fate.DROPPED;
+            case REFUSED -> Disposition.DROPPED;
         };
     }
 
-    private Fate forward(Passage packet, Tables now, Sender sender) {
-        Service service = packet.service;
+    private Disposition forward(PacketContext packet, ForwardingTables now, PacketSender sender) {
+        VirtualService service = packet.service;
         if (service == null) {
             return packet.drop(DropReason.NO_VIP);
         }
-        DropReason reason = selection.selectPrepared(packet, service, now);
+        DropReason reason = selector.selectPrepared(packet, service, now);
         Target target = packet.target;
         if (reason != null || target == null) {
             return packet.drop(reason == null ? DropReason.NO_BACKEND : reason);
         }
-        return departure.send(packet, target, now, false, sender);
+        return output.send(packet, target, now, false, sender);
     }
 
     /** Drops fragments that have waited too long. Call this periodically while no packets arrive. */
@@ -171,37 +178,37 @@ public final class Forwarder {
 
     /** Returns what would happen to the packet if it arrived now. See {@link carousel.api.maglev.DataPlane#trace}. */
     public Verdict trace(ByteBuffer traced, long nowNanos) {
-        int length = Math.min(traced.remaining(), Batch.LONGEST_PACKET);
-        ByteBuffer room = ByteBuffer.allocate(HEADROOM + length);
-        room.put(HEADROOM, traced, traced.position(), length);
+        int length = Math.min(traced.remaining(), PacketBatch.MAX_PACKET_BYTES);
+        ByteBuffer buffer = ByteBuffer.allocate(HEADROOM + length);
+        buffer.put(HEADROOM, traced, traced.position(), length);
         ByteBuffer[] sent = {ByteBuffer.allocate(0)};
-        Passage passage = new Passage();
-        passage.isTrace = true;
-        passage.begin(room, HEADROOM, HEADROOM + length, nowNanos);
+        PacketContext context = new PacketContext();
+        context.isTrace = true;
+        context.reset(buffer, HEADROOM, HEADROOM + length, nowNanos);
         synchronized (this) {
-            selection.tick(nowNanos);
-            prepare(passage);
-            Fate fate = decide(passage, (bytes, start, end) -> {
+            selector.tick(nowNanos);
+            prepare(context);
+            Disposition disposition = decide(context, (bytes, start, end) -> {
                 sent[0] = ByteBuffer.allocate(end - start).put(0, bytes, start, end - start);
                 return true;
             });
-            return verdict(passage, fate, sent[0]);
+            return verdict(context, disposition, sent[0]);
         }
     }
 
-    private static Verdict verdict(Passage passage, Fate fate, ByteBuffer sent) {
-        Service service = passage.service;
-        Target target = passage.target;
-        if (fate == Fate.FORWARDED && service != null && target != null) {
+    private static Verdict verdict(PacketContext context, Disposition disposition, ByteBuffer sent) {
+        VirtualService service = context.service;
+        Target target = context.target;
+        if (disposition == Disposition.FORWARDED && service != null && target != null) {
             return new Verdict.Forwarded(
-                    service.address().name(), target.pool, target.backend.name(), passage.hash, passage.isKnown, sent);
+                    service.address().name(), target.pool, target.backend.name(), context.hash, context.isKnown, sent);
         }
-        return switch (fate) {
+        return switch (disposition) {
             case ANSWERED -> new Verdict.Answered(sent);
             case HELD -> new Verdict.Held();
             case NOTED -> new Verdict.Noted();
             case FORWARDED, DROPPED ->
-                new Verdict.Dropped(passage.reason == null ? DropReason.NO_BACKEND : passage.reason);
+                new Verdict.Dropped(context.reason == null ? DropReason.NO_BACKEND : context.reason);
         };
     }
 
@@ -210,10 +217,10 @@ public final class Forwarder {
      * up to five seconds old.
      */
     public Map<String, Long> counters(long nowNanos) {
-        synchronized (book) {
+        synchronized (controlLock) {
             Map<String, Long> counters = new TreeMap<>();
-            ledger.report(counters);
-            if (nowNanos - flowsNanos >= FLOWS_AGE_NANOS || flows.isEmpty()) {
+            registry.report(counters);
+            if (nowNanos - flowsNanos >= MAX_FLOW_COUNT_AGE_NANOS || flows.isEmpty()) {
                 flows = flows(nowNanos);
                 flowsNanos = nowNanos;
             }
@@ -226,12 +233,12 @@ public final class Forwarder {
     public Map<String, Integer> flows(long nowNanos) {
         int seconds = (int) (nowNanos / 1_000_000_000);
         Map<String, Integer> flows = new TreeMap<>();
-        synchronized (book) {
+        synchronized (controlLock) {
             int[] counts = new int[targets.capacity()];
-            int parts = (selection.connections().capacity() + COUNTED_AT_ONCE - 1) / COUNTED_AT_ONCE;
+            int parts = (selector.connections().capacity() + ENTRIES_PER_SCAN - 1) / ENTRIES_PER_SCAN;
             for (int part = 0; part < parts; part++) {
                 synchronized (this) {
-                    selection.connections().count(part, COUNTED_AT_ONCE, seconds, counts);
+                    selector.connections().count(part, ENTRIES_PER_SCAN, seconds, counts);
                 }
             }
             targets.forEach(

@@ -2,7 +2,16 @@ package carousel.service.maglev.internal.packet;
 
 import carousel.api.maglev.DropReason;
 import carousel.api.maglev.VirtualAddress.FlowKey;
-import carousel.service.maglev.internal.packet.Passage.Fate;
+import carousel.service.maglev.internal.packet.PacketContext.Disposition;
+import carousel.service.maglev.internal.packet.counter.ServiceCounter;
+import carousel.service.maglev.internal.packet.ip.Flow;
+import carousel.service.maglev.internal.packet.ip.Protocol;
+import carousel.service.maglev.internal.packet.selection.BackendSelector;
+import carousel.service.maglev.internal.packet.selection.ForwardingTables;
+import carousel.service.maglev.internal.packet.selection.ServiceTable;
+import carousel.service.maglev.internal.packet.selection.Target;
+import carousel.service.maglev.internal.packet.selection.TargetRegistry;
+import carousel.service.maglev.internal.packet.selection.VirtualService;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -30,7 +39,7 @@ final class FragmentInput {
             long destinationLow,
             int protocol,
             int identification) {
-        static Key of(Passage packet) {
+        static Key of(PacketContext packet) {
             Flow flow = packet.flow;
             return new Key(
                     flow.isV6,
@@ -46,33 +55,33 @@ final class FragmentInput {
     /** A datagram in an expiry queue. */
     private record Deadline(Key key, HeldDatagram datagram) {}
 
-    private final Selection selection;
-    private final Departure departure;
-    private final Targets targets;
+    private final BackendSelector selector;
+    private final PacketOutput output;
+    private final TargetRegistry targets;
     private final Map<Key, HeldDatagram> datagrams = new HashMap<>();
 
     /** Ordered by expiry, because all datagrams in one queue have the same lifetime. */
     private final Queue<Deadline> held = new ArrayDeque<>();
 
     private final Queue<Deadline> remembered = new ArrayDeque<>();
-    private final Passage released = new Passage();
-    private ByteBuffer room = ByteBuffer.allocate(0);
+    private final PacketContext released = new PacketContext();
+    private ByteBuffer buffer = ByteBuffer.allocate(0);
     private int heldBytes;
 
-    FragmentInput(Selection selection, Departure departure, Targets targets) {
-        this.selection = selection;
-        this.departure = departure;
+    FragmentInput(BackendSelector selector, PacketOutput output, TargetRegistry targets) {
+        this.selector = selector;
+        this.output = output;
         this.targets = targets;
     }
 
     /** Processes a fragment addressed to a virtual address. */
-    Fate accept(Passage packet, Tables tables, Sender sender) {
-        Service service = service(packet, tables.services());
+    Disposition accept(PacketContext packet, ForwardingTables tables, PacketSender sender) {
+        VirtualService service = service(packet, tables.services());
         if (service == null) {
             return packet.drop(DropReason.NO_VIP);
         }
         packet.service = service;
-        if (Protocol.isIcmp(packet.fragmentProtocol) && !IcmpInput.takesPiece(packet, service)) {
+        if (Protocol.isIcmp(packet.fragmentProtocol) && !IcmpInput.acceptsFragment(packet, service)) {
             return packet.drop(DropReason.ICMP_POLICY);
         }
         if (!service.address().fragments()) {
@@ -80,15 +89,15 @@ final class FragmentInput {
         }
         Target owner = packet.recursion == 0 ? owner(packet, tables) : null;
         if (owner != null) {
-            count(packet, service, ServiceCount.FRAG_REDIRECT);
+            count(packet, service, ServiceCounter.FRAG_REDIRECT);
             packet.target = owner;
-            return departure.send(packet, owner, tables, true, sender);
+            return output.send(packet, owner, tables, true, sender);
         }
         return packet.isFirstFragment ? first(packet, service, tables, sender) : later(packet, service, tables, sender);
     }
 
     /** Finds the fragment's service. ICMP matches by address alone, whatever protocols the service accepts. */
-    private static @Nullable Service service(Passage packet, Services services) {
+    private static @Nullable VirtualService service(PacketContext packet, ServiceTable services) {
         if (Protocol.isIcmp(packet.fragmentProtocol)) {
             return services.findWithoutPort(packet.flow, 0);
         }
@@ -98,7 +107,7 @@ final class FragmentInput {
     }
 
     /** Returns the balancer that owns the datagram, or null if it is this one. */
-    private static @Nullable Target owner(Passage packet, Tables tables) {
+    private static @Nullable Target owner(PacketContext packet, ForwardingTables tables) {
         if (tables.balancers().table().size() == 0) {
             return null;
         }
@@ -110,16 +119,17 @@ final class FragmentInput {
         return owner == null || tables.isSelf(owner) ? null : owner;
     }
 
-    private Fate first(Passage packet, Service service, Tables tables, Sender sender) {
-        DropReason reason = selection.select(packet, service, tables);
+    private Disposition first(
+            PacketContext packet, VirtualService service, ForwardingTables tables, PacketSender sender) {
+        DropReason reason = selector.select(packet, service, tables);
         Target target = packet.target;
         if (reason != null || target == null) {
             return packet.drop(reason == null ? DropReason.NO_BACKEND : reason);
         }
         if (packet.isTrace) {
-            return departure.send(packet, target, tables, false, sender);
+            return output.send(packet, target, tables, false, sender);
         }
-        service.counts().increment(ServiceCount.FRAG_FIRST);
+        service.counts().increment(ServiceCounter.FRAG_FIRST);
         Key key = Key.of(packet);
         HeldDatagram known = datagrams.get(key);
         if (known != null || datagrams.size() < MAX_DATAGRAMS) {
@@ -129,23 +139,24 @@ final class FragmentInput {
             remembered.add(new Deadline(key, datagram));
         }
         long now = packet.nowNanos;
-        Fate fate = departure.send(packet, target, tables, false, sender);
+        Disposition disposition = output.send(packet, target, tables, false, sender);
         if (known != null) {
             known.hash = packet.hash;
             release(known, target, tables, now, sender);
         }
-        return fate;
+        return disposition;
     }
 
-    private Fate later(Passage packet, Service service, Tables tables, Sender sender) {
+    private Disposition later(
+            PacketContext packet, VirtualService service, ForwardingTables tables, PacketSender sender) {
         Key key = Key.of(packet);
         HeldDatagram datagram = datagrams.get(key);
         if (datagram != null && datagram.target != null) {
             packet.hash = datagram.hash;
-            return follow(packet, datagram.service, datagram.target, tables, sender);
+            return sendToSameBackend(packet, datagram.service, datagram.target, tables, sender);
         }
         if (packet.isTrace) {
-            return Fate.HELD;
+            return Disposition.HELD;
         }
         if (heldBytes + packet.length() > MAX_BYTES || (datagram == null && datagrams.size() >= MAX_DATAGRAMS)) {
             return packet.drop(DropReason.FRAG_LIMIT);
@@ -162,47 +173,49 @@ final class FragmentInput {
         datagram.packets.add(copy);
         datagram.bytes += copy.length;
         heldBytes += copy.length;
-        service.counts().increment(ServiceCount.FRAG_BUFFERED);
-        return Fate.HELD;
+        service.counts().increment(ServiceCounter.FRAG_BUFFERED);
+        return Disposition.HELD;
     }
 
     /**
      * Sends a later fragment to the first fragment's backend, unless that backend has since been removed or gone down.
      */
-    private Fate follow(Passage packet, Service service, Target first, Tables tables, Sender sender) {
+    private Disposition sendToSameBackend(
+            PacketContext packet, VirtualService service, Target first, ForwardingTables tables, PacketSender sender) {
         packet.service = service;
         Target target = targets.get(first.id, first.generation);
-        if (target == null || !target.takes(false)) {
+        if (target == null || !target.accepts(false)) {
             return packet.drop(DropReason.NO_BACKEND);
         }
         packet.target = target;
         packet.isKnown = true;
-        count(packet, service, ServiceCount.FRAG_LATER);
-        return departure.send(packet, target, tables, false, sender);
+        count(packet, service, ServiceCounter.FRAG_LATER);
+        return output.send(packet, target, tables, false, sender);
     }
 
-    private static void count(Passage packet, Service service, ServiceCount what) {
+    private static void count(PacketContext packet, VirtualService service, ServiceCounter what) {
         if (!packet.isTrace) {
             service.counts().increment(what);
         }
     }
 
-    private void release(HeldDatagram datagram, Target target, Tables tables, long nowNanos, Sender sender) {
+    private void release(
+            HeldDatagram datagram, Target target, ForwardingTables tables, long nowNanos, PacketSender sender) {
         heldBytes -= datagram.bytes;
         datagram.bytes = 0;
         for (byte[] packet : datagram.packets) {
-            int end = Encapsulation.HEADROOM + packet.length;
-            if (room.capacity() < end) {
-                room = ByteBuffer.allocate(end);
+            int end = Encapsulator.HEADROOM + packet.length;
+            if (buffer.capacity() < end) {
+                buffer = ByteBuffer.allocate(end);
             }
-            room.put(Encapsulation.HEADROOM, packet);
-            released.begin(room, Encapsulation.HEADROOM, end, nowNanos);
+            buffer.put(Encapsulator.HEADROOM, packet);
+            released.reset(buffer, Encapsulator.HEADROOM, end, nowNanos);
             released.service = datagram.service;
             released.hash = datagram.hash;
-            if (Headers.read(released) == null
-                    && departure.send(released, target, tables, false, sender) == Fate.FORWARDED) {
+            if (HeaderParser.read(released) == null
+                    && output.send(released, target, tables, false, sender) == Disposition.FORWARDED) {
                 datagram.service.traffic().add(packet.length);
-                datagram.service.counts().increment(ServiceCount.FRAG_LATER);
+                datagram.service.counts().increment(ServiceCounter.FRAG_LATER);
             } else {
                 datagram.service.drops().increment(DropReason.TX_ERROR);
             }
@@ -228,7 +241,7 @@ final class FragmentInput {
             int count = datagram.packets.size();
             heldBytes -= datagram.bytes;
             if (count > 0) {
-                datagram.service.counts().add(ServiceCount.FRAG_EXPIRED, count);
+                datagram.service.counts().add(ServiceCounter.FRAG_EXPIRED, count);
                 datagram.service.drops().add(DropReason.FRAG_EXPIRED, count);
             }
         }

@@ -1,5 +1,7 @@
 package carousel.service.maglev.internal.packet;
 
+import carousel.service.maglev.internal.packet.selection.Target;
+import carousel.service.maglev.internal.packet.selection.VirtualService;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -7,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** A fragmented datagram: either its backend, or the fragments that are waiting for the first fragment. */
 final class HeldDatagram {
     final long untilNanos;
-    final Service service;
+    final VirtualService service;
 
     /** Null until the first fragment has arrived. */
     final @Nullable Target target;
@@ -20,7 +22,7 @@ final class HeldDatagram {
     final List<byte[]> packets = new ArrayList<>();
     int bytes;
 
-    HeldDatagram(long untilNanos, Service service, @Nullable Target target) {
+    HeldDatagram(long untilNanos, VirtualService service, @Nullable Target target) {
         this.untilNanos = untilNanos;
         this.service = service;
         this.target = target;

@@ -2,7 +2,16 @@ package carousel.service.maglev.internal.packet;
 
 import carousel.api.maglev.DropReason;
 import carousel.api.maglev.VirtualAddress.Echo;
-import carousel.service.maglev.internal.packet.Passage.Fate;
+import carousel.service.maglev.internal.packet.PacketContext.Disposition;
+import carousel.service.maglev.internal.packet.counter.ServiceCounter;
+import carousel.service.maglev.internal.packet.counter.TargetCounter;
+import carousel.service.maglev.internal.packet.ip.Flow;
+import carousel.service.maglev.internal.packet.ip.PackedAddress;
+import carousel.service.maglev.internal.packet.ip.Protocol;
+import carousel.service.maglev.internal.packet.selection.BackendSelector;
+import carousel.service.maglev.internal.packet.selection.ForwardingTables;
+import carousel.service.maglev.internal.packet.selection.Target;
+import carousel.service.maglev.internal.packet.selection.VirtualService;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,19 +32,19 @@ final class IcmpInput {
     private static final int LAST_ERROR_V6 = 4;
     private static final int MIN_MTU = 576;
 
-    private final Selection selection;
-    private final Departure departure;
-    private final Answers answers;
+    private final BackendSelector selector;
+    private final PacketOutput output;
+    private final IcmpResponder responder;
 
-    IcmpInput(Selection selection, Departure departure, Answers answers) {
-        this.selection = selection;
-        this.departure = departure;
-        this.answers = answers;
+    IcmpInput(BackendSelector selector, PacketOutput output, IcmpResponder responder) {
+        this.selector = selector;
+        this.output = output;
+        this.responder = responder;
     }
 
     /** Processes an unfragmented ICMP message to a virtual address. */
-    Fate toService(Passage packet, Tables tables, Sender sender) {
-        Service service = tables.services().findWithoutPort(packet.flow, 0);
+    Disposition toService(PacketContext packet, ForwardingTables tables, PacketSender sender) {
+        VirtualService service = tables.services().findWithoutPort(packet.flow, 0);
         if (service == null) {
             return packet.drop(DropReason.NO_VIP);
         }
@@ -52,7 +61,7 @@ final class IcmpInput {
                 : packet.drop(DropReason.ICMP_POLICY);
     }
 
-    private static boolean isPing(Passage packet) {
+    private static boolean isPing(PacketContext packet) {
         return (packet.bytes.get(packet.transport) & 0xff) == (packet.flow.isV6 ? ECHO_REQUEST_V6 : ECHO_REQUEST_V4);
     }
 
@@ -60,7 +69,7 @@ final class IcmpInput {
      * Returns whether an ICMP fragment is forwarded to a backend. Fragmented pings are, even if the balancer itself
      * replies to unfragmented ones.
      */
-    static boolean takesPiece(Passage packet, Service service) {
+    static boolean acceptsFragment(PacketContext packet, VirtualService service) {
         return service.address().echo() != Echo.DROP
                 && (!packet.isFirstFragment || (packet.transport < packet.end && isPing(packet)));
     }
@@ -71,34 +80,36 @@ final class IcmpInput {
                 : type == UNREACHABLE_V4 || type == TIME_EXCEEDED_V4 || type == PARAMETER_PROBLEM_V4;
     }
 
-    private Fate echo(Passage packet, Service service, Tables tables, Sender sender) {
+    private Disposition echo(
+            PacketContext packet, VirtualService service, ForwardingTables tables, PacketSender sender) {
         return switch (service.address().echo()) {
             case DROP -> packet.drop(DropReason.ICMP_POLICY);
             case REPLY -> {
-                answers.echo(packet, sender);
-                yield Fate.ANSWERED;
+                responder.echo(packet, sender);
+                yield Disposition.ANSWERED;
             }
             case FORWARD -> {
-                DropReason reason = selection.select(packet, service, tables);
+                DropReason reason = selector.select(packet, service, tables);
                 Target target = packet.target;
                 yield reason != null || target == null
                         ? packet.drop(reason == null ? DropReason.NO_BACKEND : reason)
-                        : departure.send(packet, target, tables, false, sender);
+                        : output.send(packet, target, tables, false, sender);
             }
         };
     }
 
     /** Forwards an ICMP error to the backend that owns the flow of the quoted packet. */
-    private Fate error(Passage packet, Service service, Tables tables, Sender sender) {
+    private Disposition error(
+            PacketContext packet, VirtualService service, ForwardingTables tables, PacketSender sender) {
         int trafficClass = packet.trafficClass;
         boolean dontFragment = packet.dontFragment;
         boolean isV6 = packet.flow.isV6;
-        AddressWords ours = AddressWords.of(service.address().address());
+        PackedAddress ours = PackedAddress.of(service.address().address());
         DropReason reason = readQuote(packet, packet.transport + HEADER_BYTES, isV6);
         if (reason == null && !ours.isSourceOf(packet.flow)) {
             reason = DropReason.ICMP_INNER_MISMATCH;
         }
-        Service quoted = null;
+        VirtualService quoted = null;
         if (reason == null) {
             packet.flow.reverse();
             quoted = Protocol.isIcmp(packet.flow.protocol)
@@ -107,32 +118,32 @@ final class IcmpInput {
             reason = quoted == null ? DropReason.ICMP_INNER_MISMATCH : null;
         }
         if (quoted == null || reason != null) {
-            count(packet, service, ServiceCount.ICMP_ERROR_UNMATCHED);
+            count(packet, service, ServiceCounter.ICMP_ERROR_UNMATCHED);
             return packet.drop(reason == null ? DropReason.ICMP_INNER_MISMATCH : reason);
         }
         packet.service = quoted;
-        reason = selection.selectForError(packet, quoted, tables);
+        reason = selector.selectForError(packet, quoted, tables);
         Target target = packet.target;
         if (reason != null || target == null) {
             return packet.drop(DropReason.NO_BACKEND);
         }
-        count(packet, quoted, ServiceCount.ICMP_ERROR_ROUTED);
+        count(packet, quoted, ServiceCounter.ICMP_ERROR_ROUTED);
         packet.trafficClass = trafficClass;
         packet.dontFragment = dontFragment;
-        return departure.send(packet, target, tables, false, sender);
+        return output.send(packet, target, tables, false, sender);
     }
 
-    private static void count(Passage packet, Service service, ServiceCount what) {
+    private static void count(PacketContext packet, VirtualService service, ServiceCounter what) {
         if (!packet.isTrace) {
             service.counts().increment(what);
         }
     }
 
     /** Parses the flow of a quoted packet. Routers need to quote only eight bytes after its IP header. */
-    private static @Nullable DropReason readQuote(Passage packet, int at, boolean isV6) {
+    private static @Nullable DropReason readQuote(PacketContext packet, int at, boolean isV6) {
         ByteBuffer bytes = packet.bytes;
         Flow flow = packet.flow;
-        if (at + (isV6 ? Headers.V6_BYTES : Headers.V4_BYTES) > packet.end) {
+        if (at + (isV6 ? HeaderParser.V6_BYTES : HeaderParser.V4_BYTES) > packet.end) {
             return DropReason.ICMP_TRUNCATED;
         }
         if ((bytes.get(at) >>> 4 & 0xf) != (isV6 ? 6 : 4)) {
@@ -145,7 +156,7 @@ final class IcmpInput {
             flow.sourceLow = bytes.getLong(at + 16);
             flow.destinationHigh = bytes.getLong(at + 24);
             flow.destinationLow = bytes.getLong(at + 32);
-            transport = at + Headers.V6_BYTES;
+            transport = at + HeaderParser.V6_BYTES;
             if (flow.protocol == Protocol.FRAGMENT) {
                 return DropReason.ICMP_INNER_FRAGMENT;
             }
@@ -172,7 +183,7 @@ final class IcmpInput {
      * Processes an ICMP message to the balancer's tunnel address, by which a router reports an undeliverable tunnel
      * packet.
      */
-    Fate toSelf(Passage packet, Tables tables) {
+    Disposition toSelf(PacketContext packet, ForwardingTables tables) {
         boolean isV6 = packet.flow.isV6;
         if (packet.end - packet.transport < HEADER_BYTES) {
             return packet.drop(DropReason.ICMP_TRUNCATED);
@@ -189,7 +200,7 @@ final class IcmpInput {
             return packet.drop(reason);
         }
         packet.flow.reverse();
-        if (!tables.isOurs(packet.flow)) {
+        if (!tables.isForTunnelAddress(packet.flow)) {
             return packet.drop(DropReason.ICMP_INNER_MISMATCH);
         }
         packet.flow.reverse();
@@ -198,12 +209,12 @@ final class IcmpInput {
         if (!packet.isTrace) {
             for (Target target : tables.targetsAt(packet.flow)) {
                 if (isUnreachable) {
-                    target.counts.increment(TargetCount.PASSIVE_SIGNALS);
+                    target.counts.increment(TargetCounter.PASSIVE_SIGNALS);
                 } else if (isTooBig) {
                     target.pathMtu(Math.max(MIN_MTU, isV6 ? mtu : mtu & 0xffff), packet.nowNanos);
                 }
             }
         }
-        return Fate.NOTED;
+        return Disposition.NOTED;
     }
 }

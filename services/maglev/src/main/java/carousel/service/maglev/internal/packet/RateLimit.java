@@ -3,7 +3,7 @@ package carousel.service.maglev.internal.packet;
 /** Allows 100 events per second. It limits the messages that unauthenticated senders can make the balancer send. */
 final class RateLimit {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
-    private static final int MOST_A_SECOND = 100;
+    private static final int MAX_PER_SECOND = 100;
 
     private long countedSecond;
     private int count;
@@ -14,6 +14,6 @@ final class RateLimit {
             countedSecond = second;
             count = 0;
         }
-        return ++count <= MOST_A_SECOND;
+        return ++count <= MAX_PER_SECOND;
     }
 }

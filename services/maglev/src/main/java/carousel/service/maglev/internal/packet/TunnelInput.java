@@ -1,6 +1,9 @@
 package carousel.service.maglev.internal.packet;
 
 import carousel.api.maglev.DropReason;
+import carousel.service.maglev.internal.packet.ip.Checksum;
+import carousel.service.maglev.internal.packet.ip.Flow;
+import carousel.service.maglev.internal.packet.ip.Protocol;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +22,7 @@ final class TunnelInput {
     /**
      * Removes the outer headers and parses the inner packet. Returns null if it is valid, otherwise the drop reason.
      */
-    static @Nullable DropReason open(Passage packet, int guePort) {
+    static @Nullable DropReason decapsulate(PacketContext packet, int guePort) {
         if (packet.isFragment) {
             return DropReason.OUTER_FRAGMENT;
         }
@@ -30,7 +33,7 @@ final class TunnelInput {
             case Protocol.IPV4 -> version = 4;
             case Protocol.IPV6 -> version = 6;
             case Protocol.GRE -> {
-                DropReason reason = openGre(packet);
+                DropReason reason = skipGreHeader(packet);
                 if (reason != null) {
                     return reason;
                 }
@@ -69,7 +72,7 @@ final class TunnelInput {
             return DropReason.INNER_VERSION;
         }
         packet.start = inner;
-        return Headers.read(packet);
+        return HeaderParser.read(packet);
     }
 
     private static int versionOf(byte protocol) {
@@ -81,7 +84,7 @@ final class TunnelInput {
     }
 
     /** Validates the GRE header and moves the packet's start past it. */
-    private static @Nullable DropReason openGre(Passage packet) {
+    private static @Nullable DropReason skipGreHeader(PacketContext packet) {
         ByteBuffer bytes = packet.bytes;
         int at = packet.transport;
         if (at + Integer.BYTES > packet.end) {

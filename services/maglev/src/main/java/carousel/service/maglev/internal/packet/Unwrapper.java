@@ -1,5 +1,6 @@
 package carousel.service.maglev.internal.packet;
 
+import carousel.service.maglev.internal.packet.ip.Protocol;
 import java.nio.ByteBuffer;
 
 /**
@@ -10,8 +11,8 @@ public final class Unwrapper {
     private static final int ECHO_REQUEST_V6 = 128;
 
     private final int guePort;
-    private final Answers answers = new Answers();
-    private final Passage packet = new Passage();
+    private final IcmpResponder answers = new IcmpResponder();
+    private final PacketContext packet = new PacketContext();
 
     /** Creates a decapsulator for GRE, IPIP, and GUE on the given port. */
     public Unwrapper(int guePort) {
@@ -19,9 +20,9 @@ public final class Unwrapper {
     }
 
     /** Sends the inner packet of a tunnel packet, or the reply to a ping. Drops all other packets. */
-    public void accept(ByteBuffer bytes, int start, int end, Sender sender) {
-        packet.begin(bytes, start, end, 0);
-        if (Headers.read(packet) != null) {
+    public void accept(ByteBuffer bytes, int start, int end, PacketSender sender) {
+        packet.reset(bytes, start, end, 0);
+        if (HeaderParser.read(packet) != null) {
             return;
         }
         if (Protocol.isIcmp(packet.flow.protocol)) {
@@ -29,7 +30,7 @@ public final class Unwrapper {
             if (!packet.isFragment && type == (packet.flow.isV6 ? ECHO_REQUEST_V6 : ECHO_REQUEST_V4)) {
                 answers.echo(packet, sender);
             }
-        } else if (TunnelInput.open(packet, guePort) == null) {
+        } else if (TunnelInput.decapsulate(packet, guePort) == null) {
             sender.send(bytes, packet.start, packet.end);
         }
     }

@@ -36,15 +36,15 @@ public final class CapturePlane implements DataPlane {
      * @throws IOException if the input cannot be read or the output cannot be written
      */
     public void run(InputStream from, OutputStream to) throws IOException {
-        Capture capture = new Capture(from);
+        CaptureReader capture = new CaptureReader(from);
         CaptureWriter writer = new CaptureWriter(to);
         try {
-            for (Capture.Packet packet = capture.next(); packet != null; packet = capture.next()) {
+            for (CaptureReader.Packet packet = capture.next(); packet != null; packet = capture.next()) {
                 nowNanos = packet.nanos();
                 int end = Forwarder.HEADROOM + packet.bytes().remaining();
-                ByteBuffer room =
+                ByteBuffer buffer =
                         ByteBuffer.allocate(end).position(Forwarder.HEADROOM).put(packet.bytes());
-                forwarder.accept(room, Forwarder.HEADROOM, end, nowNanos, (bytes, start, stop) -> {
+                forwarder.accept(buffer, Forwarder.HEADROOM, end, nowNanos, (bytes, start, stop) -> {
                     write(writer, bytes, start, stop);
                     return true;
                 });

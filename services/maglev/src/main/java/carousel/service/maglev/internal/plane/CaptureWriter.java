@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 final class CaptureWriter {
     private static final int NANOSECONDS = 0xa1b23c4d;
     private static final int VERSION = 0x0002_0004;
-    private static final int LONGEST_RECORD = 262_144;
+    private static final int MAX_RECORD_BYTES = 262_144;
     private static final int RAW = 101;
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
@@ -20,7 +20,7 @@ final class CaptureWriter {
                 .putInt(NANOSECONDS)
                 .putInt(VERSION)
                 .putLong(0)
-                .putInt(LONGEST_RECORD)
+                .putInt(MAX_RECORD_BYTES)
                 .putInt(RAW)
                 .array());
     }

@@ -50,11 +50,11 @@ public final class MemoryPlane implements DataPlane {
     /** Processes a packet that starts with its IP header. */
     public Result accept(ByteBuffer packet) {
         int length = packet.remaining();
-        ByteBuffer room = ByteBuffer.allocate(Forwarder.HEADROOM + length);
-        room.put(Forwarder.HEADROOM, packet, packet.position(), length);
+        ByteBuffer buffer = ByteBuffer.allocate(Forwarder.HEADROOM + length);
+        buffer.put(Forwarder.HEADROOM, packet, packet.position(), length);
         List<ByteBuffer> packets = new ArrayList<>();
         DropReason reason = forwarder.accept(
-                room,
+                buffer,
                 Forwarder.HEADROOM,
                 Forwarder.HEADROOM + length,
                 nanoTime.getAsLong(),

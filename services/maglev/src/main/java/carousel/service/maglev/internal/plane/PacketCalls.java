@@ -8,21 +8,21 @@ import java.io.IOException;
 /** Calls read(2) and write(2) on a non-blocking descriptor. Each packet costs these two calls. */
 sealed interface PacketCalls {
     /** Reads a packet to a memory address. Returns its length, or 0 if none is available. */
-    int read(long address, int room) throws IOException;
+    int read(long address, int capacityBytes) throws IOException;
 
     /** Writes a packet. Returns false if the kernel rejects it. */
     boolean write(long address, int length);
 
     /** Uses Netty's native library if available. With JNA a packet takes a sixth longer. */
-    static PacketCalls quickest(int descriptor) {
+    static PacketCalls fastest(int descriptor) {
         return Epoll.isAvailable() ? new ByNetty(new FileDescriptor(descriptor)) : new ByJna(descriptor);
     }
 
     /** Uses JNA, which the device requires anyway. */
     record ByJna(int descriptor) implements PacketCalls {
         @Override
-        public int read(long address, int room) throws IOException {
-            long length = LibC.read(descriptor, address, room);
+        public int read(long address, int capacityBytes) throws IOException {
+            long length = LibC.read(descriptor, address, capacityBytes);
             if (length >= 0) {
                 return (int) length;
             }
@@ -42,8 +42,8 @@ sealed interface PacketCalls {
     /** Uses Netty. The device still owns and closes the descriptor. */
     record ByNetty(FileDescriptor descriptor) implements PacketCalls {
         @Override
-        public int read(long address, int room) throws IOException {
-            return Math.max(0, descriptor.readAddress(address, 0, room)); // -1 means an empty packet
+        public int read(long address, int capacityBytes) throws IOException {
+            return Math.max(0, descriptor.readAddress(address, 0, capacityBytes)); // -1 means an empty packet
         }
 
         @Override

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /** Has the kernel send packets for virtual and tunnel addresses to a device, by the program {@code ip} of iproute2. */
 final class Routes {
-    private static final long PATIENCE_SECONDS = 10;
+    private static final long TIMEOUT_SECONDS = 10;
 
     private final String device;
     private Set<InetAddress> routed = Set.of();
@@ -32,7 +32,7 @@ final class Routes {
      *
      * @throws IOException with what {@code ip} says
      */
-    void follow(ForwardingState state) throws IOException {
+    void apply(ForwardingState state) throws IOException {
         Set<InetAddress> wanted = new LinkedHashSet<>();
         state.addresses().forEach(address -> wanted.add(address.address()));
         Stream.of(state.settings().tunnel4(), state.settings().tunnel6())
@@ -47,7 +47,7 @@ final class Routes {
                 .filter(address -> !wanted.contains(address))
                 .forEach(address -> commands.append("route del " + route(address)));
         run(commands.toString());
-        forward(wanted);
+        enableForwarding(wanted);
         routed = wanted;
     }
 
@@ -69,7 +69,7 @@ final class Routes {
         }
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         try {
-            if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
+            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
                 throw new IOException(
                         "Routes to the device cannot be set: " + output.strip().replace('\n', ' '));
             }
@@ -80,7 +80,7 @@ final class Routes {
     }
 
     /** What is written to the device has to be forwarded; what comes in from the network is the administrator's matter. */
-    private void forward(Set<InetAddress> wanted) throws IOException {
+    private void enableForwarding(Set<InetAddress> wanted) throws IOException {
         Path settings = Path.of("/proc/sys/net");
         Files.writeString(settings.resolve("ipv4/conf").resolve(device).resolve("forwarding"), "1");
         if (wanted.stream().anyMatch(Inet6Address.class::isInstance)) {

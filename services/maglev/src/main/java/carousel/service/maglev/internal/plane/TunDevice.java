@@ -21,7 +21,7 @@ final class TunDevice implements AutoCloseable {
 
     private final int descriptor;
     private final PacketCalls calls;
-    private final int alarm;
+    private final int wakeupDescriptor;
 
     /** Two poll(2) entries: the device, and the eventfd that interrupts a wait. */
     private final Memory polled = new Memory(16);
@@ -29,14 +29,14 @@ final class TunDevice implements AutoCloseable {
     private final Memory number = new Memory(Long.BYTES);
     private boolean isClosed;
 
-    private TunDevice(int descriptor, PacketCalls calls, int alarm) {
+    private TunDevice(int descriptor, PacketCalls calls, int wakeupDescriptor) {
         this.descriptor = descriptor;
         this.calls = calls;
-        this.alarm = alarm;
+        this.wakeupDescriptor = wakeupDescriptor;
         polled.clear();
         polled.setInt(0, descriptor);
         polled.setShort(4, READABLE);
-        polled.setInt(8, alarm);
+        polled.setInt(8, wakeupDescriptor);
         polled.setShort(12, READABLE);
         number.setLong(0, 1);
     }
@@ -66,11 +66,11 @@ final class TunDevice implements AutoCloseable {
                 throw failure(name, descriptor);
             }
         }
-        int alarm = LibC.eventfd(0, NON_BLOCKING | CLOSE_ON_EXEC);
-        if (alarm < 0) {
+        int wakeupDescriptor = LibC.eventfd(0, NON_BLOCKING | CLOSE_ON_EXEC);
+        if (wakeupDescriptor < 0) {
             throw failure(name, descriptor);
         }
-        return new TunDevice(descriptor, calls.apply(descriptor), alarm);
+        return new TunDevice(descriptor, calls.apply(descriptor), wakeupDescriptor);
     }
 
     private static long address(Memory memory) {
@@ -89,17 +89,17 @@ final class TunDevice implements AutoCloseable {
     }
 
     /** Sets whether the device remains after it is closed. */
-    synchronized void persist(boolean stays) throws IOException {
-        if (!isClosed && LibC.ioctl(descriptor, SET_PERSISTENT, stays ? 1 : 0) < 0) {
-            throw new IOException("The device cannot be made to " + (stays ? "stay" : "go") + ": "
+    synchronized void persist(boolean persistent) throws IOException {
+        if (!isClosed && LibC.ioctl(descriptor, SET_PERSISTENT, persistent ? 1 : 0) < 0) {
+            throw new IOException("The device cannot be made to " + (persistent ? "stay" : "go") + ": "
                     + LibC.strerror(Native.getLastError()));
         }
     }
 
     /** Reads a packet to a memory address. Returns its length, or 0 if none is available. */
-    int read(long address, int room) throws IOException {
+    int read(long address, int capacityBytes) throws IOException {
         try {
-            return calls.read(address, room);
+            return calls.read(address, capacityBytes);
         } catch (IOException e) {
             throw new IOException("The device cannot be read: " + e.getMessage(), e);
         }
@@ -118,7 +118,7 @@ final class TunDevice implements AutoCloseable {
     /** Interrupts the current or next wait. */
     synchronized void wake() {
         if (!isClosed) {
-            LibC.write(alarm, address(number), Long.BYTES);
+            LibC.write(wakeupDescriptor, address(number), Long.BYTES);
         }
     }
 
@@ -127,7 +127,7 @@ final class TunDevice implements AutoCloseable {
     public synchronized void close() {
         isClosed = true;
         LibC.close(descriptor);
-        LibC.close(alarm);
+        LibC.close(wakeupDescriptor);
         polled.close();
         number.close();
     }

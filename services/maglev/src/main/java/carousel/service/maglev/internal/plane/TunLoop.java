@@ -1,8 +1,8 @@
 package carousel.service.maglev.internal.plane;
 
-import carousel.service.maglev.internal.packet.Batch;
 import carousel.service.maglev.internal.packet.Forwarder;
-import carousel.service.maglev.internal.packet.Sender;
+import carousel.service.maglev.internal.packet.PacketBatch;
+import carousel.service.maglev.internal.packet.PacketSender;
 import com.sun.jna.Native;
 import com.sun.jna.Pointer;
 import java.io.IOException;
@@ -26,23 +26,23 @@ final class TunLoop {
     private final Thread thread = new Thread(this::run, "maglev-tun");
 
     /** Packets are read into this batch, encapsulated in place and written from it. */
-    private final Batch batch = new Batch();
+    private final PacketBatch batch = new PacketBatch();
 
     private final long address = Pointer.nativeValue(Native.getDirectBufferPointer(batch.bytes()));
 
     /** An off-heap copy for the few packets that are built outside the batch. */
-    private final ByteBuffer copy = ByteBuffer.allocateDirect(Forwarder.HEADROOM + Batch.LONGEST_PACKET);
+    private final ByteBuffer copy = ByteBuffer.allocateDirect(Forwarder.HEADROOM + PacketBatch.MAX_PACKET_BYTES);
 
     private final long copyAddress = Pointer.nativeValue(Native.getDirectBufferPointer(copy));
 
-    private final Sender sender = this::send;
+    private final PacketSender sender = this::send;
     private final LongAdder received = new LongAdder();
     private final LongAdder receivedBytes = new LongAdder();
     private final LongAdder sent = new LongAdder();
     private final LongAdder unsent = new LongAdder();
     private final LongAdder batches = new LongAdder();
 
-    private volatile boolean ended;
+    private volatile boolean stopped;
 
     TunLoop(TunDevice device, Forwarder forwarder, LongSupplier nanoTime) {
         this.device = device;
@@ -57,7 +57,7 @@ final class TunLoop {
 
     private void run() {
         try {
-            while (!ended) {
+            while (!stopped) {
                 boolean isDrained = read();
                 if (batch.size() > 0) {
                     received.add(batch.size());
@@ -78,8 +78,8 @@ final class TunLoop {
 
     /** Fills the batch. Returns true if the device has no more packets. */
     private boolean read() throws IOException {
-        while (batch.hasRoom()) {
-            int length = device.read(address + batch.nextStart(), Batch.LONGEST_PACKET);
+        while (batch.hasCapacity()) {
+            int length = device.read(address + batch.nextStart(), PacketBatch.MAX_PACKET_BYTES);
             if (length == 0) {
                 return true;
             }
@@ -100,19 +100,19 @@ final class TunLoop {
         return isSent;
     }
 
-    /** Returns whether the thread has exited, because of {@link #end} or because the device was deleted. */
-    boolean hasEnded() {
+    /** Returns whether the thread has exited, because of {@link #stop} or because the device was deleted. */
+    boolean hasExited() {
         return !thread.isAlive();
     }
 
     /** Sets whether the device remains after this loop ends. */
-    void persist(boolean stays) throws IOException {
-        device.persist(stays);
+    void persist(boolean persistent) throws IOException {
+        device.persist(persistent);
     }
 
     /** Stops the thread and blocks until the device is closed. */
-    void end() {
-        ended = true;
+    void stop() {
+        stopped = true;
         device.wake();
         try {
             thread.join();

@@ -51,17 +51,17 @@ public final class TunPlane implements DataPlane, AutoCloseable {
         }
         String wanted = state.settings().device();
         boolean persistent = state.settings().persistent();
-        Routes following = routes;
-        if (running == null || running.hasEnded() || following == null || !wanted.equals(device)) {
+        Routes currentRoutes = routes;
+        if (running == null || running.hasExited() || currentRoutes == null || !wanted.equals(device)) {
             close();
             loop = open(wanted, persistent);
-            following = new Routes(wanted);
-            routes = following;
+            currentRoutes = new Routes(wanted);
+            routes = currentRoutes;
             device = wanted;
         } else {
             running.persist(persistent);
         }
-        following.follow(state);
+        currentRoutes.apply(state);
     }
 
     private TunLoop open(String name, boolean persistent) throws IOException {
@@ -71,7 +71,7 @@ public final class TunPlane implements DataPlane, AutoCloseable {
             throw new IOException(
                     "JNA cannot load its native library (" + e.getMessage() + "); see java.io.tmpdir.", e);
         }
-        TunLoop opened = new TunLoop(TunDevice.open(name, persistent, PacketCalls::quickest), forwarder, nanoTime);
+        TunLoop opened = new TunLoop(TunDevice.open(name, persistent, PacketCalls::fastest), forwarder, nanoTime);
         opened.start();
         LOG.info("Forwarding by the device {}", name);
         return opened;
@@ -85,7 +85,7 @@ public final class TunPlane implements DataPlane, AutoCloseable {
         routes = null;
         device = "";
         if (running != null) {
-            running.end();
+            running.stop();
         }
     }
 

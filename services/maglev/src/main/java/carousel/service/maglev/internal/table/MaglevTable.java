@@ -27,7 +27,7 @@ public final class MaglevTable {
     private MaglevTable() {}
 
     /** Returns whether the size is in range and prime. Only a prime lets every permutation reach every slot. */
-    public static boolean isSize(int size) {
+    public static boolean isValidSize(int size) {
         return size >= MIN_SIZE && size <= MAX_SIZE && BigInteger.valueOf(size).isProbablePrime(CERTAINTY);
     }
 
@@ -40,10 +40,12 @@ public final class MaglevTable {
      * @return each slot's index in {@code names}; an empty table if all weights are 0
      */
     public static LookupTable fill(List<String> names, int[] weights, int size) {
-        int heaviest = 0;
+        int maxWeight = 0;
         for (int weight : weights) {
-            heaviest = Math.max(heaviest, weight);
+            maxWeight = Math.max(maxWeight, weight);
         }
-        return heaviest == 0 ? LookupTable.EMPTY : new LookupTable(new Turns(names, weights, heaviest, size).finish());
+        return maxWeight == 0
+                ? LookupTable.EMPTY
+                : new LookupTable(new TableBuilder(names, weights, maxWeight, size).finish());
     }
 }

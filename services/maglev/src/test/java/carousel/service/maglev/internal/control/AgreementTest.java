@@ -21,26 +21,26 @@ class AgreementTest {
     /** A member, what it has said, and how often it was told that others came first. */
     private static final class Member implements Agreement.Listener {
         final GroupMember id;
-        final List<ByteBuffer> said = new ArrayList<>();
+        final List<ByteBuffer> sent = new ArrayList<>();
         final Agreement agreement;
         int overtaken;
 
-        Member(int nodeId, String mtu) throws ConfigurationProblemException {
+        Member(int nodeId, String mtu) throws InvalidConfigurationException {
             id = new GroupMember(nodeId, 100);
-            agreement = new Agreement(new TreeMap<>(Map.of("mtu", mtu)), () -> 0, said::add, this);
+            agreement = new Agreement(new TreeMap<>(Map.of("mtu", mtu)), () -> 0, sent::add, this);
         }
 
         @Override
-        public void agreed(Agreed now) {
+        public void agreed(AgreedState now) {
             // the test looks itself
         }
 
         @Override
-        public void overtaken() {
+        public void proposalDiscarded() {
             overtaken++;
         }
 
-        void wish(String mtu) {
+        void propose(String mtu) {
             agreement.propose(new TreeMap<>(Map.of("mtu", Optional.of(mtu))));
         }
 
@@ -49,10 +49,10 @@ class AgreementTest {
         }
     }
 
-    private static void meet(boolean somebodyCame, Member... members) {
+    private static void changeMembership(boolean memberJoined, Member... members) {
         List<GroupMember> ids = ids(members);
         for (Member member : members) {
-            member.agreement.membershipChanged(ids, ids, somebodyCame);
+            member.agreement.membershipChanged(ids, ids, memberJoined);
         }
         deliver(members);
     }
@@ -70,12 +70,12 @@ class AgreementTest {
         for (boolean isQuiet = false; !isQuiet; ) {
             isQuiet = true;
             for (Member sender : members) {
-                List<ByteBuffer> messages = List.copyOf(sender.said);
-                sender.said.clear();
+                List<ByteBuffer> messages = List.copyOf(sender.sent);
+                sender.sent.clear();
                 for (ByteBuffer message : messages) {
                     isQuiet = false;
-                    for (Member hearing : members) {
-                        hearing.agreement.delivered(sender.id, message);
+                    for (Member receiver : members) {
+                        receiver.agreement.delivered(sender.id, message);
                     }
                 }
             }
@@ -83,36 +83,36 @@ class AgreementTest {
     }
 
     @Test
-    void changeThatWasProposedToOthersIsNotMade() throws ConfigurationProblemException {
+    void discardsChangeProposedToEarlierMembership() throws InvalidConfigurationException {
         Member first = new Member(1, "1500");
         Member second = new Member(2, "1500");
-        meet(true, first, second);
-        second.wish("1400");
-        meet(false, second);
+        changeMembership(true, first, second);
+        second.propose("1400");
+        changeMembership(false, second);
         assertEquals("1500", second.mtu(), "quorum may have gone with the other one");
         assertEquals(1, second.overtaken);
-        second.wish("1300");
+        second.propose("1300");
         deliver(second);
         assertEquals("1300", second.mtu());
     }
 
     /** Messages may still reach a node that the others have lost. They are many, and none of them counts beside one that was made with quorum. */
     @Test
-    void whatWasDecidedBehindAPartingIsNewer() throws ConfigurationProblemException {
+    void prefersChangeMadeAfterPartition() throws InvalidConfigurationException {
         Member first = new Member(1, "1500");
         Member second = new Member(2, "1500");
         Member lost = new Member(3, "1500");
-        meet(true, first, second, lost);
+        changeMembership(true, first, second, lost);
         for (int mtu = 1301; mtu <= 1310; mtu++) {
-            lost.wish(Integer.toString(mtu));
+            lost.propose(Integer.toString(mtu));
             deliver(lost);
         }
         assertEquals("1310", lost.mtu());
-        meet(false, lost);
-        meet(false, first, second);
-        first.wish("1400");
+        changeMembership(false, lost);
+        changeMembership(false, first, second);
+        first.propose("1400");
         deliver(first, second);
-        meet(true, first, second, lost);
+        changeMembership(true, first, second, lost);
         assertEquals("1400", first.mtu());
         assertEquals("1400", lost.mtu());
         assertEquals(first.agreement.agreed(), lost.agreement.agreed());
@@ -120,41 +120,41 @@ class AgreementTest {
 
     /** If nobody has decided anything meanwhile, it is not lost either. */
     @Test
-    void whatOnlyOneHasHeardIsTakenByAll() throws ConfigurationProblemException {
+    void adoptsChangeThatOnlyOneMemberReceived() throws InvalidConfigurationException {
         Member first = new Member(1, "1500");
         Member lost = new Member(2, "1500");
-        meet(true, first, lost);
-        lost.wish("1400");
+        changeMembership(true, first, lost);
+        lost.propose("1400");
         deliver(lost);
-        meet(false, lost);
-        meet(false, first);
-        meet(true, first, lost);
+        changeMembership(false, lost);
+        changeMembership(false, first);
+        changeMembership(true, first, lost);
         assertEquals("1400", first.mtu());
     }
 
     @Test
-    void nodeThatHasNotAskedYetBringsNoDeadBackToLife() throws ConfigurationProblemException {
+    void nodeWithoutResultsDoesNotReviveBackends() throws InvalidConfigurationException {
         Member first = new Member(1, "1500");
-        first.agreement.report(new Findings(DEAD, true));
-        meet(true, first);
+        first.agreement.report(new HealthResults(DEAD, true));
+        changeMembership(true, first);
         assertEquals(DEAD, first.agreement.agreed().dead());
         Member second = new Member(2, "1500");
-        meet(true, first, second);
+        changeMembership(true, first, second);
         assertEquals(DEAD, first.agreement.agreed().dead());
-        second.agreement.report(new Findings(Set.of(), true));
+        second.agreement.report(new HealthResults(Set.of(), true));
         deliver(first, second);
         assertEquals(Set.of(), first.agreement.agreed().dead(), "one of two is no majority");
         assertEquals(first.agreement.agreed(), second.agreement.agreed());
     }
 
     @Test
-    void findingsOfTheMeantimeCount() throws ConfigurationProblemException {
+    void countsResultsReportedDuringStateExchange() throws InvalidConfigurationException {
         Member first = new Member(1, "1500");
         Member second = new Member(2, "1500");
         List<GroupMember> ids = ids(first, second);
         first.agreement.membershipChanged(ids, ids, true);
         second.agreement.membershipChanged(ids, ids, true);
-        first.agreement.report(new Findings(DEAD, true));
+        first.agreement.report(new HealthResults(DEAD, true));
         assertFalse(first.agreement.isSettled());
         deliver(first, second);
         assertTrue(first.agreement.isSettled());
@@ -164,34 +164,34 @@ class AgreementTest {
 
     /** An old balancer counts the observer, so it must be told that the exchange is over. */
     @Test
-    void silentObserverDelaysNeitherOldNorNewBalancers() throws ConfigurationProblemException {
+    void silentObserverDelaysNeitherOldNorNewBalancers() throws InvalidConfigurationException {
         Member current = new Member(1, "1500");
         Member old = new Member(2, "1500");
-        meet(true, current, old);
+        changeMembership(true, current, old);
         List<GroupMember> all = List.of(current.id, old.id, new GroupMember(1001, 7));
         current.agreement.membershipChanged(ids(current, old), all, true);
         old.agreement.membershipChanged(all, all, true);
         deliver(current, old);
         assertTrue(current.agreement.isSettled() && old.agreement.isSettled());
-        old.wish("1400");
+        old.propose("1400");
         deliver(current, old);
         assertEquals("1400", current.mtu());
         assertEquals(old.agreement.agreed(), current.agreement.agreed());
     }
 
     @Test
-    void memberThatSpeaksLateIsCountedFromThenOn() throws ConfigurationProblemException {
+    void countsMemberWhoseStateArrivesLate() throws InvalidConfigurationException {
         Member first = new Member(1, "1500");
         Member late = new Member(2, "1500");
         List<GroupMember> ids = ids(first, late);
         first.agreement.membershipChanged(ids, ids, true);
         late.agreement.membershipChanged(ids, ids, true);
-        List<ByteBuffer> held = List.copyOf(late.said);
-        late.said.clear();
+        List<ByteBuffer> held = List.copyOf(late.sent);
+        late.sent.clear();
         assertTrue(first.agreement.settle());
         deliver(first, late);
         assertEquals(Set.of(1), first.agreement.agreed().nodes());
-        late.said.addAll(held);
+        late.sent.addAll(held);
         deliver(first, late);
         assertEquals(Set.of(1, 2), first.agreement.agreed().nodes());
         assertEquals(first.agreement.agreed(), late.agreement.agreed());

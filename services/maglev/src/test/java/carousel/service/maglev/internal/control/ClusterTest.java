@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class ClusterTest {
     private final TestCluster cluster = new TestCluster();
     private final ManualLoop loop = cluster.loop;
-    private final Network network = cluster.network;
+    private final FakeGroupNetwork network = cluster.network;
     private final Map<Integer, Node> nodes = cluster.nodes;
 
     private Node node(int id) {
@@ -29,7 +29,7 @@ class ClusterTest {
     }
 
     @Test
-    void allNodesForwardAlike() {
+    void allNodesSelectSameBackend() {
         cluster.start();
         cluster.assertAllEqual();
         var packet = Packets.udp("10.9.1.5", 1, "192.0.2.10", 80, 10);
@@ -46,7 +46,7 @@ class ClusterTest {
 
     /** Keys that are set one by one do not go together before the last. */
     @Test
-    void halfAChangeIsNotFollowed() {
+    void ignoresIncompleteChange() {
         cluster.start();
         long epoch = node(1).state().epoch();
         node(3).set("vip.dns.addr", "192.0.2.11");
@@ -63,7 +63,7 @@ class ClusterTest {
     }
 
     @Test
-    void wishesOfSeveralNodesAtOnceAreAllFulfilled() {
+    void appliesConcurrentChangesFromSeveralNodes() {
         cluster.start();
         node(1).set("pool.web.backend.10.77.0.21.weight", "2");
         node(2).set("pool.web.backend.10.77.0.22.weight", "3");
@@ -75,7 +75,7 @@ class ClusterTest {
     }
 
     @Test
-    void nodeThatComesLateGetsWhatTheOthersHave() {
+    void joiningNodeAdoptsClusterConfiguration() {
         cluster.start();
         node(1).set("pool.web.backend.10.77.0.14.weight", "2");
         loop.advanceMillis(500);
@@ -90,9 +90,9 @@ class ClusterTest {
     }
 
     @Test
-    void minorityGoesOnAndTakesTheOthersStateWhenTheyMeet() {
+    void minorityKeepsForwardingAndAdoptsMajorityStateOnMerge() {
         cluster.start();
-        network.part(Set.of(3));
+        network.partition(Set.of(3));
         loop.advanceMillis(500);
         String before = node(3).digest();
         node(1).set("pool.web.backend.10.77.0.14.weight", "1");
@@ -109,7 +109,7 @@ class ClusterTest {
         assertNull(node(3).plane
                 .accept(Packets.tcp("10.9.1.5", 1, "192.0.2.10", 80, 2))
                 .dropped());
-        network.part(Set.of());
+        network.partition(Set.of());
         cluster.isQuorate = true;
         loop.advanceMillis(2000);
         cluster.assertAllEqual();
@@ -118,7 +118,7 @@ class ClusterTest {
     }
 
     @Test
-    void backendIsDeadWhenMostNodesFindItDead() {
+    void marksBackendDownByMajority() {
         cluster.start();
         node(1).unreachable.add("10.77.0.12");
         loop.advanceMillis(20_000);
@@ -137,7 +137,7 @@ class ClusterTest {
 
     /** With the death of a node its vote is gone: one of two is no majority, but of one it is. */
     @Test
-    void votesAreThoseOfTheMembers() {
+    void countsOnlyVotesOfCurrentMembers() {
         cluster.start();
         node(1).unreachable.add("10.77.0.12");
         loop.advanceMillis(10_000);
@@ -149,7 +149,7 @@ class ClusterTest {
     }
 
     @Test
-    void backendThatComesGetsItsShareInSteps() {
+    void raisesShareOfNewBackendInSteps() {
         cluster.start();
         node(1).set("pool.web.slow_start_ms", "10000");
         loop.advanceMillis(200);
@@ -175,14 +175,14 @@ class ClusterTest {
 
     /** They have gone on while the node was away, by what the others may have changed meanwhile. */
     @Test
-    void persistentPlanesAreLeftAloneUntilThereIsQuorum() {
+    void leavesPersistentPlanesUnchangedUntilQuorum() {
         Map<String, String> keys = TestCluster.keys();
         keys.put("persistent", "yes");
         cluster.isQuorate = false;
         Node node = cluster.add(1, keys);
         loop.advanceMillis(5000);
         assertNull(node.installer.current());
-        assertEquals(Handover.WAITING, node.balancer.problem());
+        assertEquals(StartupGate.WAITING, node.balancer.problem());
         cluster.isQuorate = true;
         loop.advanceMillis(1500);
         assertEquals(1, node.state().addresses().size());
@@ -190,7 +190,7 @@ class ClusterTest {
     }
 
     @Test
-    void persistentPlanesFollowANodeThatStaysAlone() {
+    void updatesPersistentPlanesAfterQuorumTimeout() {
         Map<String, String> keys = TestCluster.keys();
         keys.put("persistent", "yes");
         cluster.isQuorate = false;
@@ -201,7 +201,7 @@ class ClusterTest {
     }
 
     @Test
-    void impossibleFileIsNotFollowed() {
+    void rejectsInvalidFile() {
         Map<String, String> keys = TestCluster.keys();
         keys.put("table_size", "65536");
         Node node = cluster.add(1, keys);
@@ -216,7 +216,7 @@ class ClusterTest {
     }
 
     @Test
-    void nodeWithoutKeysTakesNoPart() {
+    void nodeWithoutKeysDoesNotJoin() {
         Node node = cluster.add(1, Map.of());
         loop.advanceMillis(1000);
         assertNull(node.balancer.agreed());
@@ -229,7 +229,7 @@ class ClusterTest {
     }
 
     @Test
-    void backendThatRoutersCannotReachIsAskedAtOnce() {
+    void checksUnreachableBackendImmediately() {
         cluster.start();
         nodes.values().forEach(node -> node.set("check.web.interval_ms", "60000"));
         node(1).set("check.web.fall", "1");

@@ -8,10 +8,10 @@ import carousel.api.maglev.Backend.Encapsulation;
 import carousel.api.maglev.VirtualAddress;
 import carousel.api.maglev.VirtualAddress.Echo;
 import carousel.api.maglev.VirtualAddress.FlowKey;
-import carousel.service.maglev.internal.control.Configuration.BackendPlan;
+import carousel.service.maglev.internal.control.Configuration.AdminState;
+import carousel.service.maglev.internal.control.Configuration.BackendSettings;
 import carousel.service.maglev.internal.control.Configuration.CheckType;
-import carousel.service.maglev.internal.control.Configuration.PoolPlan;
-import carousel.service.maglev.internal.control.Configuration.Wish;
+import carousel.service.maglev.internal.control.Configuration.PoolSettings;
 import carousel.service.maglev.internal.packet.Packets;
 import java.util.List;
 import java.util.Objects;
@@ -40,7 +40,7 @@ class ConfigurationParserTest {
     };
 
     @Test
-    void valuesHaveDefaults() throws ConfigurationProblemException {
+    void appliesDefaults() throws InvalidConfigurationException {
         Configuration configuration = ConfigurationParser.parse(keys(WEB));
         assertEquals(
                 List.of(new VirtualAddress(
@@ -54,18 +54,19 @@ class ConfigurationParserTest {
                         true,
                         Echo.FORWARD)),
                 configuration.addresses());
-        PoolPlan pool = Objects.requireNonNull(configuration.pools().get("web"));
+        PoolSettings pool = Objects.requireNonNull(configuration.pools().get("web"));
         assertNull(pool.check());
         assertEquals(65537, pool.tableSize());
         assertEquals(
                 List.of(
-                        new BackendPlan("10.77.0.11", Packets.address("10.77.0.11"), 1, Wish.UP, Encapsulation.GRE),
-                        new BackendPlan("b", Packets.address("10.77.0.12"), 1, Wish.UP, Encapsulation.GRE)),
+                        new BackendSettings(
+                                "10.77.0.11", Packets.address("10.77.0.11"), 1, AdminState.UP, Encapsulation.GRE),
+                        new BackendSettings("b", Packets.address("10.77.0.12"), 1, AdminState.UP, Encapsulation.GRE)),
                 pool.backends());
     }
 
     @Test
-    void everythingCanBeSaid() throws ConfigurationProblemException {
+    void parsesAllKeys() throws InvalidConfigurationException {
         SortedMap<String, String> keys = keys(
                 "vip.six.addr: 2001:db8:f::10",
                 "vip.six.proto: any",
@@ -92,12 +93,16 @@ class ConfigurationParserTest {
                 "interfaces: eth0, eth1",
                 "persistent: yes");
         Configuration configuration = ConfigurationParser.parse(keys);
-        PoolPlan pool = Objects.requireNonNull(configuration.pools().get("p"));
+        PoolSettings pool = Objects.requireNonNull(configuration.pools().get("p"));
         assertEquals(
-                new BackendPlan(
-                        "2001:db8::1", Packets.address("2001:db8::1"), 7, Wish.DRAINING, Encapsulation.GUE_HEADER),
+                new BackendSettings(
+                        "2001:db8::1",
+                        Packets.address("2001:db8::1"),
+                        7,
+                        AdminState.DRAINING,
+                        Encapsulation.GUE_HEADER),
                 pool.backends().get(0));
-        assertEquals("q", pool.lastResort());
+        assertEquals("q", pool.fallback());
         assertEquals(CheckType.HTTP, Objects.requireNonNull(pool.check()).type());
         assertEquals(List.of("eth0", "eth1"), configuration.interfaces());
         assertEquals(Packets.address("2001:db8:99::1"), configuration.tunnels6().get((int) 3_000_000_000L));
@@ -134,38 +139,38 @@ class ConfigurationParserTest {
                 "pool.web.last_resort: none | maglev.pool.web.last_resort is \"none\", expected another pool, whose backends all have the encap gre.",
                 "hook: /bin/true | The key maglev.hook is unknown; docs/maglev.md lists all.",
             })
-    void mistakesAreNamedInOneSentence(String line, String sentence) {
+    void reportsInvalidKey(String line, String expected) {
         SortedMap<String, String> keys = keys(WEB);
         keys.putAll(keys(line));
         assertEquals(
-                sentence,
-                assertThrows(ConfigurationProblemException.class, () -> ConfigurationParser.parse(keys))
+                expected,
+                assertThrows(InvalidConfigurationException.class, () -> ConfigurationParser.parse(keys))
                         .getMessage());
     }
 
     @Test
-    void addressesAreNotShared() {
+    void rejectsDuplicateAddress() {
         SortedMap<String, String> keys = keys(WEB);
         keys.putAll(keys("vip.other.addr: 192.0.2.10", "vip.other.port: 80", "vip.other.pool: web"));
         assertEquals(
                 "The virtual addresses other and web have the same address, protocol and port; change one of them.",
-                assertThrows(ConfigurationProblemException.class, () -> ConfigurationParser.parse(keys))
+                assertThrows(InvalidConfigurationException.class, () -> ConfigurationParser.parse(keys))
                         .getMessage());
     }
 
     @Test
-    void everyBalancerReachesEveryBackend() {
+    void rejectsBackendWithoutTunnelAddress() {
         SortedMap<String, String> keys = keys(WEB);
         keys.putAll(keys("tunnel.1: 10.99.0.1", "tunnel.2: 10.99.0.2", "tunnel6.1: 2001:db8:99::1"));
         keys.put("pool.web.backend.six.addr", "2001:db8::1");
         assertEquals(
                 "Node 2 cannot send to the backend six of pool web; set maglev.tunnel6.2.",
-                assertThrows(ConfigurationProblemException.class, () -> ConfigurationParser.parse(keys))
+                assertThrows(InvalidConfigurationException.class, () -> ConfigurationParser.parse(keys))
                         .getMessage());
     }
 
     @Test
-    void poolHasNoMoreBackendsThanSlots() {
+    void rejectsMoreBackendsThanSlots() {
         SortedMap<String, String> keys = keys(WEB);
         for (int i = 0; i < 300; i++) {
             keys.put("pool.web.backend.n" + i + ".addr", "10.1." + i / 250 + "." + i % 250);
@@ -173,7 +178,7 @@ class ConfigurationParserTest {
         keys.put("table_size", "251");
         assertEquals(
                 "The pool web has 302 backends and a table of 251 slots; set a larger maglev.pool.web.table_size.",
-                assertThrows(ConfigurationProblemException.class, () -> ConfigurationParser.parse(keys))
+                assertThrows(InvalidConfigurationException.class, () -> ConfigurationParser.parse(keys))
                         .getMessage());
     }
 }

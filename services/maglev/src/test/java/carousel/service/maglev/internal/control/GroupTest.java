@@ -22,7 +22,7 @@ class GroupTest {
     private final ManualLoop loop = cluster.loop;
 
     @Test
-    void programThatIsNoBalancerHoldsNobodyUp() {
+    void silentClientDoesNotBlockBalancers() {
         cluster.start();
         cluster.network.joinSilently(0);
         loop.advanceMillis(5_500);
@@ -63,14 +63,14 @@ class GroupTest {
         cluster.isQuorate = false; // so that no balancer corrects the keys before the test looks
         SortedMap<String, String> keys = new TreeMap<>(TestCluster.keys());
         keys.putAll(Map.of("hook", "/foreign", "no key", "1", "long", "x".repeat(20_000), "mtu", "1400"));
-        cluster.network.joinAndAnswer(
+        cluster.network.joinAndRespond(
                 4,
-                message -> Messages.decode(message)
-                        .filter(Messages.State.class::isInstance)
-                        .map(Messages.State.class::cast)
+                message -> BalancerMessages.decode(message)
+                        .filter(BalancerMessages.State.class::isInstance)
+                        .map(BalancerMessages.State.class::cast)
                         .filter(state -> state.version() < 99)
-                        .map(state -> Messages.encode(
-                                new Messages.State(state.view(), 0, 99, 0, keys, new TreeMap<>(), Findings.NOTHING))));
+                        .map(state -> BalancerMessages.encode(new BalancerMessages.State(
+                                state.view(), 0, 99, 0, keys, new TreeMap<>(), HealthResults.NONE))));
         loop.advanceMillis(500);
         assertEquals("1400", String.valueOf(cluster.node(2).map.get("maglev.mtu")), "the state was adopted");
         assertEquals("/own", String.valueOf(cluster.node(1).map.get("maglev.hook")));
@@ -82,10 +82,10 @@ class GroupTest {
 
     /** A node that starts alone has many events before it finds the others; its file counts nothing all the same. */
     @Test
-    void fileOfANodeThatComesDoesNotOverruleTheCluster() {
+    void fileOfJoiningNodeDoesNotOverrideCluster() {
         cluster.start();
         cluster.isQuorate = false;
-        cluster.network.part(Set.of(4));
+        cluster.network.partition(Set.of(4));
         Map<String, String> keys = TestCluster.keys();
         keys.put("mtu", "1300");
         TestCluster.Node late = cluster.add(4, keys);
@@ -97,7 +97,7 @@ class GroupTest {
         }
         assertEquals(1300, late.state().settings().mtuBytes(), "alone it goes by its file");
         cluster.isQuorate = true;
-        cluster.network.part(Set.of());
+        cluster.network.partition(Set.of());
         loop.advanceMillis(1_000);
         assertEquals(1500, late.state().settings().mtuBytes());
         cluster.assertAllEqual();
@@ -105,26 +105,27 @@ class GroupTest {
 
     /** The node that was to propose it may be gone. */
     @Test
-    void stepIsDueUntilItIsTaken() throws ConfigurationProblemException {
+    void repeatsStepUntilAgreed() throws InvalidConfigurationException {
         SortedMap<String, String> keys = new TreeMap<>(TestCluster.keys());
         keys.put("pool.web.slow_start_ms", "10000");
         Configuration configuration = ConfigurationParser.parse(keys);
-        Agreed first = new Agreed(1, 1, keys, new TreeMap<>(Map.of("web/10.77.0.11", 1)), Set.of(), Set.of(1));
+        AgreedState first =
+                new AgreedState(1, 1, keys, new TreeMap<>(Map.of("web/10.77.0.11", 1)), Set.of(), Set.of(1));
         List<Integer> due = new ArrayList<>();
-        Ramps ramps = new Ramps(loop, steps -> due.addAll(steps.values()));
-        ramps.follow(first, configuration);
+        SlowStartTimers ramps = new SlowStartTimers(loop, steps -> due.addAll(steps.values()));
+        ramps.apply(first, configuration);
         loop.advanceMillis(2_100);
         assertEquals(List.of(2, 2), due);
-        ramps.follow(first.withSteps(Map.of("web/10.77.0.11", 2)), configuration);
+        ramps.apply(first.withSteps(Map.of("web/10.77.0.11", 2)), configuration);
         loop.advanceMillis(1_100);
         assertEquals(List.of(2, 2, 3), due);
-        ramps.follow(first.withSteps(Map.of()), configuration);
+        ramps.apply(first.withSteps(Map.of()), configuration);
         assertEquals(0, loop.runningTimers());
     }
 
     /** It is run as root, and others may write keys. */
     @Test
-    void programThatAnnouncesIsOfItsNodeAlone() {
+    void doesNotReplicateHook() {
         cluster.start();
         cluster.node(1).set("hook", "true");
         loop.advanceMillis(1_000);
@@ -133,43 +134,43 @@ class GroupTest {
     }
 
     @Test
-    void otherIntervalsLeaveADeadBackendDead() {
+    void changingIntervalKeepsBackendDown() {
         cluster.start();
         cluster.nodes.values().forEach(node -> node.unreachable.add("10.77.0.12"));
         loop.advanceMillis(7_000);
         assertEquals(Backend.State.DOWN, cluster.node(1).backend("10.77.0.12"));
-        int fills = fills();
+        int rebuilds = rebuilds();
         cluster.node(1).set("check.web.interval_ms", "500");
         loop.advanceMillis(7_000);
         assertEquals(Backend.State.DOWN, cluster.node(1).backend("10.77.0.12"));
-        assertEquals(fills, fills(), "no table was filled again");
+        assertEquals(rebuilds, rebuilds(), "no table was filled again");
     }
 
     /** While it is asked for the first time, one node's opinion of another backend is no majority. */
     @Test
-    void backendThatComesLeavesTheOthersAlone() {
+    void addingBackendDoesNotAffectOthers() {
         cluster.start();
         cluster.node(1).unreachable.add("10.77.0.12");
         loop.advanceMillis(10_000);
-        int fills = fills();
+        int rebuilds = rebuilds();
         cluster.node(2).set("pool.web.backend.10.77.0.14.weight", "1");
         loop.advanceMillis(5_000);
-        assertEquals(fills + 1, fills());
+        assertEquals(rebuilds + 1, rebuilds());
         assertEquals(Backend.State.UP, cluster.node(1).backend("10.77.0.12"));
     }
 
     /** Each of two nodes may have quorum alone; flows of the one that has served stay where they are. */
     @Test
-    void nodeThatStartsAloneBringsNoHashKeyOfItsOwn() {
+    void keepsOlderHashKeyOnMerge() {
         TestCluster.Node first = cluster.add(1, TestCluster.keys());
         loop.advanceMillis(60_000);
         var key = first.map.get("maglev.hash_key");
-        cluster.network.part(Set.of(2));
+        cluster.network.partition(Set.of(2));
         TestCluster.Node late = cluster.add(2, TestCluster.keys());
         late.unreachable.add("10.77.0.12");
         loop.advanceMillis(10_000);
         assertNotEquals(key, late.map.get("maglev.hash_key"));
-        cluster.network.part(Set.of());
+        cluster.network.partition(Set.of());
         loop.advanceMillis(1_000);
         assertEquals(key, first.map.get("maglev.hash_key"));
         cluster.assertAllEqual();
@@ -177,14 +178,14 @@ class GroupTest {
 
     /** What it has found out and agreed on does not go with its session. */
     @Test
-    void balancerWhoseSessionEndsJoinsAgain() {
+    void rejoinsAfterSessionEnds() {
         TestCluster.Node node = cluster.add(1, TestCluster.keys());
         node.unreachable.add("10.77.0.12");
         loop.advanceMillis(10_000);
         assertEquals(Backend.State.DOWN, node.backend("10.77.0.12"));
         String before = node.digest();
         long epoch = node.state().epoch();
-        cluster.network.end(1);
+        cluster.network.endSession(1);
         loop.advanceMillis(2_000);
         assertTrue(node.state().epoch() > epoch, "it is in the group again");
         assertEquals(before, node.digest());
@@ -195,7 +196,7 @@ class GroupTest {
 
     /** A thousand that were cut off together come back together. */
     @Test
-    void backendsThatComeTogetherGoOnTogether() {
+    void batchesSlowStartSteps() {
         cluster.start();
         cluster.node(1).set("pool.web.slow_start_ms", "10000");
         loop.advanceMillis(200);
@@ -203,14 +204,14 @@ class GroupTest {
             cluster.node(1).set("pool.web.backend.10.77.0." + i + ".weight", "1");
         }
         loop.advanceMillis(200);
-        int fills = fills();
+        int rebuilds = rebuilds();
         loop.advanceMillis(1_000);
-        assertEquals(fills + 1, fills());
+        assertEquals(rebuilds + 1, rebuilds());
         cluster.assertAllEqual();
     }
 
-    private int fills() {
+    private int rebuilds() {
         var report = cluster.node(1).installer.pools().get("web");
-        return report == null ? 0 : (int) report.fills();
+        return report == null ? 0 : (int) report.rebuilds();
     }
 }

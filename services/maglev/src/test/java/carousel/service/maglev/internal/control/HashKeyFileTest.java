@@ -14,17 +14,17 @@ class HashKeyFileTest {
     private static final String TWO = "2".repeat(32);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private String keyOfNextStart(String fresh) {
-        return new HashKeyFile(folder, Runnable::run).key(() -> fresh);
+        return new HashKeyFile(directory, Runnable::run).key(() -> fresh);
     }
 
     @Test
-    void keyIsTheSameAtEachStart() throws IOException {
+    void keepsKeyAcrossRestarts() throws IOException {
         assertEquals(ONE, keyOfNextStart(ONE));
         assertEquals(ONE, keyOfNextStart(TWO));
-        Path file = folder.resolve("maglev_hash_key");
+        Path file = directory.resolve("maglev_hash_key");
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
         Files.writeString(file, "half");
         assertEquals(TWO, keyOfNextStart(TWO));
@@ -32,8 +32,8 @@ class HashKeyFileTest {
     }
 
     @Test
-    void folderThatIsGoneHoldsNobodyUp() throws IOException {
-        Files.delete(folder);
+    void toleratesMissingDirectory() throws IOException {
+        Files.delete(directory);
         assertEquals(ONE, keyOfNextStart(ONE));
         assertEquals(TWO, keyOfNextStart(TWO));
     }

@@ -18,11 +18,12 @@ class HealthMonitorTest {
     private static final String FIRST = "web 10.77.0.11";
 
     private final ManualLoop loop = new ManualLoop();
-    private final Queue<Consumer<Boolean>> asked = new ArrayDeque<>();
-    private final List<Findings> told = new ArrayList<>();
-    private final HealthMonitor monitor = new HealthMonitor(loop, (probe, answer) -> asked.add(answer), told::add);
+    private final Queue<Consumer<Boolean>> pending = new ArrayDeque<>();
+    private final List<HealthResults> reported = new ArrayList<>();
+    private final HealthMonitor monitor =
+            new HealthMonitor(loop, (probe, answer) -> pending.add(answer), reported::add);
 
-    private static Configuration configuration(String... changes) throws ConfigurationProblemException {
+    private static Configuration configuration(String... changes) throws InvalidConfigurationException {
         TreeMap<String, String> keys = new TreeMap<>(Map.of(
                 "pool.web.backends", "10.77.0.11",
                 "pool.other.backends", "10.77.0.11",
@@ -37,80 +38,80 @@ class HealthMonitorTest {
     }
 
     /** One interval passes, and the backend answers. */
-    private void answer(boolean lives) {
-        assertEquals(1, asked.size(), "an address is asked once for all pools");
-        asked.remove().accept(lives);
+    private void completeCheck(boolean isAlive) {
+        assertEquals(1, pending.size(), "an address is asked once for all pools");
+        pending.remove().accept(isAlive);
         loop.advanceMillis(2000);
     }
 
-    private Findings last() {
-        return told.get(told.size() - 1);
+    private HealthResults last() {
+        return reported.get(reported.size() - 1);
     }
 
     @Test
-    void answersInARowChangeTheMind() throws ConfigurationProblemException {
-        monitor.follow(configuration());
-        assertEquals(List.of(), told, "nothing is known yet");
-        answer(true);
-        assertEquals(List.of(new Findings(Set.of(), true)), told);
-        answer(false);
-        answer(true);
-        answer(false);
-        assertEquals(1, told.size());
-        answer(false);
-        assertEquals(new Findings(Set.of(FIRST), true), last());
-        answer(true);
-        answer(true);
-        assertEquals(2, told.size());
-        answer(true);
-        assertEquals(new Findings(Set.of(), true), last());
+    void changesStateAfterConsecutiveResults() throws InvalidConfigurationException {
+        monitor.apply(configuration());
+        assertEquals(List.of(), reported, "nothing is known yet");
+        completeCheck(true);
+        assertEquals(List.of(new HealthResults(Set.of(), true)), reported);
+        completeCheck(false);
+        completeCheck(true);
+        completeCheck(false);
+        assertEquals(1, reported.size());
+        completeCheck(false);
+        assertEquals(new HealthResults(Set.of(FIRST), true), last());
+        completeCheck(true);
+        completeCheck(true);
+        assertEquals(2, reported.size());
+        completeCheck(true);
+        assertEquals(new HealthResults(Set.of(), true), last());
     }
 
     @Test
-    void firstAnswerCountsAtOnce() throws ConfigurationProblemException {
-        monitor.follow(configuration());
-        answer(false);
-        assertEquals(List.of(new Findings(Set.of(FIRST), true)), told);
+    void appliesFirstResultImmediately() throws InvalidConfigurationException {
+        monitor.apply(configuration());
+        completeCheck(false);
+        assertEquals(List.of(new HealthResults(Set.of(FIRST), true)), reported);
     }
 
     @Test
-    void backendThatDoesNotAnswerIsNotAskedTwice() throws ConfigurationProblemException {
-        monitor.follow(configuration());
+    void doesNotStartCheckWhileOneIsPending() throws InvalidConfigurationException {
+        monitor.apply(configuration());
         loop.advanceMillis(20_000);
-        assertEquals(1, asked.size());
+        assertEquals(1, pending.size());
     }
 
     @Test
-    void otherSettingsChangeNoMind() throws ConfigurationProblemException {
-        monitor.follow(configuration());
-        answer(false);
-        Consumer<Boolean> late = asked.remove();
-        monitor.follow(configuration("check.web.interval_ms", "1000"));
+    void keepsStateWhenSettingsChange() throws InvalidConfigurationException {
+        monitor.apply(configuration());
+        completeCheck(false);
+        Consumer<Boolean> late = pending.remove();
+        monitor.apply(configuration("check.web.interval_ms", "1000"));
         late.accept(true);
-        assertEquals(1, told.size(), "the old question is void");
-        assertEquals(1, asked.size(), "the new one is asked at once");
-        answer(true);
-        answer(true);
-        assertEquals(1, told.size(), "it has to rise as before");
-        answer(true);
-        assertEquals(new Findings(Set.of(), true), last());
+        assertEquals(1, reported.size(), "the old question is void");
+        assertEquals(1, pending.size(), "the new one is asked at once");
+        completeCheck(true);
+        completeCheck(true);
+        assertEquals(1, reported.size(), "it has to rise as before");
+        completeCheck(true);
+        assertEquals(new HealthResults(Set.of(), true), last());
     }
 
     @Test
-    void whoHasLeftIsForgotten() throws ConfigurationProblemException {
-        monitor.follow(configuration());
-        answer(false);
-        monitor.follow(configuration("pool.web.backends", "", "pool.other.backends", ""));
-        assertEquals(new Findings(Set.of(), true), last());
+    void forgetsRemovedBackend() throws InvalidConfigurationException {
+        monitor.apply(configuration());
+        completeCheck(false);
+        monitor.apply(configuration("pool.web.backends", "", "pool.other.backends", ""));
+        assertEquals(new HealthResults(Set.of(), true), last());
         assertEquals(0, loop.runningTimers());
     }
 
     @Test
-    void nothingIsToldBehindTheEnd() throws ConfigurationProblemException {
-        monitor.follow(configuration());
+    void reportsNothingAfterStop() throws InvalidConfigurationException {
+        monitor.apply(configuration());
         monitor.stop();
-        asked.remove().accept(false);
-        assertEquals(List.of(), told);
+        pending.remove().accept(false);
+        assertEquals(List.of(), reported);
         assertEquals(0, loop.runningTimers());
     }
 }

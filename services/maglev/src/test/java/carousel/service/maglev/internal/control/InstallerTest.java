@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class InstallerTest {
     private final List<String> log = new ArrayList<>();
     private final Installer installer =
-            new Installer(Runnable::run, new Announcer(Runnable::run, () -> 0, Duration.ofSeconds(10)));
+            new Installer(Runnable::run, new RouteAnnouncer(Runnable::run, () -> 0, Duration.ofSeconds(10)));
 
     /** Writes down how many addresses it is to forward for. */
     private final class Plane implements DataPlane {
@@ -62,18 +62,18 @@ class InstallerTest {
         }
     }
 
-    private void install(String... more) throws ConfigurationProblemException {
+    private void install(String... more) throws InvalidConfigurationException {
         SortedMap<String, String> keys = new TreeMap<>(TestCluster.keys());
         for (int i = 0; i < more.length; i += 2) {
             keys.put(more[i], more[i + 1]);
         }
         installer.install(
-                1, new Agreed(1, 1, keys, new TreeMap<>(), Set.of(), Set.of(1)), ConfigurationParser.parse(keys));
+                1, new AgreedState(1, 1, keys, new TreeMap<>(), Set.of(), Set.of(1)), ConfigurationParser.parse(keys));
     }
 
     /** Else one might pass on packets to another that does not know their address. */
     @Test
-    void lowestPlaneIsToldFirst() throws ConfigurationProblemException {
+    void installsInLowestRankedPlaneFirst() throws InvalidConfigurationException {
         installer.add(new Plane("older"), 10, 1);
         installer.add(new Plane("lowest"), -100, 2);
         installer.add(new Plane("younger"), 10, 3);
@@ -83,7 +83,7 @@ class InstallerTest {
     }
 
     @Test
-    void planeThatCannotFollowHoldsNobodyUp() throws ConfigurationProblemException {
+    void failingPlaneDoesNotBlockOthers() throws InvalidConfigurationException {
         Plane bad = new Plane("bad");
         bad.problem = "There is no device.";
         installer.add(bad, 0, 1);
@@ -102,24 +102,24 @@ class InstallerTest {
 
     /** Routers are to send packets here only if somebody takes them. */
     @Test
-    void addressIsAnnouncedWhileSomePlaneForwards() throws ConfigurationProblemException {
+    void addressIsAnnouncedWhileSomePlaneForwards() throws InvalidConfigurationException {
         Plane bad = new Plane("bad");
         bad.problem = "There is no device.";
         Plane idle = new Plane("idle");
         idle.isForwarding = false;
         installer.add(bad, 0, 1);
         installer.add(idle, 1, 2);
-        installer.announcer().use("true");
+        installer.announcer().setHook("true");
         install();
-        assertFalse(installer.announcer().end().join());
+        assertFalse(installer.announcer().withdrawAll().join());
         idle.isForwarding = true;
         install();
-        assertTrue(installer.announcer().end().join());
+        assertTrue(installer.announcer().withdrawAll().join());
     }
 
     /** Somebody loads the kernel's module that was missing. */
     @Test
-    void planeThatCouldNotFollowTriesAgain() throws ConfigurationProblemException {
+    void retriesFailedPlane() throws InvalidConfigurationException {
         Plane bad = new Plane("bad");
         bad.problem = "There is no device.";
         installer.add(bad, 0, 1);
@@ -133,14 +133,14 @@ class InstallerTest {
     }
 
     @Test
-    void planeThatComesLateGetsTheState() throws ConfigurationProblemException {
+    void installsCurrentStateInAddedPlane() throws InvalidConfigurationException {
         install();
         installer.add(new Plane("late"), 0, 1);
         assertEquals(List.of("late 1"), log);
     }
 
     @Test
-    void nothingIsForwardedBehindTheEnd() throws ConfigurationProblemException {
+    void stopsForwardingOnStop() throws InvalidConfigurationException {
         installer.add(new Plane("a"), 0, 1);
         install();
         installer.stop();
@@ -148,7 +148,7 @@ class InstallerTest {
     }
 
     @Test
-    void persistentPlanesGoOn() throws ConfigurationProblemException {
+    void persistentPlanesKeepForwardingOnStop() throws InvalidConfigurationException {
         installer.add(new Plane("a"), 0, 1);
         install("persistent", "yes");
         installer.stop();

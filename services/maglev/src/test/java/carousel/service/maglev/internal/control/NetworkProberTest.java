@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Asks servers on loopback that each test makes for itself. */
 class NetworkProberTest {
-    private static final int PATIENT_MILLIS = 20_000;
+    private static final int LONG_MILLIS = 20_000;
     private static final int SHORT_MILLIS = 200;
     private static final int CAP_NET_RAW = 13;
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -48,11 +48,11 @@ class NetworkProberTest {
         prober.close();
     }
 
-    private CompletableFuture<Boolean> ask(CheckType type, int port, int timeoutMillis) {
-        CompletableFuture<Boolean> answer = new CompletableFuture<>();
+    private CompletableFuture<Boolean> probe(CheckType type, int port, int timeoutMillis) {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
         Check check = new Check("web", type, port, "/health?all=1", 2000, timeoutMillis, 3, 3);
-        prober.ask(new Probe(check, LOOPBACK), answer::complete);
-        return answer.orTimeout(60, TimeUnit.SECONDS);
+        prober.check(new Probe(check, LOOPBACK), result::complete);
+        return result.orTimeout(60, TimeUnit.SECONDS);
     }
 
     private static ServerSocket server() throws IOException {
@@ -78,19 +78,19 @@ class NetworkProberTest {
     }
 
     @Test
-    void whoTakesConnectionsLives() throws IOException {
+    void succeedsWhenConnectionIsAccepted() throws IOException {
         try (ServerSocket server = server()) {
-            assertTrue(ask(CheckType.TCP, server.getLocalPort(), PATIENT_MILLIS).join());
+            assertTrue(probe(CheckType.TCP, server.getLocalPort(), LONG_MILLIS).join());
         }
     }
 
     @Test
-    void whoRefusesConnectionsIsDeadAtOnce() throws IOException {
+    void failsImmediatelyWhenConnectionIsRefused() throws IOException {
         try (Socket bound = new Socket()) {
             bound.bind(new InetSocketAddress(LOOPBACK, 0)); // the port is the test's, and nobody listens
-            assertFalse(ask(CheckType.TCP, bound.getLocalPort(), PATIENT_MILLIS * 10)
-                    .join());
-            assertFalse(ask(CheckType.HTTP, bound.getLocalPort(), PATIENT_MILLIS * 10)
+            assertFalse(
+                    probe(CheckType.TCP, bound.getLocalPort(), LONG_MILLIS * 10).join());
+            assertFalse(probe(CheckType.HTTP, bound.getLocalPort(), LONG_MILLIS * 10)
                     .join());
         }
     }
@@ -106,12 +106,12 @@ class NetworkProberTest {
         "SSH-2.0-OpenSSH_9.2, false",
         "'', false"
     })
-    void statusOfThePageDecides(String line, boolean lives) throws IOException {
+    void usesHttpStatus(String line, boolean isAlive) throws IOException {
         try (ServerSocket server = server()) {
             CompletableFuture<List<String>> request = serve(server, line.isEmpty() ? "" : line + "\r\n\r\n");
             assertEquals(
-                    lives,
-                    ask(CheckType.HTTP, server.getLocalPort(), PATIENT_MILLIS).join());
+                    isAlive,
+                    probe(CheckType.HTTP, server.getLocalPort(), LONG_MILLIS).join());
             assertEquals(
                     List.of(
                             "GET /health?all=1 HTTP/1.1",
@@ -124,62 +124,62 @@ class NetworkProberTest {
 
     /** The connection is made by the kernel, and nobody ever answers. */
     @Test
-    void whoSaysNothingIsDeadWhenTheTimeIsOver() throws IOException {
+    void failsAfterTimeout() throws IOException {
         try (ServerSocket server = server();
                 DatagramSocket datagrams = new DatagramSocket(0, LOOPBACK)) {
-            assertFalse(ask(CheckType.HTTP, server.getLocalPort(), SHORT_MILLIS).join());
             assertFalse(
-                    ask(CheckType.UDP, datagrams.getLocalPort(), SHORT_MILLIS).join());
+                    probe(CheckType.HTTP, server.getLocalPort(), SHORT_MILLIS).join());
+            assertFalse(
+                    probe(CheckType.UDP, datagrams.getLocalPort(), SHORT_MILLIS).join());
         }
     }
 
     @Test
-    void anyDatagramIsAnAnswer() throws IOException {
+    void acceptsAnyUdpResponse() throws IOException {
         try (DatagramSocket server = new DatagramSocket(0, LOOPBACK)) {
-            CompletableFuture<Boolean> answer = ask(CheckType.UDP, server.getLocalPort(), PATIENT_MILLIS);
-            DatagramPacket question = new DatagramPacket(new byte[100], 100);
-            server.setSoTimeout(PATIENT_MILLIS);
-            server.receive(question);
-            assertEquals(
-                    "carousel", new String(question.getData(), 0, question.getLength(), StandardCharsets.US_ASCII));
-            server.send(new DatagramPacket(new byte[0], 0, question.getSocketAddress()));
-            assertTrue(answer.join());
+            CompletableFuture<Boolean> result = probe(CheckType.UDP, server.getLocalPort(), LONG_MILLIS);
+            DatagramPacket request = new DatagramPacket(new byte[100], 100);
+            server.setSoTimeout(LONG_MILLIS);
+            server.receive(request);
+            assertEquals("carousel", new String(request.getData(), 0, request.getLength(), StandardCharsets.US_ASCII));
+            server.send(new DatagramPacket(new byte[0], 0, request.getSocketAddress()));
+            assertTrue(result.join());
         }
     }
 
     /** Refused by the kernel of the backend, which says so by ICMP. */
     @Test
-    void closedPortIsDeadAtOnce() throws IOException {
+    void failsImmediatelyOnClosedUdpPort() throws IOException {
         try (DatagramSocket other = new DatagramSocket(0, LOOPBACK)) {
             other.connect(LOOPBACK, other.getLocalPort()); // hears nobody but itself
-            assertFalse(ask(CheckType.UDP, other.getLocalPort(), PATIENT_MILLIS * 10)
-                    .join());
+            assertFalse(
+                    probe(CheckType.UDP, other.getLocalPort(), LONG_MILLIS * 10).join());
         }
     }
 
     /** Without the right to ping, Java asks a port that is not the test's. */
     @Test
-    void whoAnswersPingsLives() throws IOException {
+    void succeedsOnPingReply() throws IOException {
         long rights = Files.readAllLines(Path.of("/proc/self/status")).stream()
                 .filter(line -> line.startsWith("CapEff:"))
                 .mapToLong(line -> Long.parseUnsignedLong(line.substring(7).strip(), 16))
                 .sum();
         assumeTrue((rights >> CAP_NET_RAW & 1) == 1, "skipped: pings need CAP_NET_RAW");
-        assertTrue(ask(CheckType.ICMP, 0, PATIENT_MILLIS).join());
+        assertTrue(probe(CheckType.ICMP, 0, LONG_MILLIS).join());
     }
 
     /** One that is refused when it has hardly begun is not told again when its time is over. */
     @Test
-    void eachQuestionHasOneAnswer() throws IOException {
-        List<Boolean> answers = new CopyOnWriteArrayList<>();
+    void reportsEachResultOnce() throws IOException {
+        List<Boolean> results = new CopyOnWriteArrayList<>();
         try (ServerSocket silent = server();
                 Socket bound = new Socket()) {
             bound.bind(new InetSocketAddress(LOOPBACK, 0));
             Check check = new Check("web", CheckType.TCP, bound.getLocalPort(), "/", 2000, SHORT_MILLIS, 3, 3);
-            prober.ask(new Probe(check, LOOPBACK), answers::add);
-            assertFalse(
-                    ask(CheckType.HTTP, silent.getLocalPort(), 2 * SHORT_MILLIS).join());
+            prober.check(new Probe(check, LOOPBACK), results::add);
+            assertFalse(probe(CheckType.HTTP, silent.getLocalPort(), 2 * SHORT_MILLIS)
+                    .join());
         }
-        assertEquals(List.of(false), answers);
+        assertEquals(List.of(false), results);
     }
 }

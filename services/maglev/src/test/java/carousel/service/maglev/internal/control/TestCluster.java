@@ -19,7 +19,7 @@ import java.util.TreeMap;
 /** Balancers in one process group and in virtual time. */
 final class TestCluster {
     final ManualLoop loop = new ManualLoop();
-    final Network network = new Network(loop);
+    final FakeGroupNetwork network = new FakeGroupNetwork(loop);
     final Map<Integer, Node> nodes = new TreeMap<>();
     boolean isQuorate = true;
 
@@ -29,7 +29,7 @@ final class TestCluster {
         final Set<String> unreachable = new HashSet<>();
         final MemoryPlane plane = new MemoryPlane(loop::nanoTime);
         final Installer installer =
-                new Installer(Runnable::run, new Announcer(Runnable::run, loop::nanoTime, Duration.ofSeconds(10)));
+                new Installer(Runnable::run, new RouteAnnouncer(Runnable::run, loop::nanoTime, Duration.ofSeconds(10)));
         final Balancer balancer;
 
         private Node(int id, Map<String, String> keys) {

@@ -14,8 +14,8 @@ class AllocationTest {
     private static final int FLOWS = 500;
 
     private final Forwarder forwarder = new Forwarder();
-    private final Batch batch = new Batch();
-    private final Sender sender = (bytes, start, end) -> true;
+    private final PacketBatch batch = new PacketBatch();
+    private final PacketSender sender = (bytes, start, end) -> true;
 
     private void forward(ByteBuffer packet, int transport, int packets) {
         int length = packet.capacity();
@@ -23,7 +23,7 @@ class AllocationTest {
             packet.putShort(transport, (short) (i % FLOWS));
             batch.bytes().put(batch.nextStart(), packet, 0, length);
             batch.add(length);
-            if (!batch.hasRoom()) {
+            if (!batch.hasCapacity()) {
                 forwarder.acceptAll(batch, 1_000_000_000L, sender);
             }
         }

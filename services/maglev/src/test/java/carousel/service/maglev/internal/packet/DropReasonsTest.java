@@ -48,7 +48,7 @@ class DropReasonsTest {
     }
 
     @Test
-    void headersOfIpv4() {
+    void dropsInvalidIpv4Headers() {
         drops(DropReason.SHORT, ByteBuffer.allocate(0));
         drops(DropReason.SHORT, udp().limit(19));
         drops(DropReason.BAD_VERSION, udp().put(0, (byte) 0x55));
@@ -60,7 +60,7 @@ class DropReasonsTest {
         drops(DropReason.NO_VIP, Packets.udp(CLIENT, 1, "192.0.2.99", 53, 10));
         drops(DropReason.L4_TRUNCATED, Packets.ip(CLIENT, States.VIP, 17, ByteBuffer.allocate(3)));
         drops(DropReason.L4_TRUNCATED, Packets.ip(CLIENT, States.VIP, 6, ByteBuffer.allocate(13)));
-        drops(DropReason.L4_TRUNCATED, Packets.sealed(udp().putShort(2, (short) 23)), "ports are in the padding");
+        drops(DropReason.L4_TRUNCATED, Packets.withChecksum(udp().putShort(2, (short) 23)), "ports are in the padding");
     }
 
     private void drops(DropReason reason, ByteBuffer packet, String why) {
@@ -68,7 +68,7 @@ class DropReasonsTest {
     }
 
     @Test
-    void headersOfIpv6() {
+    void dropsInvalidIpv6Headers() {
         ByteBuffer tcp = Packets.tcp(CLIENT6, 1, States.VIP6, 443, Packets.SYN);
         drops(DropReason.SHORT, tcp.duplicate().limit(39));
         drops(DropReason.TRUNCATED, tcp.duplicate().limit(59));
@@ -88,21 +88,21 @@ class DropReasonsTest {
     }
 
     @Test
-    void fragments() {
+    void dropsInvalidFragments() {
         ByteBuffer tcp = Packets.ip(
                 CLIENT,
                 States.VIP,
                 6,
                 ByteBuffer.allocate(100).putShort(2, (short) 80).clear());
-        drops(DropReason.TINY_FRAGMENT, Packets.piece(tcp, 1, 0, 16));
-        drops(DropReason.TINY_FRAGMENT, Packets.piece(tcp, 1, 8, 100));
-        drops(DropReason.FRAG_DISALLOWED, Packets.piece(Packets.udp(CLIENT, 1, "192.0.2.11", 53, 99), 1, 0, 64));
+        drops(DropReason.TINY_FRAGMENT, Packets.fragment(tcp, 1, 0, 16));
+        drops(DropReason.TINY_FRAGMENT, Packets.fragment(tcp, 1, 8, 100));
+        drops(DropReason.FRAG_DISALLOWED, Packets.fragment(Packets.udp(CLIENT, 1, "192.0.2.11", 53, 99), 1, 0, 64));
         ByteBuffer gre = tunnel(47, "00000800" + "00".repeat(60));
-        drops(DropReason.OUTER_FRAGMENT, Packets.piece(gre, 1, 0, 32));
+        drops(DropReason.OUTER_FRAGMENT, Packets.fragment(gre, 1, 0, 32));
     }
 
     @Test
-    void tunnels() {
+    void dropsInvalidTunnelPackets() {
         String inner = Packets.hex(udp());
         drops(DropReason.GRE_VERSION, tunnel(47, "00010800" + inner));
         drops(DropReason.GRE_ROUTING, tunnel(47, "40000800" + inner));
@@ -117,28 +117,29 @@ class DropReasonsTest {
     }
 
     @Test
-    void icmp() {
+    void dropsInvalidIcmp() {
         drops(DropReason.ICMP_POLICY, Packets.icmp(CLIENT, "192.0.2.11", 8, 0, 1, udp()));
         drops(DropReason.ICMP_POLICY, Packets.icmp(CLIENT, States.VIP, 13, 0, 0, udp()));
         drops(DropReason.ICMP_TRUNCATED, Packets.ip(CLIENT, States.VIP, 1, ByteBuffer.allocate(7)));
-        ByteBuffer answer = Packets.udp(States.VIP, 53, CLIENT, 1, 10);
+        ByteBuffer response = Packets.udp(States.VIP, 53, CLIENT, 1, 10);
         drops(
                 DropReason.ICMP_TRUNCATED,
-                Packets.icmp("10.1.1.1", States.VIP, 3, 1, 0, answer.duplicate().limit(22)));
+                Packets.icmp(
+                        "10.1.1.1", States.VIP, 3, 1, 0, response.duplicate().limit(22)));
         drops(DropReason.ICMP_INNER_MISMATCH, Packets.icmp("10.1.1.1", States.VIP, 3, 1, 0, udp()));
-        answer.putShort(6, (short) 3);
-        drops(DropReason.ICMP_INNER_FRAGMENT, Packets.icmp("10.1.1.1", States.VIP, 3, 1, 0, answer));
+        response.putShort(6, (short) 3);
+        drops(DropReason.ICMP_INNER_FRAGMENT, Packets.icmp("10.1.1.1", States.VIP, 3, 1, 0, response));
     }
 
     @Test
-    void withoutBackend() throws IOException {
+    void dropsPacketsWithoutBackend() throws IOException {
         states.backends.clear();
         plane.install(states.build());
         drops(DropReason.NO_BACKEND, udp());
     }
 
     @Test
-    void beforeTheFirstState() {
+    void dropsPacketsBeforeFirstState() {
         assertEquals(DropReason.NO_VIP, new MemoryPlane(() -> 0).accept(udp()).dropped());
     }
 }

@@ -34,13 +34,13 @@ class FragmentsTest {
         plane.install(states.build());
     }
 
-    private static List<ByteBuffer> pieces(String client, int port, int identification) {
+    private static List<ByteBuffer> fragments(String client, int port, int identification) {
         ByteBuffer whole = Packets.udp(client, port, States.VIP, 53, 3000);
-        List<ByteBuffer> pieces = new ArrayList<>();
+        List<ByteBuffer> fragments = new ArrayList<>();
         for (int from = 0; from < 3008; from += 1000) {
-            pieces.add(Packets.piece(whole, identification, from, from + 1000));
+            fragments.add(Packets.fragment(whole, identification, from, from + 1000));
         }
-        return pieces;
+        return fragments;
     }
 
     private long count(String name) {
@@ -49,11 +49,11 @@ class FragmentsTest {
 
     /** Routers spread tunnels by that port, and pieces that take different ways overtake each other. */
     @Test
-    void allPiecesOfADatagramHaveTheOuterPortOfItsFlow() throws IOException {
+    void allFragmentsUseOuterPortOfTheirFlow() throws IOException {
         plane.install(States.usual(Encapsulation.GUE).build());
         List<ByteBuffer> packets = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            packets.addAll(pieces("10.9.1." + i, i, 1));
+            packets.addAll(fragments("10.9.1." + i, i, 1));
             packets.add(Packets.udp("10.9.1." + i, i, States.VIP, 53, 10));
         }
         Collections.shuffle(packets, new Random(5));
@@ -71,10 +71,10 @@ class FragmentsTest {
 
     /** Datagrams of many clients with equal identifications, mixed. */
     @Test
-    void allPiecesOfADatagramGoWhereItsFlowGoes() {
+    void allFragmentsGoToBackendOfTheirFlow() {
         List<ByteBuffer> packets = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            packets.addAll(pieces("10.9.1." + i, i, i % 3));
+            packets.addAll(fragments("10.9.1." + i, i, i % 3));
         }
         Collections.shuffle(packets, new Random(4));
         Map<Integer, Set<Integer>> backends = new HashMap<>();
@@ -103,53 +103,54 @@ class FragmentsTest {
     }
 
     @Test
-    void piecesWithoutAFirstOneAreDroppedAfterASecond() {
-        List<ByteBuffer> pieces = pieces("10.9.1.5", 1, 7);
-        assertEquals(List.of(), plane.accept(pieces.get(1)).packets());
-        assertEquals(List.of(), plane.accept(pieces.get(2)).packets());
+    void dropsOrphanedFragmentsAfterOneSecond() {
+        List<ByteBuffer> fragments = fragments("10.9.1.5", 1, 7);
+        assertEquals(List.of(), plane.accept(fragments.get(1)).packets());
+        assertEquals(List.of(), plane.accept(fragments.get(2)).packets());
         nowNanos += 1_000_000_000;
-        assertEquals(1, plane.accept(pieces.get(0)).packets().size());
+        assertEquals(1, plane.accept(fragments.get(0)).packets().size());
         assertEquals(2, count("vip.dns.frag_expired"));
         assertEquals(2, count("vip.dns.drop.frag_expired"));
-        assertEquals(1, plane.accept(pieces.get(3)).packets().size());
+        assertEquals(1, plane.accept(fragments.get(3)).packets().size());
         nowNanos += 30_000_000_000L;
-        assertEquals(List.of(), plane.accept(pieces.get(3)).packets(), "the datagram is forgotten");
+        assertEquals(List.of(), plane.accept(fragments.get(3)).packets(), "the datagram is forgotten");
     }
 
     @Test
-    void whatWaitsIsBounded() {
+    void limitsQueuedFragments() {
         ByteBuffer whole = Packets.udp("10.9.1.5", 1, States.VIP, 53, 60_000);
         for (int i = 1; i <= FragmentInput.MAX_PACKETS; i++) {
-            assertNull(plane.accept(Packets.piece(whole, 1, 8 * i, 8 * i + 8)).dropped());
+            assertNull(
+                    plane.accept(Packets.fragment(whole, 1, 8 * i, 8 * i + 8)).dropped());
         }
         assertEquals(
                 DropReason.FRAG_OVERFLOW,
-                plane.accept(Packets.piece(whole, 1, 800, 808)).dropped());
+                plane.accept(Packets.fragment(whole, 1, 800, 808)).dropped());
         int held = 0;
-        while (plane.accept(Packets.piece(whole, 2 + held, 8, 50_008)).dropped() == null) {
+        while (plane.accept(Packets.fragment(whole, 2 + held, 8, 50_008)).dropped() == null) {
             held++;
         }
         assertTrue(Math.abs(FragmentInput.MAX_BYTES / 50_020 - held) <= 1, held + " are held");
         nowNanos += 1_000_000_000;
         for (int i = 0; i < FragmentInput.MAX_DATAGRAMS; i++) {
-            assertNull(plane.accept(Packets.piece(whole, i, 8, 16)).dropped());
+            assertNull(plane.accept(Packets.fragment(whole, i, 8, 16)).dropped());
         }
         assertEquals(
                 DropReason.FRAG_LIMIT,
-                plane.accept(Packets.piece(whole, 5000, 8, 16)).dropped());
+                plane.accept(Packets.fragment(whole, 5000, 8, 16)).dropped());
     }
 
     @Test
-    void piecesAfterTheBackendDiedAreDropped() throws IOException {
-        List<ByteBuffer> pieces = pieces("10.9.1.5", 1, 7);
-        int backend = plane.accept(pieces.get(0)).packets().get(0).get(19);
+    void dropsFragmentsAfterBackendDied() throws IOException {
+        List<ByteBuffer> fragments = fragments("10.9.1.5", 1, 7);
+        int backend = plane.accept(fragments.get(0)).packets().get(0).get(19);
         plane.install(states.state("10.77.0." + backend, Backend.State.DOWN).build());
-        assertEquals(DropReason.NO_BACKEND, plane.accept(pieces.get(1)).dropped());
+        assertEquals(DropReason.NO_BACKEND, plane.accept(fragments.get(1)).dropped());
     }
 
     /** The router sends each piece to another node; they hand them to the one that owns the pair of addresses, once. */
     @Test
-    void piecesMeetAtOneBalancer() throws IOException {
+    void redirectsFragmentsToOneBalancer() throws IOException {
         List<MemoryPlane> planes = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {
             States own = States.usual(Encapsulation.GRE);
@@ -167,11 +168,11 @@ class FragmentsTest {
         for (int client = 1; client <= 50; client++) {
             Set<Integer> backends = new HashSet<>();
             int arrived = 0;
-            List<ByteBuffer> pieces = pieces("10.9.1." + client, client, 1);
-            Collections.shuffle(pieces, random);
-            for (ByteBuffer piece : pieces) {
+            List<ByteBuffer> fragments = fragments("10.9.1." + client, client, 1);
+            Collections.shuffle(fragments, random);
+            for (ByteBuffer fragment : fragments) {
                 List<ByteBuffer> sent =
-                        planes.get(random.nextInt(3)).accept(piece).packets();
+                        planes.get(random.nextInt(3)).accept(fragment).packets();
                 if (!sent.isEmpty() && sent.get(0).get(17) == 99) {
                     assertEquals(0x0100, sent.get(0).getShort(20), "recursion control");
                     owners.add((int) sent.get(0).get(19));
@@ -194,7 +195,7 @@ class FragmentsTest {
 
     /** Too long for one packet, to an address that takes nothing but TCP. */
     @Test
-    void longPingGoesWhereShortOnesGo() throws IOException {
+    void sendsFragmentedPingToSameBackend() throws IOException {
         states.addresses.clear();
         states.service("web", States.VIP, 6, 80);
         plane.install(states.build());
@@ -204,20 +205,20 @@ class FragmentsTest {
                 .get(0)
                 .getInt(16);
         for (int from = 0; from < 3008; from += 1000) {
-            MemoryPlane.Result result = plane.accept(Packets.piece(whole, 7, from, from + 1000));
+            MemoryPlane.Result result = plane.accept(Packets.fragment(whole, 7, from, from + 1000));
             assertNull(result.dropped());
             assertEquals(backend, result.packets().get(0).getInt(16));
         }
         ByteBuffer other = Packets.icmp("10.9.1.5", States.VIP, 13, 0, 1, ByteBuffer.allocate(3000));
         assertEquals(
                 DropReason.ICMP_POLICY,
-                plane.accept(Packets.piece(other, 8, 0, 1000)).dropped());
+                plane.accept(Packets.fragment(other, 8, 0, 1000)).dropped());
         states.addresses.clear();
         states.service("web", States.VIP, 6, 80, FlowKey.FIVE_TUPLE, true, Echo.DROP);
         plane.install(states.build());
         assertEquals(
                 DropReason.ICMP_POLICY,
-                plane.accept(Packets.piece(whole, 9, 1000, 2000)).dropped());
+                plane.accept(Packets.fragment(whole, 9, 1000, 2000)).dropped());
     }
 
     /** A whole datagram with a fragment header, as translators make them (RFC 6946). */

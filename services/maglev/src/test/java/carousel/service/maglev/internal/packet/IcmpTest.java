@@ -45,17 +45,17 @@ class IcmpTest {
         for (int port = 1; port <= 50; port++) {
             int backend = sent(Packets.tcp("10.9.1.5", port, States.VIP, 80, Packets.ACK))
                     .getInt(16);
-            ByteBuffer answer = Packets.tcp(States.VIP, 80, "10.9.1.5", port, Packets.ACK);
-            ByteBuffer error = Packets.icmp(ROUTER, States.VIP, 3, 4, 1400, answer.limit(28));
+            ByteBuffer response = Packets.tcp(States.VIP, 80, "10.9.1.5", port, Packets.ACK);
+            ByteBuffer error = Packets.icmp(ROUTER, States.VIP, 3, 4, 1400, response.limit(28));
             ByteBuffer sent = sent(error);
             assertEquals(backend, sent.getInt(16));
             assertEquals(error, sent.position(24));
-            ByteBuffer answer6 = Packets.tcp(States.VIP6, 443, "2001:db8::5", port, Packets.ACK);
+            ByteBuffer response6 = Packets.tcp(States.VIP6, 443, "2001:db8::5", port, Packets.ACK);
             int backend6 = sent(Packets.tcp("2001:db8::5", port, States.VIP6, 443, Packets.ACK))
                     .getInt(16);
             assertEquals(
                     backend6,
-                    sent(Packets.icmp("2001:db8::1", States.VIP6, 2, 0, 1400, answer6))
+                    sent(Packets.icmp("2001:db8::1", States.VIP6, 2, 0, 1400, response6))
                             .getInt(16));
         }
         assertEquals(50, count("vip.web.icmp_error_routed"));
@@ -63,7 +63,7 @@ class IcmpTest {
     }
 
     @Test
-    void pingsGoToABackendOrAreAnsweredOrNot() throws IOException {
+    void handlesPingsAsConfigured() throws IOException {
         states.addresses.clear();
         states.service("a", "192.0.2.20", 6, 80);
         states.service("b", "192.0.2.21", 6, 80, FlowKey.FIVE_TUPLE, true, Echo.REPLY);
@@ -74,35 +74,35 @@ class IcmpTest {
                 77,
                 sent(Packets.icmp("10.9.1.5", "192.0.2.20", 8, 0, 0x70001, data))
                         .get(17));
-        ByteBuffer answer = sent(Packets.icmp("10.9.1.5", "192.0.2.21", 8, 0, 0x70001, data));
-        assertEquals(Packets.icmp("192.0.2.21", "10.9.1.5", 0, 0, 0x70001, data), answer);
+        ByteBuffer response = sent(Packets.icmp("10.9.1.5", "192.0.2.21", 8, 0, 0x70001, data));
+        assertEquals(Packets.icmp("192.0.2.21", "10.9.1.5", 0, 0, 0x70001, data), response);
         ByteBuffer six = sent(Packets.icmp("2001:db8::5", States.VIP6, 128, 0, 0x70001, data));
         assertEquals((byte) 129, six.get(40));
         assertEquals(0xffff, Packets.sum(six, 8, 53, 13 + 58));
     }
 
     @Test
-    void tooLongPacketsAreToldOf() {
+    void sendsPacketTooBig() {
         ByteBuffer packet = Packets.udp("10.9.1.5", 1, States.VIP, 53, 1449);
-        Packets.sealed(packet.putShort(6, (short) 0x4000));
+        Packets.withChecksum(packet.putShort(6, (short) 0x4000));
         MemoryPlane.Result result = plane.accept(packet);
         assertEquals(DropReason.PTB_SENT, result.dropped());
-        ByteBuffer told = result.packets().get(0);
+        ByteBuffer tooBig = result.packets().get(0);
         assertEquals(
                 Packets.icmp(States.VIP, "10.9.1.5", 3, 4, 1476, packet.limit(548))
                         .putShort(6, (short) 0x4000)
                         .position(12),
-                told.position(12));
-        assertEquals(0xffff, Packets.sum(told, 0, 20, 0));
+                tooBig.position(12));
+        assertEquals(0xffff, Packets.sum(tooBig, 0, 20, 0));
         ByteBuffer six = Packets.ip(
                 "2001:db8::5",
                 States.VIP6,
                 6,
                 ByteBuffer.allocate(1437).putInt(1 << 16 | 443).clear());
-        ByteBuffer told6 = plane.accept(six).packets().get(0);
-        assertEquals(0x0200, told6.getShort(40));
-        assertEquals(1476, told6.getInt(44));
-        assertEquals(0xffff, Packets.sum(told6, 8, 1280, 1240 + 58));
+        ByteBuffer tooBig6 = plane.accept(six).packets().get(0);
+        assertEquals(0x0200, tooBig6.getShort(40));
+        assertEquals(1476, tooBig6.getInt(44));
+        assertEquals(0xffff, Packets.sum(tooBig6, 8, 1280, 1240 + 58));
         assertInstanceOf(Verdict.Dropped.class, plane.trace(six));
         for (int i = 0; i < 200; i++) {
             plane.accept(six);
@@ -114,18 +114,18 @@ class IcmpTest {
 
     /** A packet that may be cut travels in pieces of the outer one, which the backend puts together. */
     @Test
-    void longPacketsTravelInPieces() throws IOException {
+    void fragmentsOversizedPackets() throws IOException {
         ByteBuffer packet = Packets.udp("10.9.1.5", 1, States.VIP, 53, 4000);
-        List<ByteBuffer> pieces = plane.accept(packet).packets();
-        assertEquals(3, pieces.size());
+        List<ByteBuffer> fragments = plane.accept(packet).packets();
+        assertEquals(3, fragments.size());
         ByteBuffer whole = ByteBuffer.allocate(4 + packet.capacity());
-        for (ByteBuffer piece : pieces) {
-            assertEquals(0xffff, Packets.sum(piece, 0, 20, 0));
-            assertEquals(pieces.get(0).getShort(4), piece.getShort(4));
-            int place = piece.getShort(6);
-            assertEquals((place & 0x2000) == 0, piece.equals(pieces.get(2)));
-            assertEquals(piece.capacity(), piece.getShort(2));
-            whole.put((place & 0x1fff) * 8, piece, 20, piece.capacity() - 20);
+        for (ByteBuffer fragment : fragments) {
+            assertEquals(0xffff, Packets.sum(fragment, 0, 20, 0));
+            assertEquals(fragments.get(0).getShort(4), fragment.getShort(4));
+            int place = fragment.getShort(6);
+            assertEquals((place & 0x2000) == 0, fragment.equals(fragments.get(2)));
+            assertEquals(fragment.capacity(), fragment.getShort(2));
+            whole.put((place & 0x1fff) * 8, fragment, 20, fragment.capacity() - 20);
         }
         assertEquals(0x0800, whole.getInt(0));
         assertEquals(packet, whole.position(4));
@@ -133,17 +133,17 @@ class IcmpTest {
         plane.install(states.backend("2001:db8:77::1", Encapsulation.IPIP, Backend.State.UP)
                 .build());
         ByteBuffer six = ByteBuffer.allocate(packet.capacity());
-        for (ByteBuffer piece : plane.accept(packet).packets()) {
-            assertEquals(44, piece.get(6));
-            assertEquals(4, piece.get(40));
-            assertEquals(piece.capacity() - 40, piece.getShort(4));
-            six.put(piece.getShort(42) & ~7, piece, 48, piece.capacity() - 48);
+        for (ByteBuffer fragment : plane.accept(packet).packets()) {
+            assertEquals(44, fragment.get(6));
+            assertEquals(4, fragment.get(40));
+            assertEquals(fragment.capacity() - 40, fragment.getShort(4));
+            six.put(fragment.getShort(42) & ~7, fragment, 48, fragment.capacity() - 48);
         }
         assertEquals(packet, six);
     }
 
     @Test
-    void routersOnTheWayToABackendAreHeard() {
+    void processesRouterErrorsAboutBackends() {
         ByteBuffer wrapped = sent(Packets.tcp("10.9.1.5", 1, States.VIP, 80, Packets.ACK));
         String backend = "backend.all.10.77.0." + wrapped.get(19);
         MemoryPlane.Result unreachable = plane.accept(
@@ -157,7 +157,7 @@ class IcmpTest {
                 States.VIP,
                 6,
                 ByteBuffer.allocate(980).putInt(1 << 16 | 80).put(13, (byte) 16).clear());
-        Packets.sealed(packet.putShort(6, (short) 0x4000));
+        Packets.withChecksum(packet.putShort(6, (short) 0x4000));
         assertEquals(976, plane.accept(packet).packets().get(0).getShort(26));
         nowNanos += 600_000_000_000L;
         assertNull(plane.accept(packet).dropped());

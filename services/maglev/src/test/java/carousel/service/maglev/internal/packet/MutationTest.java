@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Packets of any content harm nothing. {@code -Dcarousel.maglev.mutations=10000000} tries more than a build has time for. */
 class MutationTest {
-    private static final int ROOM = 2048;
+    private static final int BUFFER_BYTES = 2048;
     private static final List<ByteBuffer> SEEDS = seeds();
 
     private static Forwarder forwarder() {
@@ -37,8 +37,8 @@ class MutationTest {
                 syn,
                 datagram,
                 syn6,
-                Packets.piece(datagram, 5, 0, 256),
-                Packets.piece(datagram, 5, 256, 512),
+                Packets.fragment(datagram, 5, 0, 256),
+                Packets.fragment(datagram, 5, 256, 512),
                 Packets.icmp("10.1.1.1", States.VIP, 3, 4, 1400, Packets.udp(States.VIP, 53, "10.9.1.5", 1, 8)),
                 Packets.icmp("2001:db8::1", States.VIP6, 128, 0, 7, syn6),
                 Packets.ip("10.1.1.1", "10.99.0.1", 47, Packets.hex("00000800" + Packets.hex(syn))),
@@ -52,20 +52,20 @@ class MutationTest {
     }
 
     /** Puts a packet behind the room's headroom; answers where it ends. */
-    private static int mutate(Random random, ByteBuffer room) {
+    private static int mutate(Random random, ByteBuffer buffer) {
         ByteBuffer seed = SEEDS.get(random.nextInt(SEEDS.size()));
         int length = seed.capacity();
-        room.put(Forwarder.HEADROOM, seed, 0, length);
+        buffer.put(Forwarder.HEADROOM, seed, 0, length);
         for (int changes = random.nextInt(5); changes > 0; changes--) {
             int place = Forwarder.HEADROOM + random.nextInt(random.nextBoolean() ? Math.min(length, 64) : length);
-            room.put(
-                    place, (byte) (random.nextBoolean() ? random.nextInt() : room.get(place) ^ 1 << random.nextInt(8)));
+            buffer.put(place, (byte)
+                    (random.nextBoolean() ? random.nextInt() : buffer.get(place) ^ 1 << random.nextInt(8)));
         }
-        int headerBytes = (room.get(Forwarder.HEADROOM) & 15) * 4;
-        if (room.get(Forwarder.HEADROOM) >> 4 == 4 && headerBytes <= length && random.nextInt(8) != 0) {
-            room.putShort(Forwarder.HEADROOM + 10, (short) 0);
-            int sum = Packets.sum(room, Forwarder.HEADROOM, Forwarder.HEADROOM + headerBytes, 0);
-            room.putShort(Forwarder.HEADROOM + 10, (short) ~sum);
+        int headerBytes = (buffer.get(Forwarder.HEADROOM) & 15) * 4;
+        if (buffer.get(Forwarder.HEADROOM) >> 4 == 4 && headerBytes <= length && random.nextInt(8) != 0) {
+            buffer.putShort(Forwarder.HEADROOM + 10, (short) 0);
+            int sum = Packets.sum(buffer, Forwarder.HEADROOM, Forwarder.HEADROOM + headerBytes, 0);
+            buffer.putShort(Forwarder.HEADROOM + 10, (short) ~sum);
         }
         return Forwarder.HEADROOM + (random.nextInt(8) == 0 ? random.nextInt(length + 1) : length);
     }
@@ -75,17 +75,18 @@ class MutationTest {
         int rounds = Integer.getInteger("carousel.maglev.mutations", 300_000);
         Forwarder forwarder = forwarder();
         Random random = new Random(20);
-        ByteBuffer room = ByteBuffer.allocate(Forwarder.HEADROOM + ROOM);
+        ByteBuffer buffer = ByteBuffer.allocate(Forwarder.HEADROOM + BUFFER_BYTES);
         long dropped = 0;
         long[] sent = new long[1];
         Set<DropReason> reasons = new HashSet<>();
         for (int round = 0; round < rounds; round++) {
-            int end = mutate(random, room);
-            DropReason reason = forwarder.accept(room, Forwarder.HEADROOM, end, round * 1000L, (bytes, start, stop) -> {
-                assertTrue(start >= 0 && stop <= bytes.capacity() && start < stop);
-                sent[0]++;
-                return true;
-            });
+            int end = mutate(random, buffer);
+            DropReason reason =
+                    forwarder.accept(buffer, Forwarder.HEADROOM, end, round * 1000L, (bytes, start, stop) -> {
+                        assertTrue(start >= 0 && stop <= bytes.capacity() && start < stop);
+                        sent[0]++;
+                        return true;
+                    });
             dropped += reason == null ? 0 : 1;
             if (reason != null) {
                 reasons.add(reason);
@@ -103,21 +104,21 @@ class MutationTest {
     }
 
     @Test
-    void batchesEndAsTheirPacketsDoOneByOne() {
+    void batchesGiveSameResultsAsSinglePackets() {
         Forwarder oneByOne = forwarder();
         Forwarder inBatches = forwarder();
         Random random = new Random(21);
-        ByteBuffer room = ByteBuffer.allocate(Forwarder.HEADROOM + ROOM);
-        Batch batch = new Batch();
+        ByteBuffer buffer = ByteBuffer.allocate(Forwarder.HEADROOM + BUFFER_BYTES);
+        PacketBatch batch = new PacketBatch();
         long nowNanos = 0;
         for (int round = 0; round < 5000; round++) {
             nowNanos += 10_000_000;
             List<ByteBuffer> expected = new ArrayList<>();
-            for (int left = random.nextInt(40); left > 0 && batch.hasRoom(); left--) {
-                int end = mutate(random, room);
-                batch.bytes().put(batch.nextStart(), room, Forwarder.HEADROOM, end - Forwarder.HEADROOM);
+            for (int left = random.nextInt(40); left > 0 && batch.hasCapacity(); left--) {
+                int end = mutate(random, buffer);
+                batch.bytes().put(batch.nextStart(), buffer, Forwarder.HEADROOM, end - Forwarder.HEADROOM);
                 batch.add(end - Forwarder.HEADROOM);
-                oneByOne.accept(room, Forwarder.HEADROOM, end, nowNanos, into(expected));
+                oneByOne.accept(buffer, Forwarder.HEADROOM, end, nowNanos, into(expected));
             }
             List<ByteBuffer> sent = new ArrayList<>();
             inBatches.acceptAll(batch, nowNanos, into(sent));
@@ -127,22 +128,22 @@ class MutationTest {
     }
 
     @Test
-    void batchWithRoomTakesTheLongestPacket() {
+    void batchWithCapacityFitsLargestPacket() {
         Random random = new Random(22);
         for (int round = 0; round < 100; round++) {
-            Batch batch = new Batch();
-            for (int end = 0; batch.hasRoom(); ) {
+            PacketBatch batch = new PacketBatch();
+            for (int end = 0; batch.hasCapacity(); ) {
                 assertTrue(batch.nextStart() - end >= Forwarder.HEADROOM);
-                assertTrue(batch.nextStart() + Batch.LONGEST_PACKET
+                assertTrue(batch.nextStart() + PacketBatch.MAX_PACKET_BYTES
                         <= batch.bytes().capacity());
-                int length = 1 + random.nextInt(Batch.LONGEST_PACKET >> random.nextInt(12));
+                int length = 1 + random.nextInt(PacketBatch.MAX_PACKET_BYTES >> random.nextInt(12));
                 end = batch.nextStart() + length;
                 batch.add(length);
             }
         }
     }
 
-    private static Sender into(List<ByteBuffer> sent) {
+    private static PacketSender into(List<ByteBuffer> sent) {
         return (bytes, start, end) -> sent.add(ByteBuffer.allocate(end - start).put(0, bytes, start, end - start));
     }
 }

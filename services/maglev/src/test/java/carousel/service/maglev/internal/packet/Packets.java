@@ -88,23 +88,23 @@ public final class Packets {
                 .putInt(0);
         packet.put((byte) 64).put((byte) protocol).putShort((short) 0).put(from).put(to);
         packet.put(20, payload, 0, length);
-        return sealed(packet.clear());
+        return withChecksum(packet.clear());
     }
 
     /** With the right header checksum, after a change. */
-    static ByteBuffer sealed(ByteBuffer packet) {
+    static ByteBuffer withChecksum(ByteBuffer packet) {
         packet.putShort(10, (short) 0);
         return packet.putShort(10, (short) ~sum(packet, 0, (packet.get(0) & 15) * 4, 0));
     }
 
     /** Pieces of a packet with at most so many bytes behind the header. */
-    static ByteBuffer piece(ByteBuffer packet, int identification, int from, int to) {
+    static ByteBuffer fragment(ByteBuffer packet, int identification, int from, int to) {
         int length = packet.capacity() - 20;
         int end = Math.min(to, length);
-        ByteBuffer piece = ByteBuffer.allocate(20 + end - from).put(0, packet, 0, 20);
-        piece.put(20, packet, 20 + from, end - from).putShort(2, (short) (20 + end - from));
-        piece.putShort(4, (short) identification).putShort(6, (short) (from / 8 | (end < length ? 0x2000 : 0)));
-        return sealed(piece);
+        ByteBuffer fragment = ByteBuffer.allocate(20 + end - from).put(0, packet, 0, 20);
+        fragment.put(20, packet, 20 + from, end - from).putShort(2, (short) (20 + end - from));
+        fragment.putShort(4, (short) identification).putShort(6, (short) (from / 8 | (end < length ? 0x2000 : 0)));
+        return withChecksum(fragment);
     }
 
     /** The ones' complement sum, byte by byte. */

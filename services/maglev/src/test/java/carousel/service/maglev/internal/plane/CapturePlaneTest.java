@@ -39,15 +39,15 @@ class CapturePlaneTest {
     }
 
     @Test
-    void packetsOfOneCaptureLeaveInAnother() throws IOException {
+    void writesForwardedPacketsToCapture() throws IOException {
         plane.install(States.usual(Encapsulation.GRE).build());
         ByteBuffer ours = Packets.udp("10.9.1.5", 1, States.VIP, 53, 10);
         ByteBuffer other = Packets.udp("10.9.1.5", 1, "192.0.2.99", 53, 10);
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         plane.run(new ByteArrayInputStream(capture(ours, other, ours)), output);
-        Capture result = new Capture(new ByteArrayInputStream(output.toByteArray()));
+        CaptureReader result = new CaptureReader(new ByteArrayInputStream(output.toByteArray()));
         for (int second : new int[] {100, 102}) {
-            Capture.Packet packet = Objects.requireNonNull(result.next());
+            CaptureReader.Packet packet = Objects.requireNonNull(result.next());
             assertEquals(second * 1_000_000_000L + 250_000_000, packet.nanos());
             assertEquals(ours, packet.bytes().position(24));
         }
@@ -56,16 +56,17 @@ class CapturePlaneTest {
     }
 
     @Test
-    void damagedCapturesAreRefused() {
+    void rejectsDamagedCaptures() {
         byte[] good = capture(Packets.udp("10.9.1.5", 1, States.VIP, 53, 10));
         for (int length : new int[] {0, 3, 23, 30, good.length - 1}) {
-            byte[] cut = Arrays.copyOf(good, length);
+            byte[] truncated = Arrays.copyOf(good, length);
             assertThrows(
-                    IOException.class, () -> plane.run(new ByteArrayInputStream(cut), new ByteArrayOutputStream()));
+                    IOException.class,
+                    () -> plane.run(new ByteArrayInputStream(truncated), new ByteArrayOutputStream()));
         }
         good[0]++;
-        IOException refused = assertThrows(
+        IOException failure = assertThrows(
                 IOException.class, () -> plane.run(new ByteArrayInputStream(good), new ByteArrayOutputStream()));
-        assertTrue(String.valueOf(refused.getMessage()).contains("tcpdump -r"), refused::toString);
+        assertTrue(String.valueOf(failure.getMessage()).contains("tcpdump -r"), failure::toString);
     }
 }

@@ -19,15 +19,15 @@ final class TunProgram {
     private static final int DATAGRAMS = 200;
 
     /** More than a batch. */
-    private static final int AT_ONCE = 50;
+    private static final int BURST_SIZE = 50;
 
-    private static final int ROOM = 2048;
-    private static final int PATIENCE_MILLIS = 20_000;
+    private static final int BUFFER_BYTES = 2048;
+    private static final int TIMEOUT_MILLIS = 20_000;
 
     private TunProgram() {}
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        String calls = PacketCalls.quickest(0).getClass().getSimpleName();
+        String calls = PacketCalls.fastest(0).getClass().getSimpleName();
         check(calls.equals(arguments[0]), "packets pass " + calls);
         run("ip", "link", "set", "lo", "up");
         run("ip", "address", "add", "10.9.1.5/32", "dev", "lo");
@@ -38,15 +38,15 @@ final class TunProgram {
         run("ip", "link", "set", "backends", "up");
         run("ip", "route", "add", "10.77.0.0/24", "dev", "backends");
         try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress("10.9.1.5", 40_000));
-                Memory room = new Memory(ROOM)) {
+                Memory buffer = new Memory(BUFFER_BYTES)) {
             for (int i = 0; i < DATAGRAMS; i++) {
-                for (int next = i; i % AT_ONCE == 0 && next < i + AT_ONCE; next++) {
+                for (int next = i; i % BURST_SIZE == 0 && next < i + BURST_SIZE; next++) {
                     socket.send(new DatagramPacket(new byte[] {(byte) next}, 1, new InetSocketAddress(States.VIP, 53)));
                 }
                 if (i == DATAGRAMS / 2) {
                     plane.install(state); // in the middle of the traffic
                 }
-                ByteBuffer packet = receive(backends, room);
+                ByteBuffer packet = receive(backends, buffer);
                 check(packet.get(28 + 24) == (byte) i, "datagram " + i + " came as " + Packets.hex(packet));
                 check(packet.getInt(12) == 0x0a630001, "the tunnel's source is " + Packets.hex(packet));
             }
@@ -62,7 +62,7 @@ final class TunProgram {
 
     /** The last packet can be here before the plane's thread has counted it. */
     private static Map<String, Long> countersOfAllPackets(TunPlane plane) {
-        long end = System.nanoTime() + PATIENCE_MILLIS * 1_000_000L;
+        long end = System.nanoTime() + TIMEOUT_MILLIS * 1_000_000L;
         Map<String, Long> counters = plane.counters();
         while (System.nanoTime() < end
                 && (counters.getOrDefault("vip.dns.packets", 0L) < DATAGRAMS
@@ -73,16 +73,16 @@ final class TunProgram {
         return counters;
     }
 
-    private static ByteBuffer receive(TunDevice device, Memory room) throws IOException {
-        long end = System.nanoTime() + PATIENCE_MILLIS * 1_000_000L;
+    private static ByteBuffer receive(TunDevice device, Memory buffer) throws IOException {
+        long end = System.nanoTime() + TIMEOUT_MILLIS * 1_000_000L;
         while (System.nanoTime() < end) {
-            int length = device.read(Pointer.nativeValue(room), ROOM);
-            if (length > 0 && (room.getByte(0) >> 4) == 4) {
-                return ByteBuffer.wrap(room.getByteArray(0, length));
+            int length = device.read(Pointer.nativeValue(buffer), BUFFER_BYTES);
+            if (length > 0 && (buffer.getByte(0) >> 4) == 4) {
+                return ByteBuffer.wrap(buffer.getByteArray(0, length));
             }
-            device.await(PATIENCE_MILLIS);
+            device.await(TIMEOUT_MILLIS);
         }
-        throw new IOException("no packet came within " + PATIENCE_MILLIS + " ms");
+        throw new IOException("no packet came within " + TIMEOUT_MILLIS + " ms");
     }
 
     private static void check(boolean holds, String otherwise) {

@@ -44,9 +44,9 @@ class MaglevTableTest {
     void equalBackendsGetEqualShares(int size) {
         for (int count = 1; count <= Math.min(size, 1000); count += 1 + count / 7) {
             int[] shares = shares(MaglevTable.fill(names(count), ones(count), size), count);
-            int most = Arrays.stream(shares).max().orElseThrow();
-            int fewest = Arrays.stream(shares).min().orElseThrow();
-            assertTrue(most - fewest <= 1, count + " backends: " + fewest + " to " + most);
+            int max = Arrays.stream(shares).max().orElseThrow();
+            int min = Arrays.stream(shares).min().orElseThrow();
+            assertTrue(max - min <= 1, count + " backends: " + min + " to " + max);
         }
     }
 
@@ -78,7 +78,7 @@ class MaglevTableTest {
     /** Within 1.2 times what others measured for the same names, sizes and numbers of failures. */
     @ParameterizedTest
     @CsvSource({"1, 0.57", "10, 2.28", "100, 3.50", "200, 3.45"})
-    void fewSlotsOfTheOthersMove(int failed, double percent) {
+    void movesFewSlotsOfRemainingBackends(int failed, double percent) {
         List<String> names = names(1000);
         LookupTable before = MaglevTable.fill(names, ones(1000), 65537);
         Random random = new Random(failed);
@@ -109,7 +109,7 @@ class MaglevTableTest {
 
     /** The largest size against the rule as it is written, in numbers that are wide enough. */
     @Test
-    void largestTableIsThatOfTheRule() {
+    void largestTableMatchesReferenceAlgorithm() {
         int size = MaglevTable.MAX_SIZE;
         List<String> names = names(5);
         long[] tried = new long[names.size()];
@@ -134,10 +134,10 @@ class MaglevTableTest {
     @Test
     void sizesArePrimesWithinLimits() {
         for (int size : new int[] {251, 65537, 655373, 5000011}) {
-            assertTrue(MaglevTable.isSize(size), "size " + size);
+            assertTrue(MaglevTable.isValidSize(size), "size " + size);
         }
         for (int size : new int[] {-251, 0, 241, 252, 65536, 65539 * 3, 5000077}) {
-            assertFalse(MaglevTable.isSize(size), "size " + size);
+            assertFalse(MaglevTable.isValidSize(size), "size " + size);
         }
     }
 

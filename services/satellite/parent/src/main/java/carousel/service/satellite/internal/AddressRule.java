@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /** The addresses on which the satellites of one configuration section listen. */
 sealed interface AddressRule {
     /** Returns the default number of satellites in the section. */
-    int usualCount();
+    int defaultCount();
 
-    int highestCount();
+    int maxCount();
 
     /** Returns the address of the satellite with this index, from 0. A host name is left unresolved. */
     InetSocketAddress address(int index, int port);
@@ -25,9 +25,9 @@ sealed interface AddressRule {
      * @throws IllegalArgumentException with a message for the user if the key is missing or invalid
      */
     static AddressRule of(@Nullable String text) {
-        AddressRule rule = text == null ? null : Numbers.of(text);
+        AddressRule rule = text == null ? null : IpRange.of(text);
         if (rule == null && text != null) {
-            rule = Names.of(text);
+            rule = HostRange.of(text);
         }
         if (rule == null) {
             throw new IllegalArgumentException("address is " + (text == null ? "missing" : "\"" + text + "\"")
@@ -37,13 +37,13 @@ sealed interface AddressRule {
     }
 
     /** Consecutive IP addresses: from a start address, or the hosts of a network. */
-    record Numbers(BigInteger first, int bytes, int usualCount, int highestCount) implements AddressRule {
+    record IpRange(BigInteger first, int bytes, int defaultCount, int maxCount) implements AddressRule {
         private static final Pattern FORM = Pattern.compile("([^/]+)(?:/(\\d{1,3}))?");
 
         /** A larger network would have more hosts than there are node ids. */
-        private static final int MOST_HOST_BITS = 16;
+        private static final int MAX_HOST_BITS = 16;
 
-        private static @Nullable Numbers of(String text) {
+        private static @Nullable IpRange of(String text) {
             Matcher parts = FORM.matcher(text);
             byte[] address = parts.matches() ? NetUtil.createByteArrayFromIpAddressString(parts.group(1)) : null;
             if (address == null) {
@@ -51,19 +51,19 @@ sealed interface AddressRule {
             }
             BigInteger number = new BigInteger(1, address);
             if (parts.group(2) == null) {
-                return new Numbers(number, address.length, 1, Integer.MAX_VALUE);
+                return new IpRange(number, address.length, 1, Integer.MAX_VALUE);
             }
             int bits = address.length * Byte.SIZE;
             int hostBits = bits - Integer.parseInt(parts.group(2));
             if (hostBits < 2
-                    || hostBits > MOST_HOST_BITS
+                    || hostBits > MAX_HOST_BITS
                     || !number.shiftRight(hostBits).shiftLeft(hostBits).equals(number)) {
                 throw new IllegalArgumentException(
-                        "address is \"" + text + "\", expected the beginning of a network of /"
-                                + (bits - MOST_HOST_BITS) + " to /" + (bits - 2));
+                        "address is \"" + text + "\", expected the beginning of a network of /" + (bits - MAX_HOST_BITS)
+                                + " to /" + (bits - 2));
             }
             int hosts = (1 << hostBits) - 2;
-            return new Numbers(number.add(BigInteger.ONE), address.length, hosts, hosts);
+            return new IpRange(number.add(BigInteger.ONE), address.length, hosts, hosts);
         }
 
         @Override
@@ -85,32 +85,32 @@ sealed interface AddressRule {
      *
      * @param first the first number as written, including any leading zeros; empty for a single host
      */
-    record Names(String before, String first, String behind, int usualCount) implements AddressRule {
+    record HostRange(String prefix, String first, String suffix, int defaultCount) implements AddressRule {
         private static final Pattern FORM =
                 Pattern.compile("(?=.*[a-zA-Z])([\\w.-]*+)(?:\\[(\\d{1,5})-(\\d{1,5})]([\\w.-]*+))?");
 
-        private static @Nullable Names of(String text) {
+        private static @Nullable HostRange of(String text) {
             Matcher parts = FORM.matcher(text);
             if (!parts.matches()) {
                 return null;
             }
             if (parts.group(2) == null) {
-                return new Names(text, "", "", 1);
+                return new HostRange(text, "", "", 1);
             }
             int count = Integer.parseInt(parts.group(3)) - Integer.parseInt(parts.group(2)) + 1;
-            return count < 1 ? null : new Names(parts.group(1), parts.group(2), parts.group(4), count);
+            return count < 1 ? null : new HostRange(parts.group(1), parts.group(2), parts.group(4), count);
         }
 
         @Override
-        public int highestCount() {
-            return usualCount;
+        public int maxCount() {
+            return defaultCount;
         }
 
         @Override
         public InetSocketAddress address(int index, int port) {
             String number = first.isEmpty() ? "" : Integer.toString(Integer.parseInt(first) + index);
             String zeros = "0".repeat(Math.max(0, first.length() - number.length()));
-            return InetSocketAddress.createUnresolved(before + zeros + number + behind, port);
+            return InetSocketAddress.createUnresolved(prefix + zeros + number + suffix, port);
         }
     }
 }

@@ -31,7 +31,7 @@ final class Connection implements LinkChannel.Listener {
         void joined(Connection connection);
 
         /** What answers its requests. */
-        Answers answers(Connection connection);
+        SatelliteRequestHandler requestHandler(Connection connection);
 
         /**
          * The attempt failed, or the satellite is lost.
@@ -42,23 +42,23 @@ final class Connection implements LinkChannel.Listener {
     }
 
     /** Polls after which one that does not take part is given up. */
-    private static final int MOST_POLLS = 10;
+    private static final int MAX_SETUP_POLLS = 10;
 
     /** Processes that a satellite may bring. */
-    private static final int MOST_JOINS = 100_000;
+    private static final int MAX_JOINS = 100_000;
 
     /** Limits the memory for the joins, which are validated only when all have arrived. */
     private static final int MAX_JOIN_BYTES = 256;
 
     private enum State {
         /** There is nobody yet, or nobody who has proved himself. */
-        CALLING,
+        CONNECTING,
         /** It has proved itself, and has another parent. */
         STANDING_BY,
         /** It was told who calls. */
         GREETING,
         /** It says who is in which group. */
-        INTRODUCING,
+        RECEIVING_JOINS,
         /** It takes part. */
         MEMBER,
         /** It is over. */
@@ -68,14 +68,14 @@ final class Connection implements LinkChannel.Listener {
     private final Satellite satellite;
     private final GroupRelay relay;
     private final Owner owner;
-    private volatile State state = State.CALLING;
+    private volatile State state = State.CONNECTING;
     private int polls;
     private boolean isStandby;
     private @Nullable LinkChannel channel;
-    private @Nullable Answers answers;
+    private @Nullable SatelliteRequestHandler requestHandler;
     private final List<ByteBuffer> joins = new ArrayList<>();
     /** Messages that the ring has not taken yet; meanwhile no more are read. */
-    private final Queue<ByteBuffer> waiting = new ArrayDeque<>();
+    private final Queue<ByteBuffer> sendQueue = new ArrayDeque<>();
 
     Connection(Satellite satellite, GroupRelay relay, Owner owner) {
         this.satellite = satellite;
@@ -98,7 +98,7 @@ final class Connection implements LinkChannel.Listener {
         LinkChannel present = channel;
         if (present != null && isStandingBy()) {
             present.setStandingBy(false);
-            greet(present);
+            sendHello(present);
         }
     }
 
@@ -130,14 +130,14 @@ final class Connection implements LinkChannel.Listener {
 
     /** Whether it still does not take part; asked with each poll. */
     boolean isOverdue() {
-        return state != State.MEMBER && ++polls > MOST_POLLS;
+        return state != State.MEMBER && ++polls > MAX_SETUP_POLLS;
     }
 
     /** The connection was made; what comes is told by the channel. */
-    void opened(LinkChannel made) {
-        channel = made;
+    void opened(LinkChannel newChannel) {
+        channel = newChannel;
         if (state == State.CLOSED) {
-            made.close("it is not wanted any more");
+            newChannel.close("it is not wanted any more");
         }
     }
 
@@ -147,34 +147,34 @@ final class Connection implements LinkChannel.Listener {
     }
 
     /** Ends it from this side. */
-    void close(Reason reason, String why) {
+    void close(Reason reason, String message) {
         LinkChannel present = channel;
         if (present != null) {
-            present.refuse(why);
+            present.reject(message);
         }
-        end(reason, why);
+        end(reason, message);
     }
 
     /** Ends it because another parent has the satellite, and speaks for it. */
-    void handOver(String why) {
+    void handOver(String message) {
         relay.handOver(satellite.nodeId());
-        close(Reason.LEAVE, why);
+        close(Reason.LEAVE, message);
     }
 
-    private void end(Reason reason, String why) {
+    private void end(Reason reason, String message) {
         if (state == State.CLOSED) {
             return;
         }
         boolean wasMember = state == State.MEMBER;
         state = State.CLOSED;
-        Answers answering = answers;
-        if (answering != null) {
-            answering.close();
+        SatelliteRequestHandler handler = requestHandler;
+        if (handler != null) {
+            handler.close();
         }
         if (wasMember) {
             relay.dismiss(satellite.nodeId(), reason);
         }
-        owner.lost(this, wasMember, why);
+        owner.lost(this, wasMember, message);
     }
 
     /** Queues the bytes of a frame. A satellite that does not read is cut off: nobody waits for it. */
@@ -204,12 +204,12 @@ final class Connection implements LinkChannel.Listener {
         }
         ByteBuf bytes = FrameCodec.encode(ByteBufAllocator.DEFAULT, frame);
         try {
-            if (frame instanceof Frame.Answer answer && !LinkChannel.fits(bytes)) {
+            if (frame instanceof Frame.Response answer && !LinkChannel.fits(bytes)) {
                 String reason = "The answer has " + bytes.readableBytes()
                         + " bytes, which is too long for a satellite. Use a longer prefix.";
                 bytes.clear();
                 FrameCodec.append(
-                        bytes, new Frame.Answer(answer.number(), new Result.Refused(CorosyncStatus.TOO_BIG, reason)));
+                        bytes, new Frame.Response(answer.number(), new Result.Failed(CorosyncStatus.TOO_BIG, reason)));
             }
             write(bytes);
             flush();
@@ -219,61 +219,61 @@ final class Connection implements LinkChannel.Listener {
     }
 
     /** The ring may take messages again. */
-    void sendWaiting() {
+    void sendQueued() {
         LinkChannel present = channel;
-        if (waiting.isEmpty() || present == null || state != State.MEMBER) {
+        if (sendQueue.isEmpty() || present == null || state != State.MEMBER) {
             return;
         }
         try {
-            while (!waiting.isEmpty() && relay.multicast(satellite.nodeId(), waiting.element())) {
-                waiting.remove();
+            while (!sendQueue.isEmpty() && relay.multicast(satellite.nodeId(), sendQueue.element())) {
+                sendQueue.remove();
             }
         } catch (CorosyncException e) {
             close(Reason.NODEDOWN, String.valueOf(e.getMessage()));
             return;
         }
-        if (waiting.isEmpty()) {
+        if (sendQueue.isEmpty()) {
             present.setReading(true);
         }
     }
 
     @Override
-    public void proved(LinkChannel proven) {
-        if (state == State.CALLING && isStandby) {
+    public void authenticated(LinkChannel link) {
+        if (state == State.CONNECTING && isStandby) {
             state = State.STANDING_BY;
-            proven.setStandingBy(true);
-            proven.send(new Frame.Standby());
-        } else if (state == State.CALLING) {
-            greet(proven);
+            link.setStandingBy(true);
+            link.send(new Frame.Standby());
+        } else if (state == State.CONNECTING) {
+            sendHello(link);
         }
     }
 
-    private void greet(LinkChannel proven) {
+    private void sendHello(LinkChannel link) {
         state = State.GREETING;
-        proven.send(owner.hello(satellite.nodeId()));
+        link.send(owner.hello(satellite.nodeId()));
     }
 
     @Override
     public void received(LinkChannel from, Frame frame) {
         try {
             if (frame instanceof Frame.SatelliteHello hello && state == State.GREETING) {
-                greeted(from, hello);
-            } else if (frame instanceof Frame.Multicast message && state == State.INTRODUCING) {
-                if (joins.size() >= MOST_JOINS) {
-                    from.close("it has more than " + MOST_JOINS + " processes in groups");
+                helloReceived(from, hello);
+            } else if (frame instanceof Frame.Multicast message && state == State.RECEIVING_JOINS) {
+                if (joins.size() >= MAX_JOINS) {
+                    from.close("it has more than " + MAX_JOINS + " processes in groups");
                 } else if (message.message().remaining() > MAX_JOIN_BYTES) {
                     from.close("it sent a message that is too long for a join");
                 } else {
                     joins.add(copy(message.message()));
                 }
-            } else if (frame instanceof Frame.Ready && state == State.INTRODUCING) {
+            } else if (frame instanceof Frame.Ready && state == State.RECEIVING_JOINS) {
                 relay.admit(satellite.nodeId(), joins);
                 joins.clear();
                 state = State.MEMBER;
-                answers = owner.answers(this);
+                requestHandler = owner.requestHandler(this);
                 owner.joined(this);
             } else if (state == State.MEMBER) {
-                heard(from, frame);
+                handleMemberFrame(from, frame);
             } else if (state != State.CLOSED) {
                 from.close("it said something out of turn");
             }
@@ -282,32 +282,32 @@ final class Connection implements LinkChannel.Listener {
         }
     }
 
-    private void greeted(LinkChannel from, Frame.SatelliteHello hello) {
+    private void helloReceived(LinkChannel from, Frame.SatelliteHello hello) {
         String cluster = owner.hello(satellite.nodeId()).cluster();
         if (hello.version() < Frame.VERSION) {
-            from.refuse("it speaks version " + hello.version() + ", expected " + Frame.VERSION + " or higher");
+            from.reject("it speaks version " + hello.version() + ", expected " + Frame.VERSION + " or higher");
         } else if (!hello.cluster().equals(cluster)) {
-            from.refuse("it is of cluster \"" + PeerText.printable(hello.cluster()) + "\", this node of \"" + cluster
+            from.reject("it is of cluster \"" + PeerText.printable(hello.cluster()) + "\", this node of \"" + cluster
                     + "\"");
         } else if (hello.nodeId() != satellite.nodeId()) {
-            from.refuse("it is satellite " + Integer.toUnsignedString(hello.nodeId()) + ", not " + satellite);
+            from.reject("it is satellite " + Integer.toUnsignedString(hello.nodeId()) + ", not " + satellite);
         } else {
-            state = State.INTRODUCING;
+            state = State.RECEIVING_JOINS;
         }
     }
 
-    private void heard(LinkChannel from, Frame frame) {
+    private void handleMemberFrame(LinkChannel from, Frame frame) {
         if (frame instanceof Frame.Multicast message) {
-            if (!waiting.isEmpty() || !relay.multicast(satellite.nodeId(), message.message())) {
-                waiting.add(copy(message.message()));
+            if (!sendQueue.isEmpty() || !relay.multicast(satellite.nodeId(), message.message())) {
+                sendQueue.add(copy(message.message()));
                 from.setReading(false);
             }
-        } else if (frame instanceof Frame.TellAgain) {
-            relay.tellAgain(satellite.nodeId());
+        } else if (frame instanceof Frame.ResendState) {
+            relay.resendState(satellite.nodeId());
         } else if (frame instanceof Frame.Request request) {
-            Answers answering = answers;
-            if (answering != null) {
-                answering.answer(request);
+            SatelliteRequestHandler handler = requestHandler;
+            if (handler != null) {
+                handler.handle(request);
             }
         } else {
             from.close("it sent a frame that only a parent may send, or repeated its greeting");

@@ -52,7 +52,7 @@ final class ConnectionLog {
     }
 
     /** Reports any other reason once, if the outage lasts. */
-    void callFailed(Satellite satellite, String reason) {
+    void connectFailed(Satellite satellite, String reason) {
         long now = nanoTime.getAsLong();
         Outage outage = outage(satellite, now);
         if (now - outage.startNanos >= GRACE_NANOS

@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The satellites of this node: calls those that the roster gives to it, and lets go of the others. On the loop only. */
-final class Connections implements Connection.Owner, Parents.Owner {
+final class Connections implements Connection.Owner, ParentGroup.Owner {
     /** What satellites ask of this node's other services. */
-    interface OtherServices extends Answers.Services {
+    interface OtherServices extends SatelliteRequestHandler.Services {
         /** How quorum stands. */
         QuorumState quorum();
     }
@@ -42,19 +42,19 @@ final class Connections implements Connection.Owner, Parents.Owner {
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Attempts after which another parent may try. */
-    private static final int MOST_FAILURES = 3;
+    private static final int MAX_FAILED_ATTEMPTS = 3;
 
     /** Satellites that are called at once: each costs a handshake, and hundreds at once would all be too late. */
-    private static final int MOST_CALLS = 32;
+    private static final int MAX_CONCURRENT_CONNECTS = 32;
 
     /** While so many come between two polls, the handshakes of standbys wait. */
-    private static final int MANY_NEWCOMERS = 3;
+    private static final int BUSY_JOINS_PER_POLL = 3;
 
     private final ServiceContext node;
     private final GroupRelay relay;
     private final OtherServices services;
     private final Roster roster;
-    private final Parents parents;
+    private final ParentGroup parents;
     private final Standbys standbys;
     private final LoopTimer poll;
     private final Dialler dialler;
@@ -64,7 +64,7 @@ final class Connections implements Connection.Owner, Parents.Owner {
     /** Attempts in vain since a satellite was here last. */
     private final Map<Integer, Integer> failures = new HashMap<>();
     /** Those that are not called before the next poll. */
-    private final Set<Integer> resting = new HashSet<>();
+    private final Set<Integer> backingOff = new HashSet<>();
     /** Those that another parent may try, told with the next poll. */
     private final Set<Integer> unreached = new TreeSet<>();
     /** Satellites that somebody else is to have, and who. */
@@ -74,7 +74,7 @@ final class Connections implements Connection.Owner, Parents.Owner {
     private RingId ring = RingId.NONE;
 
     /** Satellites that came since the last poll. */
-    private int newcomers;
+    private int recentJoins;
 
     private boolean draining;
     private boolean isSpreadWanted;
@@ -96,10 +96,10 @@ final class Connections implements Connection.Owner, Parents.Owner {
         log = new ConnectionLog(node.loop()::nanoTime, LOG::warn);
         roster = new Roster(satellites);
         standbys = new Standbys(satellite -> new Connection(satellite, relay, this));
-        relay.carryBy(new FanOut(node.loop(), connections));
+        relay.setListener(new FanOut(node.loop(), connections));
         poll = node.loop().newTimer(this::poll);
         poll.start(POLL_NANOS);
-        parents = new Parents(node.nodeId(), node.loop(), cpg, roster, this);
+        parents = new ParentGroup(node.nodeId(), node.loop(), cpg, roster, this);
     }
 
     /** The node stops, or the bundle. */
@@ -109,7 +109,7 @@ final class Connections implements Connection.Owner, Parents.Owner {
         dialler.close();
         standbys.keepOnly(Set.of());
         List.copyOf(connections.values()).forEach(connection -> connection.close(Reason.NODEDOWN, "the parent stops"));
-        relay.end();
+        relay.removeListener();
         parents.close();
     }
 
@@ -131,7 +131,7 @@ final class Connections implements Connection.Owner, Parents.Owner {
             }
         }
         roster.configure(satellites);
-        parents.sayState();
+        parents.sendState();
     }
 
     /** Starts to load the key, join secret or certificates that the configuration names. */
@@ -145,20 +145,20 @@ final class Connections implements Connection.Owner, Parents.Owner {
         List.copyOf(connections.values())
                 .forEach(connection -> connection.close(Reason.LEAVE, "the parent's key or certificates changed"));
         log.reset();
-        changedSoon();
+        scheduleReconcile();
     }
 
     // ---- who is whose
 
     @Override
     public void changed() {
-        SortedSet<Integer> mine = roster.of(node.nodeId());
+        SortedSet<Integer> assigned = roster.of(node.nodeId());
         if (closed || !roster.isComplete() || !roster.isParent(node.nodeId())) {
             return;
         }
         if (isSpreadWanted) { // now that each satellite has a parent or a caller, who count alike
             isSpreadWanted = false;
-            roster.spread().forEach(this::giveAway);
+            roster.spread().forEach(this::release);
         }
         for (Connection connection : List.copyOf(connections.values())) {
             Satellite satellite = connection.satellite();
@@ -167,7 +167,7 @@ final class Connections implements Connection.Owner, Parents.Owner {
             int holder = roster.holder(id);
             if (holder != 0 && holder != node.nodeId()) {
                 connection.handOver("node " + holder + " has it");
-            } else if (!mine.contains(id)
+            } else if (!assigned.contains(id)
                     || configured == null
                     || !configured.address().equals(satellite.address())) {
                 connection.close(Reason.LEAVE, "it is not this node's any more");
@@ -175,21 +175,21 @@ final class Connections implements Connection.Owner, Parents.Owner {
                 continue;
             }
             failures.remove(id); // nobody has failed
-            resting.remove(id);
+            backingOff.remove(id);
         }
         if (!dialler.isReady()) {
             return;
         }
-        long calls = connections.values().stream()
+        long connecting = connections.values().stream()
                 .filter(connection -> !connection.isMember())
                 .count();
-        mine.removeAll(connections.keySet());
-        mine.removeAll(resting);
-        mine.removeIf(this::takeOver);
-        mine.stream()
+        assigned.removeAll(connections.keySet());
+        assigned.removeAll(backingOff);
+        assigned.removeIf(this::takeOver);
+        assigned.stream()
                 .sorted(Comparator.comparingInt(id -> failures.getOrDefault(id, 0)))
-                .limit(Math.max(0, MOST_CALLS - calls))
-                .forEach(this::call);
+                .limit(Math.max(0, MAX_CONCURRENT_CONNECTS - connecting))
+                .forEach(this::connect);
     }
 
     /** False when this node did not stand by for it. */
@@ -202,13 +202,13 @@ final class Connections implements Connection.Owner, Parents.Owner {
         return standby != null;
     }
 
-    private void call(int id) {
+    private void connect(int id) {
         Connection connection = new Connection(Objects.requireNonNull(roster.satellite(id)), relay, this);
         connections.put(id, connection);
-        dialler.call(connection);
+        dialler.connect(connection);
     }
 
-    private void changedSoon() {
+    private void scheduleReconcile() {
         if (!changeScheduled) {
             changeScheduled = true;
             node.loop().execute(() -> {
@@ -223,16 +223,16 @@ final class Connections implements Connection.Owner, Parents.Owner {
         List.copyOf(connections.values()).stream()
                 .filter(Connection::isOverdue)
                 .forEach(connection -> connection.close(Reason.NODEDOWN, "it does not say who it is"));
-        resting.clear();
+        backingOff.clear();
         if (!unreached.isEmpty()) {
-            unreached.forEach(satellite -> parents.say(Kind.UNABLE, 0, satellite));
+            unreached.forEach(satellite -> parents.send(Kind.UNABLE, 0, satellite));
             unreached.clear();
         }
         changed();
-        if (dialler.isReady() && roster.isComplete() && newcomers < MANY_NEWCOMERS) {
-            standbys.poll(roster.inheritance(node.nodeId()), dialler);
+        if (dialler.isReady() && roster.isComplete() && recentJoins < BUSY_JOINS_PER_POLL) {
+            standbys.poll(roster.standbySatellites(node.nodeId()), dialler);
         }
-        newcomers = 0;
+        recentJoins = 0;
         log.checkExpiry(connections.values(), Instant.now());
     }
 
@@ -250,15 +250,15 @@ final class Connections implements Connection.Owner, Parents.Owner {
     }
 
     @Override
-    public void asked(RosterMessage request) {
+    public void requestReceived(RosterMessage request) {
         switch (request.kind()) {
-            case MOVE -> request.satellites().forEach(satellite -> giveAway(satellite, request.argument()));
+            case MOVE -> request.satellites().forEach(satellite -> release(satellite, request.argument()));
             case SPREAD -> isSpreadWanted = true;
             case DRAIN, RESUME -> {
                 if (request.argument() == node.nodeId()) {
                     draining = request.kind() == Kind.DRAIN;
                     if (draining) {
-                        held().forEach(satellite -> giveAway(satellite, 0));
+                        held().forEach(satellite -> release(satellite, 0));
                     }
                 }
             }
@@ -267,7 +267,7 @@ final class Connections implements Connection.Owner, Parents.Owner {
     }
 
     /** Has another parent take a satellite that is here. */
-    private void giveAway(int satellite, int next) {
+    private void release(int satellite, int next) {
         Connection connection = connections.get(satellite);
         if (connection != null && connection.isMember() && next != node.nodeId()) {
             moves.put(satellite, next);
@@ -294,18 +294,18 @@ final class Connections implements Connection.Owner, Parents.Owner {
         int id = connection.satellite().nodeId();
         failures.remove(id);
         log.joined(connection.satellite());
-        newcomers++;
+        recentJoins++;
         LOG.info("Satellite {} is here", connection.satellite());
         connection.send(new Frame.Quorum(services.quorum()));
-        parents.say(Kind.HELD, 0, id);
-        changedSoon();
+        parents.send(Kind.HELD, 0, id);
+        scheduleReconcile();
     }
 
     @Override
-    public Answers answers(Connection connection) {
+    public SatelliteRequestHandler requestHandler(Connection connection) {
         // A change of the credentials closes every connection, so this one was made with the current ones.
         SatelliteRights rights = new SatelliteRights(connection.satellite(), dialler.usesClusterKey());
-        return new Answers(node.loop(), services, rights, connection::send);
+        return new SatelliteRequestHandler(node.loop(), services, rights, connection::send);
     }
 
     @Override
@@ -321,36 +321,36 @@ final class Connections implements Connection.Owner, Parents.Owner {
         if (wasMember) {
             LOG.warn("Satellite {} is gone: {}", connection.satellite(), reason);
             Integer next = moves.remove(id);
-            parents.say(Kind.RELEASED, next == null ? 0 : next, id);
+            parents.send(Kind.RELEASED, next == null ? 0 : next, id);
         } else {
             int attempts = failures.merge(id, 1, Integer::sum);
             if (!connection.hasAuthenticationFailed()) {
-                log.callFailed(connection.satellite(), reason);
+                log.connectFailed(connection.satellite(), reason);
                 if (attempts == 1) {
                     LOG.info("Satellite {} is not connected yet: {}", connection.satellite(), reason);
                 } else {
                     LOG.debug("Satellite {} is not connected yet: {}", connection.satellite(), reason);
                 }
             }
-            if (attempts % MOST_FAILURES == 0) {
+            if (attempts % MAX_FAILED_ATTEMPTS == 0) {
                 unreached.add(id);
             }
         }
-        resting.add(id);
-        changedSoon();
+        backingOff.add(id);
+        scheduleReconcile();
     }
 
     /** Tells all satellites. */
-    void tell(Frame frame) {
+    void broadcast(Frame frame) {
         connections.values().forEach(connection -> connection.send(frame));
     }
 
     // ---- for people
 
     /** For how many satellites this node stands by, in a sentence. */
-    String standbys() {
+    String standbySummary() {
         return "standing by for " + standbys.ready() + " of "
-                + roster.inheritance(node.nodeId()).size() + " satellites";
+                + roster.standbySatellites(node.nodeId()).size() + " satellites";
     }
 
     /** Returns the configuration of a satellite, or null if there is none with this id. */
@@ -364,7 +364,7 @@ final class Connections implements Connection.Owner, Parents.Owner {
     }
 
     /** The parent of each satellite, 0 without one. */
-    SortedMap<Satellite, Integer> whoIsWhose() {
+    SortedMap<Satellite, Integer> assignments() {
         SortedMap<Satellite, Integer> parentsOf = new TreeMap<>();
         SortedMap<Integer, Integer> holders = roster.holders();
         roster.satellites().forEach((id, satellite) -> parentsOf.put(satellite, holders.getOrDefault(id, 0)));
@@ -376,7 +376,7 @@ final class Connections implements Connection.Owner, Parents.Owner {
      *
      * @throws IllegalArgumentException when it names a satellite or a parent that there is not, with a sentence
      */
-    void ask(RosterMessage request) {
+    void submit(RosterMessage request) {
         for (int satellite : request.satellites()) {
             if (roster.satellite(satellite) == null) {
                 throw new IllegalArgumentException(
@@ -387,6 +387,6 @@ final class Connections implements Connection.Owner, Parents.Owner {
             throw new IllegalArgumentException(
                     "Node " + request.argument() + " is no parent, these are: " + roster.parents());
         }
-        parents.say(request);
+        parents.send(request);
     }
 }

@@ -8,7 +8,7 @@ import java.io.IOException;
 /** Connects to satellites. On the loop only. The defaults suit a dialler that needs no credentials. */
 interface Dialler {
     /** Begins to connect; the connection is told what comes of it. Requires {@link #isReady}. */
-    void call(Connection connection);
+    void connect(Connection connection);
 
     /** Starts to load the key, join secret or certificates that the configuration names. */
     default void loadCredentials(ClusterConfiguration configuration) {}
@@ -27,12 +27,12 @@ interface Dialler {
     default void close() {}
 
     /** Makes one for a node. */
-    interface Maker {
+    interface Factory {
         /**
          * Creates a dialler that has no credentials yet.
          *
          * @throws IOException if it cannot make connections on this loop
          */
-        Dialler make(EventLoop loop, LinkCredentials.Listener listener) throws IOException;
+        Dialler create(EventLoop loop, LinkCredentials.Listener listener) throws IOException;
     }
 }

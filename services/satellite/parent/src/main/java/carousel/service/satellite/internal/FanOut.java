@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FanOut implements RelayListener {
     /** The most satellites flushed per loop iteration, so that the token does not wait for hundreds of system calls. */
-    private static final int FLUSHED_AT_ONCE = 48;
+    private static final int MAX_FLUSHES_PER_ITERATION = 48;
 
     /**
      * The delay before the next flush, for each satellite after the first. Without it, a trickle of messages would use
@@ -45,7 +45,7 @@ final class FanOut implements RelayListener {
     private final EventLoop loop;
     private final Map<Integer, Connection> connections;
     private final Set<Connection> unflushed = new LinkedHashSet<>();
-    private final LoopTimer rest;
+    private final LoopTimer flushDelay;
     private @Nullable Batch batch;
     private boolean flushScheduled;
 
@@ -57,26 +57,26 @@ final class FanOut implements RelayListener {
     FanOut(EventLoop loop, Map<Integer, Connection> connections) {
         this.loop = loop;
         this.connections = connections;
-        rest = loop.newTimer(this::flushIfDue);
+        flushDelay = loop.newTimer(this::flushIfDue);
     }
 
     @Override
     public void ringChanging(List<Integer> satellites, List<Integer> transitional, List<Integer> members, RingId ring) {
         writeBatch(); // a new connection starts with this frame, and an open batch does not include it
-        tell(satellites, new Frame.Ring(transitional, members, ring));
+        enqueue(satellites, new Frame.Ring(transitional, members, ring));
     }
 
     @Override
     public void delivered(List<Integer> satellites, int senderNodeId, ByteBuffer message) {
-        tell(satellites, new Frame.Delivered(senderNodeId, message));
+        enqueue(satellites, new Frame.Delivered(senderNodeId, message));
     }
 
     @Override
     public void ringChanged(List<Integer> satellites) {
-        tell(satellites, new Frame.RingDone());
+        enqueue(satellites, new Frame.RingDone());
     }
 
-    private void tell(List<Integer> satellites, Frame frame) {
+    private void enqueue(List<Integer> satellites, Frame frame) {
         Batch open = batch;
         if (open != null && !open.isFull() && open.isFor(satellites)) {
             FrameCodec.append(open.frames, frame);
@@ -107,12 +107,12 @@ final class FanOut implements RelayListener {
     private void flushIfDue() {
         flushScheduled = false;
         writeBatch();
-        if (!rest.isRunning()) {
+        if (!flushDelay.isRunning()) {
             List<Connection> longestWaiting =
-                    unflushed.stream().limit(FLUSHED_AT_ONCE).toList();
+                    unflushed.stream().limit(MAX_FLUSHES_PER_ITERATION).toList();
             longestWaiting.forEach(unflushed::remove);
             if (longestWaiting.size() > 1) {
-                rest.start((longestWaiting.size() - 1) * FLUSH_NANOS);
+                flushDelay.start((longestWaiting.size() - 1) * FLUSH_NANOS);
             }
             longestWaiting.forEach(Connection::flush);
         }
@@ -120,6 +120,6 @@ final class FanOut implements RelayListener {
 
     @Override
     public void sendQueueAvailable() {
-        List.copyOf(connections.values()).forEach(Connection::sendWaiting);
+        List.copyOf(connections.values()).forEach(Connection::sendQueued);
     }
 }

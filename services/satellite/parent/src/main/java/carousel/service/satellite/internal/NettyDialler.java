@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Connects by TCP, on the node's loop. */
 record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements Dialler {
-    private static final int CONNECT_MILLIS = 2000;
+    private static final int CONNECT_TIMEOUT_MILLIS = 2000;
 
     /** What may wait for a satellite before it is cut off. */
     private static final int BACKLOG_BYTES = 8 << 20;
@@ -57,7 +57,7 @@ record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements
     }
 
     @Override
-    public void call(Connection connection) {
+    public void connect(Connection connection) {
         InetSocketAddress named = connection.satellite().address();
         if (!named.isUnresolved()) {
             connect(connection, named);
@@ -75,7 +75,7 @@ record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements
         ChannelFuture connecting = new Bootstrap()
                 .group(loop.netty())
                 .channel(LinkSockets.client(loop.netty()))
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .handler(new ChannelInboundHandlerAdapter())
                 .connect(address);

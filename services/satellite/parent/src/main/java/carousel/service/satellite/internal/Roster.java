@@ -38,12 +38,12 @@ final class Roster {
      * The parent that is to connect to each unassigned satellite. Cleared whenever a parent reports its state, so that
      * all rosters agree from then on, whatever they held before.
      */
-    private final TreeMap<Integer, Integer> callers = new TreeMap<>();
+    private final TreeMap<Integer, Integer> connectors = new TreeMap<>();
     /** The satellites whose parent has just left. Cleared together with {@code callers}. */
     private final SortedSet<Integer> orphans = new TreeSet<>();
 
     /** The requested parent of each satellite that is being moved. */
-    private final Map<Integer, Integer> wanted = new HashMap<>();
+    private final Map<Integer, Integer> requestedParents = new HashMap<>();
     /** The parents that failed to reach each satellite. Cleared together with {@code callers}. */
     private final Map<Integer, Set<Integer>> unable = new HashMap<>();
 
@@ -69,17 +69,17 @@ final class Roster {
     /**
      * Sets the current parents and frees the satellites of those that left.
      *
-     * @param isSomebodyNew whether a parent has joined, in which case every parent reports its state again
+     * @param hasNewParent whether a parent has joined, in which case every parent reports its state again
      */
-    void parents(Collection<Integer> present, boolean isSomebodyNew) {
+    void parents(Collection<Integer> present, boolean hasNewParent) {
         if (!parents.equals(new TreeSet<>(present))) {
             unable.clear(); // the network may have changed
         }
         parents.clear();
         parents.addAll(present);
-        if (isSomebodyNew) {
+        if (hasNewParent) {
             known.clear();
-            wanted.clear();
+            requestedParents.clear();
         }
         known.retainAll(parents);
         draining.retainAll(parents);
@@ -93,14 +93,14 @@ final class Roster {
                     .filter(parent -> !parents.contains(parent))
                     .forEach(parent -> unclaim(parent, satellite));
         }
-        callers.values().retainAll(parents);
-        wanted.values().retainAll(parents);
+        connectors.values().retainAll(parents);
+        requestedParents.values().retainAll(parents);
     }
 
     /** Replaces everything known about a parent with its reported state. */
     void state(int parent, boolean isDraining, Collection<Integer> held) {
         known.add(parent);
-        callers.clear();
+        connectors.clear();
         orphans.clear();
         unable.clear();
         List.copyOf(claims.keySet()).forEach(satellite -> unclaim(parent, satellite));
@@ -112,7 +112,7 @@ final class Roster {
     void drain(int parent, boolean isDraining) {
         if (isDraining) {
             draining.add(parent);
-            callers.values().removeIf(caller -> caller == parent);
+            connectors.values().removeIf(connector -> connector == parent);
         } else {
             draining.remove(parent);
         }
@@ -120,8 +120,8 @@ final class Roster {
 
     void held(int parent, int satellite) {
         claim(parent, satellite);
-        callers.remove(satellite);
-        wanted.remove(satellite);
+        connectors.remove(satellite);
+        requestedParents.remove(satellite);
         unable.remove(satellite);
     }
 
@@ -133,7 +133,7 @@ final class Roster {
     void released(int parent, int satellite, int next) {
         unclaim(parent, satellite);
         if (parents.contains(next)) {
-            wanted.put(satellite, next);
+            requestedParents.put(satellite, next);
         }
     }
 
@@ -157,8 +157,8 @@ final class Roster {
 
     void unable(int parent, int satellite) {
         unable.computeIfAbsent(satellite, unused -> new HashSet<>()).add(parent);
-        wanted.remove(satellite, parent);
-        callers.remove(satellite, parent);
+        requestedParents.remove(satellite, parent);
+        connectors.remove(satellite, parent);
     }
 
     SortedSet<Integer> parents() {
@@ -194,81 +194,81 @@ final class Roster {
     /** Returns the satellites that this parent holds or is to connect to. No other parent tries to take them. */
     SortedSet<Integer> of(int parent) {
         if (isComplete()) {
-            chooseCallers();
+            chooseConnectors();
         }
-        SortedSet<Integer> mine = new TreeSet<>();
+        SortedSet<Integer> assigned = new TreeSet<>();
         for (int satellite : satellites.keySet()) {
-            if (holders.getOrDefault(satellite, callers.getOrDefault(satellite, 0)) == parent) {
-                mine.add(satellite);
+            if (holders.getOrDefault(satellite, connectors.getOrDefault(satellite, 0)) == parent) {
+                assigned.add(satellite);
             }
         }
-        return mine;
+        return assigned;
     }
 
-    private void chooseCallers() {
+    private void chooseConnectors() {
         Map<Integer, Integer> load = load();
         int share = satellites.size() / Math.max(1, parents.size() - draining.size());
         for (int id : orphans) {
             Satellite orphan = satellites.get(id);
-            int heir = orphan != null && isFree(id) && !wanted.containsKey(id) ? heir(orphan) : 0;
-            if (heir != 0 && load.getOrDefault(heir, 0) < share) {
-                callers.put(id, heir);
-                load.merge(heir, 1, Integer::sum);
+            int standby = orphan != null && isFree(id) && !requestedParents.containsKey(id) ? standby(orphan) : 0;
+            if (standby != 0 && load.getOrDefault(standby, 0) < share) {
+                connectors.put(id, standby);
+                load.merge(standby, 1, Integer::sum);
             }
         }
         orphans.clear();
         for (Satellite satellite : satellites.values()) {
             if (isFree(satellite.nodeId())) {
-                int caller = next(satellite, load);
-                callers.put(satellite.nodeId(), caller);
-                load.merge(caller, 1, Integer::sum);
+                int connector = next(satellite, load);
+                connectors.put(satellite.nodeId(), connector);
+                load.merge(connector, 1, Integer::sum);
             }
         }
     }
 
     private boolean isFree(int satellite) {
-        return !holders.containsKey(satellite) && !callers.containsKey(satellite);
+        return !holders.containsKey(satellite) && !connectors.containsKey(satellite);
     }
 
     /** Returns the satellites of other parents for which this parent is the heir. */
-    SortedSet<Satellite> inheritance(int parent) {
-        SortedSet<Satellite> inherited = new TreeSet<>();
+    SortedSet<Satellite> standbySatellites(int parent) {
+        SortedSet<Satellite> result = new TreeSet<>();
         for (Satellite satellite : satellites.values()) {
-            if (holders.containsKey(satellite.nodeId()) && heir(satellite) == parent) {
-                inherited.add(satellite);
+            if (holders.containsKey(satellite.nodeId()) && standby(satellite) == parent) {
+                result.add(satellite);
             }
         }
-        return inherited;
+        return result;
     }
 
     /**
      * Returns the heir: the non-draining parent with the highest lot, other than the current parent; 0 if there is
      * none. The heir does not change when any other parent leaves.
      */
-    private int heir(Satellite satellite) {
+    private int standby(Satellite satellite) {
         int holder = holder(satellite.nodeId());
-        int heir = 0;
+        int standby = 0;
         long highest = -1;
         for (int parent : parents) {
-            long lot = satellite.lot(parent);
-            if (parent != holder && !draining.contains(parent) && lot > highest) {
-                heir = parent;
-                highest = lot;
+            long weight = satellite.weight(parent);
+            if (parent != holder && !draining.contains(parent) && weight > highest) {
+                standby = parent;
+                highest = weight;
             }
         }
-        return heir;
+        return standby;
     }
 
     /** Returns the number of satellites that each parent holds or is to connect to. */
     private Map<Integer, Integer> load() {
         Map<Integer, Integer> load = new HashMap<>();
         holders.values().forEach(holder -> load.merge(holder, 1, Integer::sum));
-        callers.values().forEach(caller -> load.merge(caller, 1, Integer::sum));
+        connectors.values().forEach(connector -> load.merge(connector, 1, Integer::sum));
         return load;
     }
 
     private int next(Satellite satellite, Map<Integer, Integer> load) {
-        Integer chosen = wanted.get(satellite.nodeId());
+        Integer chosen = requestedParents.get(satellite.nodeId());
         if (chosen != null) {
             return chosen;
         }
@@ -297,10 +297,10 @@ final class Roster {
      * Satellites with preferred parents are not moved.
      */
     SortedMap<Integer, Integer> spread() {
-        List<Integer> takers =
+        List<Integer> eligible =
                 parents.stream().filter(parent -> !draining.contains(parent)).toList();
         TreeMap<Integer, Integer> free = new TreeMap<>(holders);
-        free.values().retainAll(takers);
+        free.values().retainAll(eligible);
         free.keySet().removeIf(id -> {
             Satellite satellite = satellites.get(id);
             return satellite == null || !satellite.parents().isEmpty();
@@ -308,20 +308,20 @@ final class Roster {
         Map<Integer, Integer> load = load();
         SortedMap<Integer, Integer> moves = new TreeMap<>();
         while (!free.isEmpty()) {
-            int most = free.values().stream().max(byLoad(load)).orElseThrow();
-            int least = takers.stream().min(byLoad(load)).orElseThrow();
-            if (load.getOrDefault(most, 0) - load.getOrDefault(least, 0) <= 1) {
+            int busiest = free.values().stream().max(byLoad(load)).orElseThrow();
+            int idlest = eligible.stream().min(byLoad(load)).orElseThrow();
+            if (load.getOrDefault(busiest, 0) - load.getOrDefault(idlest, 0) <= 1) {
                 break;
             }
             int satellite = free.descendingMap().entrySet().stream()
-                    .filter(entry -> entry.getValue() == most)
+                    .filter(entry -> entry.getValue() == busiest)
                     .findFirst()
                     .orElseThrow()
                     .getKey();
             free.remove(satellite);
-            moves.put(satellite, least);
-            load.merge(most, -1, Integer::sum);
-            load.merge(least, 1, Integer::sum);
+            moves.put(satellite, idlest);
+            load.merge(busiest, -1, Integer::sum);
+            load.merge(idlest, 1, Integer::sum);
         }
         return moves;
     }

@@ -26,7 +26,7 @@ record Satellite(int nodeId, String name, InetSocketAddress address, List<Intege
     }
 
     /** A number that looks drawn by chance, is the same on all nodes, and higher for a preferred parent than for any other; not negative. */
-    long lot(int parent) {
+    long weight(int parent) {
         long mixed = (((long) nodeId << Integer.SIZE) + parent) * GOLDEN_RATIO;
         mixed = (mixed ^ (mixed >>> Integer.SIZE)) * GOLDEN_RATIO;
         return (mixed >>> Integer.SIZE) + (parents.contains(parent) ? 1L << Integer.SIZE : 0);

@@ -25,7 +25,7 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
     private final Cpg cpg;
     private final GroupRelay relay;
     private final Connections.OtherServices services;
-    private final Dialler.Maker diallers;
+    private final Dialler.Factory diallerFactory;
 
     private @Nullable ServiceContext node;
     /** Null while the node is no parent. */
@@ -35,11 +35,11 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
     private RingId ring = RingId.NONE;
 
     /** A service that is in no node yet. */
-    SatelliteService(Cpg cpg, GroupRelay relay, Connections.OtherServices services, Dialler.Maker diallers) {
+    SatelliteService(Cpg cpg, GroupRelay relay, Connections.OtherServices services, Dialler.Factory diallerFactory) {
         this.cpg = cpg;
         this.relay = relay;
         this.services = services;
-        this.diallers = diallers;
+        this.diallerFactory = diallerFactory;
     }
 
     /** Null while the node is no parent. */
@@ -79,7 +79,7 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
         }
         if (parent == null) {
             try {
-                Dialler dialler = diallers.make(present.loop(), this);
+                Dialler dialler = diallerFactory.create(present.loop(), this);
                 parent = new Connections(present, cpg, relay, dialler, services, settings.satellites());
             } catch (IOException e) {
                 LOG.error("The configuration of satellites is not followed: {}", e.getMessage());
@@ -104,16 +104,16 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
     /** Leaves the satellites to other parents until a reload provides credentials. */
     @Override
     public void missing() {
-        resign();
+        stopParent();
     }
 
     @Override
     public void detach() {
         node = null;
-        resign();
+        stopParent();
     }
 
-    private void resign() {
+    private void stopParent() {
         Connections parent = connections;
         connections = null;
         if (parent != null) {
@@ -131,10 +131,10 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
     }
 
     /** Tells all satellites. */
-    void tell(Frame frame) {
+    void broadcast(Frame frame) {
         Connections parent = connections;
         if (parent != null) {
-            parent.tell(frame);
+            parent.broadcast(frame);
         }
     }
 

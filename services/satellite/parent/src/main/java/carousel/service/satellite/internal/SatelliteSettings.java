@@ -39,7 +39,7 @@ record SatelliteSettings(SortedMap<Integer, Satellite> satellites, List<String> 
     static final String SECTION = "satellites.";
 
     /** Most satellites of one section, and the highest id. */
-    private static final int MOST = 65_535;
+    private static final int MAX_NUMBER = 65_535;
 
     private static final Pattern CMAP_PREFIX = Pattern.compile("[A-Za-z0-9._/:-]+");
 
@@ -92,32 +92,32 @@ record SatelliteSettings(SortedMap<Integer, Satellite> satellites, List<String> 
             return keys.get(prefix + key);
         }
 
-        int number(String key, int otherwise, int highest) {
+        int number(String key, int defaultValue, int max) {
             String text = text(key);
-            if (text == null && otherwise > 0) {
-                return otherwise;
+            if (text == null && defaultValue > 0) {
+                return defaultValue;
             }
             try {
                 int number = text == null ? 0 : Integer.parseInt(text);
-                if (number >= 1 && number <= highest) {
+                if (number >= 1 && number <= max) {
                     return number;
                 }
             } catch (NumberFormatException e) {
                 // told below
             }
             throw new IllegalArgumentException(key + (text == null ? " is missing" : " is \"" + text + "\"")
-                    + ", expected a number from 1 to " + highest);
+                    + ", expected a number from 1 to " + max);
         }
     }
 
     private static List<Satellite> read(String name, Section section) {
-        int first = section.number("nodeid", 0, MOST);
-        int port = section.number("port", LinkSockets.PORT, MOST);
+        int first = section.number("nodeid", 0, MAX_NUMBER);
+        int port = section.number("port", LinkSockets.PORT, MAX_NUMBER);
         AddressRule rule = AddressRule.of(section.text("address"));
-        int count = section.number("count", rule.usualCount(), Math.min(MOST, rule.highestCount()));
-        if (first + count - 1 > MOST) {
+        int count = section.number("count", rule.defaultCount(), Math.min(MAX_NUMBER, rule.maxCount()));
+        if (first + count - 1 > MAX_NUMBER) {
             throw new IllegalArgumentException(
-                    "the last nodeid is " + (first + count - 1) + ", expected at most " + MOST);
+                    "the last nodeid is " + (first + count - 1) + ", expected at most " + MAX_NUMBER);
         }
         List<Integer> parents = parents(section.text("parents"));
         Satellite.Grants grants = new Satellite.Grants(prefixes(section, "cmap_read"), prefixes(section, "cmap_write"));
@@ -148,9 +148,9 @@ record SatelliteSettings(SortedMap<Integer, Satellite> satellites, List<String> 
     private static List<Integer> parents(@Nullable String text) {
         List<Integer> parents = new ArrayList<>();
         if (text != null) {
-            for (String word : text.trim().split("[ ,]+", -1)) {
+            for (String id : text.trim().split("[ ,]+", -1)) {
                 try {
-                    parents.add(Integer.parseInt(word));
+                    parents.add(Integer.parseInt(id));
                 } catch (NumberFormatException e) {
                     throw new IllegalArgumentException("parents is \"" + text + "\", expected node ids");
                 }

@@ -20,45 +20,45 @@ import org.osgi.service.component.annotations.Reference;
 public final class SatellitesCommand {
     private static final String USAGE =
             "usage: satellites [standby | move SATELLITE PARENT | drain PARENT | resume PARENT | spread]; all are node ids";
-    private static final long PATIENCE_SECONDS = 5;
+    private static final long TIMEOUT_SECONDS = 5;
 
-    private final SatelliteComponent component;
+    private final ParentComponent component;
 
     @Activate
-    public SatellitesCommand(@Reference SatelliteComponent component) {
+    public SatellitesCommand(@Reference ParentComponent component) {
         this.component = component;
     }
 
     /**
      * Lists the satellites with their parents or the standby connections, or requests a move, drain, resume or spread.
      */
-    public String satellites(String... words) throws InterruptedException {
-        if (words.length == 0) {
-            return ask(SatellitesCommand::list);
+    public String satellites(String... arguments) throws InterruptedException {
+        if (arguments.length == 0) {
+            return queryOnLoop(SatellitesCommand::list);
         }
-        if (List.of(words).equals(List.of("standby"))) {
-            return ask(Connections::standbys);
+        if (List.of(arguments).equals(List.of("standby"))) {
+            return queryOnLoop(Connections::standbySummary);
         }
-        RosterMessage request = request(List.of(words));
-        return ask(connections -> {
-            connections.ask(request);
+        RosterMessage request = request(List.of(arguments));
+        return queryOnLoop(connections -> {
+            connections.submit(request);
             return "the parents are told";
         });
     }
 
-    private static RosterMessage request(List<String> words) {
+    private static RosterMessage request(List<String> arguments) {
         try {
-            int first = words.size() > 1 ? Integer.parseInt(words.get(1)) : 0;
-            if (words.size() == 3 && words.get(0).equals("move")) {
-                return RosterMessage.of(Kind.MOVE, Integer.parseInt(words.get(2)), List.of(first));
+            int first = arguments.size() > 1 ? Integer.parseInt(arguments.get(1)) : 0;
+            if (arguments.size() == 3 && arguments.get(0).equals("move")) {
+                return RosterMessage.of(Kind.MOVE, Integer.parseInt(arguments.get(2)), List.of(first));
             }
-            if (words.size() == 2 && words.get(0).equals("drain")) {
+            if (arguments.size() == 2 && arguments.get(0).equals("drain")) {
                 return RosterMessage.of(Kind.DRAIN, first, List.of());
             }
-            if (words.size() == 2 && words.get(0).equals("resume")) {
+            if (arguments.size() == 2 && arguments.get(0).equals("resume")) {
                 return RosterMessage.of(Kind.RESUME, first, List.of());
             }
-            if (words.equals(List.of("spread"))) {
+            if (arguments.equals(List.of("spread"))) {
                 return RosterMessage.of(Kind.SPREAD, 0, List.of());
             }
         } catch (NumberFormatException e) {
@@ -70,14 +70,14 @@ public final class SatellitesCommand {
     private static String list(Connections connections) {
         StringBuilder text = new StringBuilder();
         connections
-                .whoIsWhose()
+                .assignments()
                 .forEach((satellite, parent) -> text.append(text.length() == 0 ? "" : "\n")
                         .append(satellite)
                         .append(parent == 0 ? " has no parent" : " parent " + parent));
         return text.length() == 0 ? "there are no satellites" : text.toString();
     }
 
-    private String ask(Function<Connections, String> question) throws InterruptedException {
+    private String queryOnLoop(Function<Connections, String> query) throws InterruptedException {
         try {
             return CompletableFuture.supplyAsync(
                             () -> {
@@ -86,13 +86,13 @@ public final class SatellitesCommand {
                                     throw new IllegalStateException(
                                             "This node is no parent: its corosync.conf has no section satellites that it can use; its log says more.");
                                 }
-                                return question.apply(connections);
+                                return query.apply(connections);
                             },
                             component.loop())
-                    .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+                    .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof RuntimeException refusal) {
-                throw refusal;
+            if (e.getCause() instanceof RuntimeException failure) {
+                throw failure;
             }
             throw new IllegalStateException("The node does not answer.", e);
         } catch (TimeoutException e) {

@@ -15,35 +15,35 @@ import org.jspecify.annotations.Nullable;
  */
 final class Standbys {
     /** The maximum number of concurrent handshakes, and so of handshakes started by one poll. */
-    private static final int MOST_CALLS = 16;
+    private static final int MAX_CONCURRENT_CONNECTS = 16;
 
     /** The number of polls to wait before reconnecting to a satellite whose connection ended. */
-    private static final int RESTING_POLLS = 10;
+    private static final int BACKOFF_POLLS = 10;
 
-    private final Function<Satellite, Connection> maker;
+    private final Function<Satellite, Connection> factory;
     private final Map<Integer, Connection> connections = new TreeMap<>();
 
     /** The remaining backoff of each satellite, in polls. */
-    private final Map<Integer, Integer> resting = new HashMap<>();
+    private final Map<Integer, Integer> backoffPolls = new HashMap<>();
 
-    Standbys(Function<Satellite, Connection> maker) {
-        this.maker = maker;
+    Standbys(Function<Satellite, Connection> factory) {
+        this.factory = factory;
     }
 
     /** Connects to more of the wanted satellites, and closes the connections to all others. */
     void poll(Set<Satellite> wanted, Dialler dialler) {
         keepOnly(wanted);
-        resting.replaceAll((id, polls) -> polls - 1);
-        resting.values().removeIf(polls -> polls == 0);
-        int calls = connections.size() - ready();
+        backoffPolls.replaceAll((id, polls) -> polls - 1);
+        backoffPolls.values().removeIf(polls -> polls == 0);
+        int connecting = connections.size() - ready();
         for (Satellite satellite : wanted) {
             int id = satellite.nodeId();
-            if (calls < MOST_CALLS && !connections.containsKey(id) && !resting.containsKey(id)) {
-                calls++;
-                Connection connection = maker.apply(satellite);
+            if (connecting < MAX_CONCURRENT_CONNECTS && !connections.containsKey(id) && !backoffPolls.containsKey(id)) {
+                connecting++;
+                Connection connection = factory.apply(satellite);
                 connection.standBy();
                 connections.put(id, connection);
-                dialler.call(connection);
+                dialler.connect(connection);
             }
         }
     }
@@ -72,7 +72,7 @@ final class Standbys {
     void lost(Connection connection) {
         int id = connection.satellite().nodeId();
         if (connections.remove(id, connection)) {
-            resting.put(id, RESTING_POLLS);
+            backoffPolls.put(id, BACKOFF_POLLS);
         }
     }
 }

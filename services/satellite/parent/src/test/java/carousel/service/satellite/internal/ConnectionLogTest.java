@@ -25,22 +25,22 @@ class ConnectionLogTest {
 
     @Test
     void satelliteThatStartsLateCausesNoWarning() {
-        everySecond(20, () -> log.callFailed(EDGE, "refused"));
+        everySecond(20, () -> log.connectFailed(EDGE, "refused"));
         log.joined(EDGE);
-        everySecond(20, () -> log.callFailed(EDGE, "refused"));
+        everySecond(20, () -> log.connectFailed(EDGE, "refused"));
         assertEquals(List.of(), warnings);
     }
 
     @Test
     void lastingOutageIsReportedOncePerReason() {
-        everySecond(3600, () -> log.callFailed(EDGE, "refused"));
-        everySecond(3600, () -> log.callFailed(EDGE, "timed out"));
+        everySecond(3600, () -> log.connectFailed(EDGE, "refused"));
+        everySecond(3600, () -> log.connectFailed(EDGE, "timed out"));
         assertEquals(List.of(PREFIX + "refused", PREFIX + "timed out"), warnings);
     }
 
     @Test
     void wrongKeyIsReportedImmediatelyEvenAfterOtherFailures() {
-        log.callFailed(EDGE, "refused");
+        log.connectFailed(EDGE, "refused");
         log.authenticationFailed(EDGE, "wrong key");
         assertEquals(List.of(PREFIX + "wrong key"), warnings);
     }

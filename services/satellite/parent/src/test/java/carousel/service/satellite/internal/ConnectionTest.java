@@ -46,10 +46,10 @@ class ConnectionTest {
 
     private final class Relay implements GroupRelay {
         @Override
-        public void carryBy(RelayListener carrier) {}
+        public void setListener(RelayListener carrier) {}
 
         @Override
-        public void end() {}
+        public void removeListener() {}
 
         @Override
         public void admit(int nodeId, List<ByteBuffer> joins) {
@@ -60,7 +60,7 @@ class ConnectionTest {
         }
 
         @Override
-        public void tellAgain(int nodeId) {
+        public void resendState(int nodeId) {
             log.add("tell again");
         }
 
@@ -98,10 +98,10 @@ class ConnectionTest {
         }
 
         @Override
-        public Answers answers(Connection asking) {
-            return new Answers(
+        public SatelliteRequestHandler requestHandler(Connection asking) {
+            return new SatelliteRequestHandler(
                     new ManualLoop(),
-                    new Answers.Services() {},
+                    new SatelliteRequestHandler.Services() {},
                     new SatelliteRights(asking.satellite(), false),
                     asking::send);
         }
@@ -114,7 +114,7 @@ class ConnectionTest {
 
     private void greet(int version, String cluster, int nodeId) {
         connection.opened(channel);
-        connection.proved(channel);
+        connection.authenticated(channel);
         connection.received(channel, new Frame.SatelliteHello(version, cluster, nodeId, "edge"));
     }
 
@@ -145,10 +145,10 @@ class ConnectionTest {
     }
 
     @Test
-    void standbySaysWhoItIsOnlyWhenItTakesOver() {
+    void standbySendsHelloOnlyOnTakeover() {
         connection.standBy();
         connection.opened(channel);
-        connection.proved(channel);
+        connection.authenticated(channel);
         assertFalse(sent(wire).contains("cluster"));
         connection.takeOver();
         assertTrue(sent(wire).contains("cluster"));
@@ -158,7 +158,7 @@ class ConnectionTest {
     }
 
     @Test
-    void satelliteOfAnotherIdIsRefused() {
+    void rejectsWrongSatelliteId() {
         greet(Frame.VERSION, "cluster", 7);
         assertTrue(sent(wire).contains("it is satellite 7, not 1001 (edge)"));
         assertEquals(List.of("in vain: it is satellite 7, not 1001 (edge)"), log);
@@ -166,27 +166,27 @@ class ConnectionTest {
     }
 
     @Test
-    void satelliteOfAnotherClusterIsRefused() {
+    void rejectsWrongCluster() {
         greet(Frame.VERSION, "other", ID);
         assertEquals(List.of("in vain: it is of cluster \"other\", this node of \"cluster\""), log);
     }
 
     @Test
-    void satelliteOfAnOldVersionIsRefused() {
+    void rejectsOldVersion() {
         greet(1, "cluster", ID);
         assertEquals(List.of("in vain: it speaks version 1, expected 2 or higher"), log);
     }
 
     @Test
-    void whoSaysSomethingOutOfTurnIsCutOff() {
+    void disconnectsOnUnexpectedFrame() {
         connection.opened(channel);
-        connection.proved(channel);
+        connection.authenticated(channel);
         connection.received(channel, new Frame.Ready());
         assertEquals(List.of("in vain: it said something out of turn"), log);
     }
 
     @Test
-    void whoBringsWhatIsNoJoinIsCutOff() {
+    void disconnectsOnInvalidJoin() {
         greet(Frame.VERSION, "cluster", ID);
         connection.received(channel, message());
         connection.received(channel, new Frame.Ready());
@@ -195,7 +195,7 @@ class ConnectionTest {
 
     /** Meanwhile no more is read, so that the satellite's own senders slow down. */
     @Test
-    void messagesThatTheRingRefusesKeepTheirOrder() {
+    void queuedMessagesKeepTheirOrder() {
         begin();
         ringIsFull = true;
         connection.received(channel, message(1));
@@ -203,13 +203,13 @@ class ConnectionTest {
         ringIsFull = false;
         connection.received(channel, message(2));
         assertEquals(List.of(), log, "the first goes first");
-        connection.sendWaiting();
+        connection.sendQueued();
         assertEquals(List.of("message 1", "message 2"), log);
         assertTrue(wire.config().isAutoRead());
     }
 
     @Test
-    void whoDoesNotReadIsCutOff() {
+    void disconnectsSatelliteThatDoesNotRead() {
         begin();
         sent(wire);
         ByteBuf large = Unpooled.wrappedBuffer(new byte[2000]);
@@ -219,7 +219,7 @@ class ConnectionTest {
     }
 
     @Test
-    void satelliteThatDoesNotReadItsAnswersIsDisconnected() {
+    void disconnectsSatelliteThatDoesNotReadResponses() {
         begin();
         wire.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
         connection.received(channel, new Frame.Request(1, new Call.Nodes()));
@@ -227,9 +227,9 @@ class ConnectionTest {
     }
 
     @Test
-    void answerThatExceedsAFrameIsReplacedByAnError() {
+    void replacesOversizedResponseWithError() {
         begin();
-        connection.send(new Frame.Answer(1, new Result.Value(new CmapValue.BinaryValue(new byte[2 << 20]))));
+        connection.send(new Frame.Response(1, new Result.Value(new CmapValue.BinaryValue(new byte[2 << 20]))));
         assertTrue(sent(wire).endsWith("too long for a satellite. Use a longer prefix."));
         assertTrue(connection.isMember());
     }
@@ -259,7 +259,7 @@ class ConnectionTest {
         connection.received(channel, message(1));
         connection.received(channel, message());
         ringIsFull = false;
-        connection.sendWaiting();
+        connection.sendQueued();
         assertEquals(List.of("message 1", "dismiss 1001 NODEDOWN", "lost: A message of a satellite is empty."), log);
     }
 
@@ -324,7 +324,7 @@ class ConnectionTest {
         }
 
         @Test
-        void wholeRecordsDoNotWait() {
+        void sendsFullRecordsImmediately() {
             deliver(all, "a".repeat(LinkChannel.RECORD_BYTES));
             loop.run();
             assertEquals(COUNT, reached());
@@ -342,7 +342,7 @@ class ConnectionTest {
     }
 
     @Test
-    void whoNeverTakesPartIsGivenUpAfterTenPolls() {
+    void abandonsSetupAfterTenPolls() {
         connection.opened(channel);
         for (int poll = 0; poll < 10; poll++) {
             assertFalse(connection.isOverdue());

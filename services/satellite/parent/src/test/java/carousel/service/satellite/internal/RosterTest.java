@@ -45,7 +45,7 @@ class RosterTest {
     }
 
     @Test
-    void satellitesAreSpreadWithinOne() {
+    void spreadsSatellitesEvenly() {
         Roster roster = new Roster(satellites(10));
         meet(roster, 1, 2, 3);
         SortedSet<Integer> all = new TreeSet<>();
@@ -59,7 +59,7 @@ class RosterTest {
 
     /** Else a parent that is quicker than others would take over what they are about to reach. */
     @Test
-    void whoIsToCallASatelliteStaysTheSameWhileOthersConnect() {
+    void assignmentIsStableWhileOthersConnect() {
         Roster roster = new Roster(satellites(10));
         meet(roster, 1, 2);
         SortedSet<Integer> second = roster.of(2);
@@ -68,7 +68,7 @@ class RosterTest {
     }
 
     @Test
-    void nobodyIsCalledBeforeAllParentsHaveSaidWhatTheyHave() {
+    void assignsNothingUntilAllParentsReportState() {
         Roster roster = new Roster(satellites(2));
         roster.parents(List.of(1, 2), true);
         roster.state(1, false, List.of());
@@ -81,7 +81,7 @@ class RosterTest {
     }
 
     @Test
-    void orphansGoToThoseThatAreLeft() {
+    void reassignsOrphansToRemainingParents() {
         Roster roster = new Roster(satellites(9));
         meet(roster, 1, 2, 3);
         connectAll(roster, 1, 2, 3);
@@ -101,7 +101,7 @@ class RosterTest {
     }
 
     @Test
-    void preferredParentHasItWhileItIsThere() {
+    void usesPreferredParentWhileAvailable() {
         Roster roster = new Roster(satellites(4, 3));
         meet(roster, 1, 2, 3);
         assertEquals(4, roster.of(3).size());
@@ -112,7 +112,7 @@ class RosterTest {
     }
 
     @Test
-    void whoCannotReachASatelliteLetsAnotherTry() {
+    void triesAnotherParentAfterFailure() {
         Roster roster = new Roster(satellites(1));
         meet(roster, 1, 2);
         assertEquals(1, roster.of(1).size());
@@ -125,7 +125,7 @@ class RosterTest {
 
     /** Its state is from before it lost them; another parent has had them since. */
     @Test
-    void oldWordsOfAParentTakeNothingFromAnother() {
+    void staleMessageDoesNotUndoAnotherClaim() {
         Roster roster = new Roster(satellites(2));
         roster.parents(List.of(1, 2), true);
         roster.state(1, false, List.of(FIRST, FIRST + 1));
@@ -140,7 +140,7 @@ class RosterTest {
     }
 
     @Test
-    void movedSatelliteGoesWhereItIsSent() {
+    void movesSatelliteToRequestedParent() {
         Roster roster = new Roster(satellites(2));
         meet(roster, 1, 2, 3);
         connectAll(roster, 1, 2);
@@ -153,7 +153,7 @@ class RosterTest {
     }
 
     @Test
-    void parentThatIsEmptiedGetsNone() {
+    void drainingParentGetsNoSatellites() {
         Roster roster = new Roster(satellites(4));
         meet(roster, 1, 2);
         roster.state(1, true, List.of());
@@ -164,12 +164,13 @@ class RosterTest {
     }
 
     @Test
-    void orphansGoToThoseWhoStoodByAndSharesStayEven() {
+    void assignsOrphansToStandbysAndKeepsLoadEven() {
         Roster roster = new Roster(satellites(1000));
         meet(roster, 1, 2, 3);
         connectAll(roster, 1, 2, 3);
         Set<Integer> unprepared = roster.of(3);
-        List<Set<Satellite>> inherited = List.of(roster.inheritance(1), roster.inheritance(2), roster.inheritance(3));
+        List<Set<Satellite>> inherited =
+                List.of(roster.standbySatellites(1), roster.standbySatellites(2), roster.standbySatellites(3));
         assertEquals(1000, inherited.stream().mapToInt(Set::size).sum());
         roster.parents(List.of(1, 2), false);
         for (int parent = 1; parent <= 2; parent++) {
@@ -184,14 +185,14 @@ class RosterTest {
     }
 
     @Test
-    void heirIsAPreferredParentThatIsNotDraining() {
+    void standbyIsPreferredParentThatIsNotDraining() {
         Roster roster = new Roster(satellites(20, 2, 3));
         meet(roster, 1, 2, 3);
         connectAll(roster, 1, 2, 3);
-        assertEquals(0, roster.inheritance(1).size());
+        assertEquals(0, roster.standbySatellites(1).size());
         roster.drain(3, true);
         assertEquals(
                 List.copyOf(roster.of(2)),
-                roster.inheritance(1).stream().map(Satellite::nodeId).toList());
+                roster.standbySatellites(1).stream().map(Satellite::nodeId).toList());
     }
 }

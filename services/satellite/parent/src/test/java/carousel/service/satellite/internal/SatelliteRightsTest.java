@@ -34,30 +34,30 @@ class SatelliteRightsTest {
     private final ManualLoop loop = new ManualLoop();
     private final StoredCmap cmap = new StoredCmap();
     private final List<Frame> sent = new ArrayList<>();
-    private final Answers restricted = satellite(false, Satellite.Grants.NONE);
+    private final SatelliteRequestHandler restricted = satellite(false, Satellite.Grants.NONE);
 
-    private Answers satellite(boolean hasClusterKey, Satellite.Grants grants) {
+    private SatelliteRequestHandler satellite(boolean hasClusterKey, Satellite.Grants grants) {
         Satellite satellite = new Satellite(1001, "edge", new InetSocketAddress(0), List.of(), grants);
-        Answers.Services services = new Answers.Services() {
+        SatelliteRequestHandler.Services services = new SatelliteRequestHandler.Services() {
             @Override
             public Cmap cmap() {
                 return cmap;
             }
         };
-        return new Answers(loop, services, new SatelliteRights(satellite, hasClusterKey), sent::add);
+        return new SatelliteRequestHandler(loop, services, new SatelliteRights(satellite, hasClusterKey), sent::add);
     }
 
-    private Result ask(Answers answers, Call call) {
+    private Result request(SatelliteRequestHandler answers, Call call) {
         sent.clear();
-        answers.answer(new Frame.Request(1, call));
+        answers.handle(new Frame.Request(1, call));
         loop.run();
-        return assertInstanceOf(Frame.Answer.class, sent.get(0)).result();
+        return assertInstanceOf(Frame.Response.class, sent.get(0)).result();
     }
 
-    private void assertRefused(CorosyncStatus status, Answers answers, Call call) {
+    private void assertFails(CorosyncStatus status, SatelliteRequestHandler answers, Call call) {
         assertEquals(
                 status,
-                assertInstanceOf(Result.Refused.class, ask(answers, call), call::toString)
+                assertInstanceOf(Result.Failed.class, request(answers, call), call::toString)
                         .status());
     }
 
@@ -65,29 +65,29 @@ class SatelliteRightsTest {
         return List.of(new Call.Put(map, key, VALUE), new Call.Adjust(map, key, 1), new Call.Put(map, key, null));
     }
 
-    private void assertNotWritable(Answers answers, String key) {
+    private void assertNotWritable(SatelliteRequestHandler answers, String key) {
         cmap.written.clear();
         for (CmapMap map : CmapMap.values()) {
-            writes(map, key).forEach(call -> assertRefused(CorosyncStatus.ACCESS, answers, call));
+            writes(map, key).forEach(call -> assertFails(CorosyncStatus.ACCESS, answers, call));
         }
         assertEquals(List.of(), cmap.written);
     }
 
-    private void assertWritable(Answers answers, String key) {
+    private void assertWritable(SatelliteRequestHandler answers, String key) {
         cmap.written.clear();
-        writes(ICMAP, key).forEach(call -> assertEquals(new Result.Done(), ask(answers, call)));
+        writes(ICMAP, key).forEach(call -> assertEquals(new Result.Done(), request(answers, call)));
         assertEquals(List.of(key, key, key), cmap.written);
     }
 
-    private Set<String> iterate(Answers answers, CmapMap map) {
-        return assertInstanceOf(Result.Keys.class, ask(answers, new Call.Entries(map, "")))
+    private Set<String> iterate(SatelliteRequestHandler answers, CmapMap map) {
+        return assertInstanceOf(Result.Keys.class, request(answers, new Call.Entries(map, "")))
                 .entries()
                 .keySet();
     }
 
     /** Returns whether a tracker of all keys reports the key. */
-    private boolean isTracked(Answers answers, String key) {
-        assertEquals(new Result.Done(), ask(answers, new Call.Track(7, ICMAP, "", true, ADDED)));
+    private boolean isTracked(SatelliteRequestHandler answers, String key) {
+        assertEquals(new Result.Done(), request(answers, new Call.Track(7, ICMAP, "", true, ADDED)));
         sent.clear();
         cmap.set(ICMAP, key, VALUE).join();
         loop.run();
@@ -95,22 +95,22 @@ class SatelliteRightsTest {
         return !sent.isEmpty();
     }
 
-    private void assertNotReadable(Answers answers, String key) {
+    private void assertNotReadable(SatelliteRequestHandler answers, String key) {
         assertFalse(isTracked(answers, key));
         assertFalse(iterate(answers, ICMAP).contains(key));
         for (CmapMap map : CmapMap.values()) {
-            assertRefused(CorosyncStatus.ACCESS, answers, new Call.Get(map, key));
-            assertRefused(CorosyncStatus.ACCESS, answers, new Call.Entries(map, key));
-            assertRefused(CorosyncStatus.ACCESS, answers, new Call.Track(1, map, key, false, ADDED));
-            assertRefused(CorosyncStatus.ACCESS, answers, new Call.Track(1, map, key, true, ADDED));
+            assertFails(CorosyncStatus.ACCESS, answers, new Call.Get(map, key));
+            assertFails(CorosyncStatus.ACCESS, answers, new Call.Entries(map, key));
+            assertFails(CorosyncStatus.ACCESS, answers, new Call.Track(1, map, key, false, ADDED));
+            assertFails(CorosyncStatus.ACCESS, answers, new Call.Track(1, map, key, true, ADDED));
         }
     }
 
-    private void assertReadable(Answers answers, String key) {
+    private void assertReadable(SatelliteRequestHandler answers, String key) {
         assertEquals(
                 List.of(true, true),
                 List.of(isTracked(answers, key), iterate(answers, ICMAP).contains(key)));
-        assertEquals(new Result.Value(VALUE), ask(answers, new Call.Get(ICMAP, key)));
+        assertEquals(new Result.Value(VALUE), request(answers, new Call.Get(ICMAP, key)));
     }
 
     @ParameterizedTest
@@ -144,7 +144,8 @@ class SatelliteRightsTest {
     void otherKeysNeedTheClusterKeyOrAGrant(String key) {
         assertNotReadable(restricted, key);
         assertNotWritable(restricted, key);
-        for (Answers answers : List.of(satellite(true, Satellite.Grants.NONE), satellite(false, EVERYTHING))) {
+        for (SatelliteRequestHandler answers :
+                List.of(satellite(true, Satellite.Grants.NONE), satellite(false, EVERYTHING))) {
             assertReadable(answers, key);
             assertWritable(answers, key);
         }
@@ -159,14 +160,14 @@ class SatelliteRightsTest {
 
     @Test
     void grantsCoverOnlyTheirPrefixes() {
-        Answers granted = satellite(false, new Satellite.Grants(List.of("shop."), List.of("orders.")));
+        SatelliteRequestHandler granted = satellite(false, new Satellite.Grants(List.of("shop."), List.of("orders.")));
         assertReadable(granted, "shop.name");
         assertNotWritable(granted, "shop.name");
         assertReadable(granted, "orders.count");
         assertWritable(granted, "orders.count");
         assertNotReadable(granted, "shopping.list");
         Result.Value published =
-                assertInstanceOf(Result.Value.class, ask(granted, new Call.Get(ICMAP, ReadablePrefixes.KEY)));
+                assertInstanceOf(Result.Value.class, request(granted, new Call.Get(ICMAP, ReadablePrefixes.KEY)));
         ReadablePrefixes prefixes = ReadablePrefixes.parse(((CmapValue.StringValue) published.value()).text());
         assertEquals(List.of(true, false), List.of(prefixes.includes("shop.name"), prefixes.includes("shopping.list")));
     }
@@ -175,9 +176,9 @@ class SatelliteRightsTest {
     void statisticsNeedAGrant() {
         cmap.keys.put("stats.srp.mcast_tx", VALUE);
         cmap.keys.put("stats.ipcs.global.active", VALUE);
-        assertRefused(CorosyncStatus.ACCESS, restricted, new Call.Entries(STATS, ""));
-        assertRefused(CorosyncStatus.ACCESS, restricted, new Call.Track(1, STATS, "", true, ADDED));
-        Answers granted = satellite(false, new Satellite.Grants(List.of("stats.srp."), List.of()));
+        assertFails(CorosyncStatus.ACCESS, restricted, new Call.Entries(STATS, ""));
+        assertFails(CorosyncStatus.ACCESS, restricted, new Call.Track(1, STATS, "", true, ADDED));
+        SatelliteRequestHandler granted = satellite(false, new Satellite.Grants(List.of("stats.srp."), List.of()));
         assertEquals(Set.of("stats.srp.mcast_tx"), iterate(granted, STATS));
     }
 
@@ -228,14 +229,14 @@ class SatelliteRightsTest {
     void pipelinedWritesCannotExceedTheKeyLimit() {
         cmap.iterationDelay = new CompletableFuture<>();
         for (int i = 0; i <= SatelliteRights.MAX_OWN_KEYS; i++) {
-            restricted.answer(new Frame.Request(i, new Call.Put(ICMAP, "satellite.1001." + i, VALUE)));
+            restricted.handle(new Frame.Request(i, new Call.Put(ICMAP, "satellite.1001." + i, VALUE)));
         }
         cmap.iterationDelay.complete(null);
         assertEquals(List.of(), sent, "answers are sent on the loop");
         loop.run();
         assertEquals(SatelliteRights.MAX_OWN_KEYS + 1, sent.size());
         assertEquals(SatelliteRights.MAX_OWN_KEYS, cmap.keys.size());
-        assertRefused(CorosyncStatus.TOO_BIG, restricted, new Call.Put(ICMAP, "satellite.1001.new", VALUE));
+        assertFails(CorosyncStatus.TOO_BIG, restricted, new Call.Put(ICMAP, "satellite.1001.new", VALUE));
         assertWritable(restricted, "satellite.1001.0");
         assertWritable(restricted, "satellite.1001.new");
     }
@@ -244,9 +245,9 @@ class SatelliteRightsTest {
     void ownKeysAreLimitedInSize() {
         CmapValue large = new CmapValue.BinaryValue(new byte[SatelliteRights.MAX_OWN_BYTES / 4]);
         for (int i = 0; i < 3; i++) {
-            assertEquals(new Result.Done(), ask(restricted, new Call.Put(ICMAP, "satellite.1001." + i, large)));
+            assertEquals(new Result.Done(), request(restricted, new Call.Put(ICMAP, "satellite.1001." + i, large)));
         }
-        assertRefused(CorosyncStatus.TOO_BIG, restricted, new Call.Put(ICMAP, "satellite.1001.3", large));
+        assertFails(CorosyncStatus.TOO_BIG, restricted, new Call.Put(ICMAP, "satellite.1001.3", large));
     }
 
     @Test
@@ -254,16 +255,16 @@ class SatelliteRightsTest {
         cmap.iterationDelay = new CompletableFuture<>();
         Call iteration = new Call.Entries(ICMAP, "totem.");
         for (int i = 0; i < 1000; i++) {
-            restricted.answer(new Frame.Request(i, iteration));
+            restricted.handle(new Frame.Request(i, iteration));
         }
-        assertRefused(CorosyncStatus.TRY_AGAIN, restricted, iteration);
+        assertFails(CorosyncStatus.TRY_AGAIN, restricted, iteration);
         cmap.iterationDelay.complete(null);
         loop.run();
-        assertInstanceOf(Result.Keys.class, ask(restricted, iteration));
+        assertInstanceOf(Result.Keys.class, request(restricted, iteration));
     }
 
     @Test
-    void parentWithoutVotequorumSaysSo() {
-        assertRefused(CorosyncStatus.NOT_SUPPORTED, restricted, new Call.Votes(0));
+    void reportsMissingVotequorum() {
+        assertFails(CorosyncStatus.NOT_SUPPORTED, restricted, new Call.Votes(0));
     }
 }

@@ -26,7 +26,7 @@ class SatelliteSettingsTest {
     }
 
     @Test
-    void oneSectionIsOneSatellite() {
+    void sectionDefinesOneSatellite() {
         SatelliteSettings settings =
                 read("edge.nodeid=1001", "edge.address=10.1.0.9", "edge.port=6000", "edge.parents=3 1");
         assertEquals(List.of(), settings.problems());
@@ -37,7 +37,7 @@ class SatelliteSettingsTest {
     }
 
     @Test
-    void oneSectionIsManySatellites() {
+    void sectionDefinesManySatellites() {
         SatelliteSettings settings = read("rack.nodeid=1001", "rack.address=10.1.0.250", "rack.count=300");
         assertEquals(300, settings.satellites().size());
         Satellite last = satellite(settings, 1300);
@@ -61,7 +61,7 @@ class SatelliteSettingsTest {
     }
 
     @Test
-    void addressesOfVersion6Count() {
+    void countsIpv6Addresses() {
         SatelliteSettings settings = read("rack.nodeid=1001", "rack.address=fd00::ffff", "rack.count=2");
         assertEquals(
                 "fd00:0:0:0:0:0:1:0",
@@ -87,7 +87,7 @@ class SatelliteSettingsTest {
                 "edge.nodeid=9 edge.address=10.1.0.9 edge.cmap_read=a.* | satellites.edge: cmap_read is \"a.*\", expected prefixes of cmap keys such as \"shop.\", or * for all keys",
                 "a.nodeid=9 a.address=10.1.0.9 b.nodeid=9 b.address=10.1.0.8 | satellites.b: nodeid 9 is satellite a already",
             })
-    void whatCannotBeIsLeftOutWithAReason(String lines, String problem) {
+    void skipsInvalidSectionWithReason(String lines, String problem) {
         assertEquals(List.of(problem), read(lines.split(" ", -1)).problems());
     }
 
@@ -98,7 +98,7 @@ class SatelliteSettingsTest {
         "edge.example, 1, edge.example, edge.example",
         "edge[08-107].example, 100, edge08.example, edge107.example"
     })
-    void ruleStandsForAllItsHosts(String rule, int count, String first, String last) {
+    void ruleCoversAllItsHosts(String rule, int count, String first, String last) {
         SatelliteSettings settings = read("rack.nodeid=1001", "rack.address=" + rule);
         assertEquals(count, settings.satellites().size());
         assertEquals(first, satellite(settings, 1001).address().getHostString());

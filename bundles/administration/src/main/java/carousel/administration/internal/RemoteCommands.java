@@ -1,0 +1,132 @@
+package carousel.administration.internal;
+
+import carousel.api.cpg.GroupMember;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import org.apache.felix.gogo.runtime.CommandNotFoundException;
+import org.apache.felix.service.command.CommandProcessor;
+import org.apache.felix.service.command.CommandSession;
+import org.apache.felix.service.command.Converter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the lines that peers send to this node's shell, each in a session and on a thread of its own. */
+final class RemoteCommands {
+    static final int MAX_RUNNING = 8;
+
+    /** Of output and of errors each. */
+    static final int MAX_OUTPUT_BYTES = 256 * 1024;
+
+    private static final Logger LOG = LoggerFactory.getLogger("ADMIN");
+    private static final int FAILED = 1;
+    private static final int TIMED_OUT = 124;
+    private static final int NOT_FOUND = 127;
+    private static final int INTERRUPTED = 130;
+
+    private record CommandId(GroupMember sender, long number) {}
+
+    private record Exit(int status, String message) {}
+
+    private final CommandProcessor processor;
+    private final Map<CommandId, CompletableFuture<Exit>> running = new ConcurrentHashMap<>();
+
+    RemoteCommands(CommandProcessor processor) {
+        this.processor = processor;
+    }
+
+    void run(GroupMember sender, Request.Run request, Consumer<Reply> reply) {
+        if (running.size() >= MAX_RUNNING) {
+            reply.accept(Reply.failed(MAX_RUNNING + " commands run here already"));
+            return;
+        }
+        LOG.info("Member {} runs: {}", sender, withoutArguments(request.line()));
+        CommandId line = new CommandId(sender, request.number());
+        CompletableFuture<Exit> exit = new CompletableFuture<>();
+        Capture output = new Capture(exit);
+        Capture errors = new Capture(exit);
+        CommandSession session = processor.createSession(InputStream.nullInputStream(), output, errors);
+        Thread thread = new Thread(() -> exit.complete(execute(session, request.line(), output)), "carousel-on");
+        thread.setDaemon(true);
+        running.put(line, exit);
+        thread.start();
+        Exit timedOut = new Exit(TIMED_OUT, "interrupted after " + request.timeoutSeconds() + " s");
+        var unused = exit.completeOnTimeout(timedOut, request.timeoutSeconds(), TimeUnit.SECONDS)
+                .thenAcceptAsync(end -> {
+                    running.remove(line);
+                    reply.accept(new Reply(
+                            end.status,
+                            ByteBuffer.wrap(output.bytes.toByteArray()),
+                            errors.bytes.toString(StandardCharsets.UTF_8) + end.message));
+                    session.close(); // interrupts the threads that Gogo runs the line on
+                    thread.interrupt();
+                });
+    }
+
+    /** Returns the first command name of a line for the log. Everything after it may contain a password. */
+    static String withoutArguments(String line) {
+        String stripped = line.strip();
+        String name = stripped.replaceFirst("(?s)[^\\w:.-].*", "");
+        return name.equals(stripped) ? name : name + " (the rest of the line is not logged)";
+    }
+
+    void cancel(GroupMember sender, long number) {
+        CompletableFuture<Exit> exit = running.get(new CommandId(sender, number));
+        if (exit != null) {
+            exit.complete(new Exit(INTERRUPTED, "interrupted"));
+        }
+    }
+
+    void cancelAll(GroupMember sender) {
+        running.keySet().forEach(line -> cancel(sender, line.number));
+    }
+
+    private static Exit execute(CommandSession session, String line, Capture output) {
+        try {
+            Object result = session.execute(line);
+            if (result != null) {
+                String text = session.format(result, Converter.INSPECT).toString();
+                output.write((text.endsWith("\n") ? text : text + "\n").getBytes(StandardCharsets.UTF_8));
+            }
+            return new Exit(0, "");
+        } catch (Exception | LinkageError | StackOverflowError e) {
+            int defaultStatus = e instanceof CommandNotFoundException ? NOT_FOUND : FAILED;
+            return new Exit(
+                    e instanceof IntSupplier status ? status.getAsInt() : defaultStatus,
+                    Objects.requireNonNullElse(e.getMessage(), e.toString()));
+        }
+    }
+
+    /** Ends the line when it writes too much. */
+    private static final class Capture extends OutputStream {
+        final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        private final CompletableFuture<Exit> exit;
+
+        Capture(CompletableFuture<Exit> exit) {
+            this.exit = exit;
+        }
+
+        @Override
+        public void write(int octet) {
+            write(new byte[] {(byte) octet}, 0, 1);
+        }
+
+        @Override
+        public synchronized void write(byte[] source, int offset, int length) {
+            int remainingBytes = MAX_OUTPUT_BYTES - bytes.size();
+            bytes.write(source, offset, Math.min(length, remainingBytes));
+            if (length > remainingBytes) {
+                exit.complete(new Exit(FAILED, "interrupted after " + MAX_OUTPUT_BYTES + " bytes of output"));
+            }
+        }
+    }
+}

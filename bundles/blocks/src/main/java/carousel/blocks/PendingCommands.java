@@ -1,0 +1,141 @@
+package carousel.blocks;
+
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** This member's pending commands. Each is numbered when it is first sent, and is resent until it has been applied. */
+final class PendingCommands {
+    /** The maximum number of commands in flight, which is enough to saturate the ring. */
+    private static final int MAX_IN_FLIGHT = 64;
+
+    private static final class PendingCommand {
+        final ByteBuffer bytes;
+        final CompletableFuture<byte[]> result = new CompletableFuture<>();
+
+        /** The local result, which is valid only if the other members have also applied the command. */
+        byte @Nullable [] response;
+
+        PendingCommand(ByteBuffer bytes) {
+            this.bytes = bytes;
+        }
+    }
+
+    private final Executor completionExecutor;
+    private final Deque<PendingCommand> waiting = new ArrayDeque<>();
+    private final TreeMap<Long, PendingCommand> sent = new TreeMap<>();
+    private long lastNumber;
+    private long lastCompleted;
+
+    /** @param completionExecutor the executor that completes the returned futures */
+    PendingCommands(Executor completionExecutor) {
+        this.completionExecutor = completionExecutor;
+    }
+
+    int count() {
+        return waiting.size() + sent.size();
+    }
+
+    CompletableFuture<byte[]> add(ByteBuffer command) {
+        PendingCommand pending = new PendingCommand(ByteBuffer.allocate(command.remaining())
+                .put(command.duplicate())
+                .flip());
+        waiting.add(pending);
+        return pending.result;
+    }
+
+    /**
+     * Sends queued commands, up to the limit of commands in flight.
+     *
+     * @param sender receives each command and its number
+     */
+    void send(BiConsumer<Long, ByteBuffer> sender) {
+        while (sent.size() < MAX_IN_FLIGHT && !waiting.isEmpty()) {
+            PendingCommand pending = waiting.remove();
+            sent.put(++lastNumber, pending);
+            sender.accept(lastNumber, pending.bytes);
+        }
+    }
+
+    /** Resends the commands in flight, whose outcome is unknown after an exchange. Receivers ignore duplicates. */
+    void resend(BiConsumer<Long, ByteBuffer> sender) {
+        sent.forEach((number, pending) -> sender.accept(number, pending.bytes));
+    }
+
+    /** Records the result of applying a command on this member. */
+    void applied(long number, byte[] response) {
+        PendingCommand pending = sent.get(number);
+        if (pending != null) {
+            pending.response = response;
+        }
+    }
+
+    /** Fails a command for which the state machine threw an exception, as it does on all members. */
+    void failed(long number, RuntimeException failure) {
+        PendingCommand pending = sent.remove(number);
+        if (pending != null) {
+            fail(pending, failure);
+        }
+    }
+
+    /** Completes the commands up to the given number, which the majority has applied. */
+    void completeUpTo(long number) {
+        lastCompleted = Math.max(lastCompleted, number);
+        Map<Long, PendingCommand> applied = sent.headMap(number, true);
+        List<PendingCommand> done = List.copyOf(applied.values());
+        applied.clear();
+        sent.values().forEach(pending -> pending.response = null); // The majority continued without these commands.
+        for (PendingCommand pending : done) {
+            byte[] response = pending.response;
+            if (response == null) {
+                fail(
+                        pending,
+                        new CorosyncException(
+                                CorosyncStatus.INTERRUPT,
+                                "The command was applied while this member was cut off: it does not know the answer."));
+            } else {
+                completionExecutor.execute(() -> pending.result.complete(response));
+            }
+        }
+    }
+
+    /** Returns the number of the last command that the majority applied. */
+    long lastCompleted() {
+        return lastCompleted;
+    }
+
+    /** Renumbers the commands in flight, starting at 1. */
+    void renumber() {
+        List<PendingCommand> all = List.copyOf(sent.values());
+        sent.clear();
+        lastCompleted = 0;
+        lastNumber = 0;
+        all.forEach(pending -> sent.put(++lastNumber, pending));
+    }
+
+    private void fail(PendingCommand pending, RuntimeException failure) {
+        completionExecutor.execute(() -> pending.result.completeExceptionally(failure));
+    }
+
+    /** Fails the commands that have not been sent yet. */
+    void failUnsent(CorosyncException failure) {
+        waiting.forEach(pending -> fail(pending, failure));
+        waiting.clear();
+    }
+
+    /** Fails all commands, because no more results will arrive. */
+    void failAll(CorosyncException failure) {
+        failUnsent(failure);
+        sent.values().forEach(pending -> fail(pending, failure));
+        sent.clear();
+    }
+}

@@ -1,0 +1,65 @@
+package carousel.blocks;
+
+import carousel.api.cpg.GroupMember;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A round in which members report their positions. Every change of the group or the ring starts a new round.
+ *
+ * @param initiator the member that started the round, or null if it has not started yet
+ * @param reports the reports received so far
+ */
+record StateExchange(
+        @Nullable GroupMember initiator, long number, Map<GroupMember, StateMessage.PositionReport> reports) {
+    static StateExchange notStarted() {
+        return new StateExchange(null, 0, Map.of());
+    }
+
+    static StateExchange started(GroupMember initiator, long number) {
+        return new StateExchange(initiator, number, new HashMap<>());
+    }
+
+    /** Returns whether a message belongs to this exchange rather than an earlier one. */
+    boolean matches(GroupMember messageInitiator, long messageNumber) {
+        return messageInitiator.equals(initiator) && messageNumber == number;
+    }
+
+    boolean isComplete(Collection<GroupMember> members) {
+        return reports.keySet().containsAll(members);
+    }
+
+    Position newest() {
+        return reports.values().stream()
+                .map(StateMessage.PositionReport::position)
+                .max(Position::compareTo)
+                .orElse(Position.NONE);
+    }
+
+    boolean isUnanimous() {
+        Position newest = newest();
+        return reports.values().stream().allMatch(report -> report.position().equals(newest));
+    }
+
+    /** Returns whether this member must send the state: it is the lowest member that has the newest position. */
+    boolean isStateSender(GroupMember self, List<GroupMember> members) {
+        Position newest = newest();
+        return members.stream()
+                .filter(member ->
+                        Objects.requireNonNull(reports.get(member)).position().equals(newest))
+                .findFirst()
+                .filter(self::equals)
+                .isPresent();
+    }
+
+    long latestClockMillis() {
+        return reports.values().stream()
+                .mapToLong(StateMessage.PositionReport::clockMillis)
+                .max()
+                .orElse(0);
+    }
+}

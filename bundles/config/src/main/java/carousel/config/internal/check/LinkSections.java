@@ -1,0 +1,216 @@
+package carousel.config.internal.check;
+
+import carousel.api.config.InterfaceConfiguration;
+import carousel.config.internal.grammar.ConfigurationKeys;
+import carousel.config.internal.grammar.Problems;
+import carousel.config.internal.grammar.ReleaseRule;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** {@code totem.interface}: what each link is like (config reference 4.2). */
+public final class LinkSections {
+    /** What is said of a transport that is unknown. */
+    public static final String NO_PROVIDER = "which no bundle of this node offers";
+
+    /** Highest link number. */
+    static final int MAX_LINK_NUMBER = 7;
+
+    private static final int BASE_PORT = 5405;
+    private static final int DEFAULT_PONG_COUNT = 2;
+    private static final int MAX_PONG_COUNT = 255;
+    private static final int DEFAULT_PING_PRECISION = 2048;
+    private static final Pattern NUMBERED = Pattern.compile("totem\\.interface\\.([0-9]{1,3})\\..*");
+
+    private final ConfigurationKeys keys;
+    private final Set<String> transports;
+
+    /**
+     * @param transports what {@code knet_transport} may be
+     */
+    LinkSections(ConfigurationKeys keys, Set<String> transports) {
+        this.keys = keys;
+        this.transports = transports;
+    }
+
+    /** Links that some key is about. */
+    SortedSet<Integer> configured() {
+        SortedSet<Integer> numbers = new TreeSet<>();
+        for (String key : keys.withPrefix("totem.interface.").keySet()) {
+            Matcher matcher = NUMBERED.matcher(key);
+            if (matcher.matches()) {
+                numbers.add(Integer.valueOf(matcher.group(1)));
+            }
+        }
+        return numbers;
+    }
+
+    /** What Corosync finds while it reads the sections. */
+    void validateStrings(
+            TotemTransport transport, Set<Integer> addressed, AddressResolver resolver, Problems problems) {
+        for (int link : configured()) {
+            if (transport == TotemTransport.UDP && !addressed.contains(link)) {
+                continue; // Corosync does not read such a section
+            }
+            String multicast = keys.text(key(link, "mcastaddr"));
+            if (multicast != null && resolver.resolve(multicast) == null) {
+                problems.plain("failed to parse mcast address '" + multicast + "'");
+            }
+            if (link <= MAX_LINK_NUMBER && !transports.contains(transport(link))) {
+                problems.awaitingProvider("Unrecognised knet_transport. expected " + formatTransports());
+                problems.awaitingProvider(
+                        "knet_transport of link " + link + " is '" + transport(link) + "', " + NO_PROVIDER);
+            }
+        }
+    }
+
+    /** Lists the transports, in Corosync's order where nothing was added to its own. */
+    private String formatTransports() {
+        List<String> names = transports.stream()
+                .sorted(Comparator.reverseOrder())
+                .map(name -> "'" + name + "'")
+                .toList();
+        return String.join(", ", names.subList(0, names.size() - 1)) + " or " + names.get(names.size() - 1);
+    }
+
+    /** What Corosync finds when all is read. */
+    void validateNumbers(TotemTransport transport, SortedSet<Integer> addressed, Problems problems) {
+        SortedSet<Integer> all = new TreeSet<>(addressed);
+        if (transport != TotemTransport.UDP) {
+            all.addAll(configured());
+        }
+        for (int link : all) {
+            if (link > MAX_LINK_NUMBER) {
+                problems.invalid(
+                        "interface ring number " + link + " is bigger than allowed maximum " + MAX_LINK_NUMBER);
+                continue;
+            }
+            if (transport == TotemTransport.UDP) {
+                validateMulticast(link, problems);
+            } else if (keys.number(key(link, "ttl"), 1) != 1) {
+                problems.invalid("Can only set ttl on multicast transport types for interface " + link);
+            }
+            if (!transport.isKnet() && keys.number(key(link, "knet_link_priority"), 1) > 1) {
+                problems.invalid("Can only set link priority on knet transport type for interface " + link);
+            }
+        }
+    }
+
+    private void validateMulticast(int link, Problems problems) {
+        boolean hasAddress = keys.text("totem.cluster_name") != null
+                || keys.text(key(link, "mcastaddr")) != null
+                || "yes".equals(keys.text(key(link, "broadcast")));
+        if (!hasAddress) {
+            problems.invalid("No multicast address specified for interface " + link);
+        }
+    }
+
+    /** Checks that {@code mcastaddr} is a multicast group of the node's own address family. */
+    void validateGroups(Map<Integer, InetAddress> localAddresses, AddressResolver resolver, Problems problems) {
+        localAddresses.forEach((link, local) -> {
+            String text = keys.text(key(link, "mcastaddr"));
+            InetAddress group = text == null || isBroadcast(link) ? null : resolver.resolve(text);
+            if (group != null && group.getClass() != local.getClass()) {
+                problems.invalid("Multicast address family does not match bind address family for interface " + link);
+            } else if (group != null && !group.isMulticastAddress()) {
+                problems.invalid("mcastaddr is not a correct multicast address for interface " + link);
+            }
+        });
+    }
+
+    private boolean isBroadcast(int link) {
+        return "yes".equals(keys.text(key(link, "broadcast")));
+    }
+
+    /** What Corosync finds when it starts; a token that is too short by itself was reported already. */
+    void validatePingTimeouts(Set<Integer> linkNumbers, long tokenMillis, Problems problems) {
+        for (int link : linkNumbers) {
+            String key = key(link, "knet_ping_timeout");
+            boolean isSet = keys.number(key, 0) != 0;
+            if (isSet || tokenMillis >= TotemTimers.MIN_TIMEOUT_MILLIS) {
+                problems.defer(ReleaseRule.ofPingTimeout(link, pingTimeoutMillis(link, tokenMillis), isSet));
+            }
+        }
+    }
+
+    private long pingTimeoutMillis(int link, long tokenMillis) {
+        return keys.numberOrDefault(key(link, "knet_ping_timeout"), Math.max(1, tokenMillis / pongCount(link)));
+    }
+
+    private int pongCount(int link) {
+        return Math.min(keys.intOrDefault(key(link, "knet_pong_count"), DEFAULT_PONG_COUNT), MAX_PONG_COUNT);
+    }
+
+    /** Port at which peers expect packets: with broadcast, which knet has no use for, from that link on every second number. */
+    private int port(int link) {
+        boolean usesAlternatePorts =
+                IntStream.rangeClosed(0, link).anyMatch(before -> "yes".equals(keys.text(key(before, "broadcast"))));
+        return keys.intOrDefault(key(link, "mcastport"), BASE_PORT + (usesAlternatePorts ? 2 * link : link));
+    }
+
+    /** Of each link by multicast: the file's, or one made of the cluster's name (config reference 4.2). */
+    SortedMap<Integer, String> multicastAddresses(Map<Integer, InetAddress> localAddresses) {
+        SortedMap<Integer, String> addresses = new TreeMap<>();
+        localAddresses.forEach((link, local) -> {
+            String derived = isBroadcast(link) ? "255.255.255.255" : groupOf(link, local instanceof Inet6Address);
+            addresses.put(link, keys.text(key(link, "mcastaddr"), derived));
+        });
+        return addresses;
+    }
+
+    private String groupOf(int link, boolean isIpv6) {
+        int id = 0;
+        for (byte character : keys.text("totem.cluster_name", "").getBytes(StandardCharsets.UTF_8)) {
+            id = ((id << 1) + character) & 0xffff;
+        }
+        id = (id + link) & 0xffff;
+        return isIpv6 ? "ff15::" + Integer.toHexString(id) : "239.192." + (id >>> Byte.SIZE) + "." + id % 0xff;
+    }
+
+    /** The links that are in use, with the defaults filled in. */
+    SortedMap<Integer, InterfaceConfiguration> settings(
+            Set<Integer> linkNumbers, long tokenMillis, List<String> warnings) {
+        SortedMap<Integer, InterfaceConfiguration> links = new TreeMap<>();
+        for (int link : linkNumbers) {
+            int pongCount = pongCount(link);
+            long configured = keys.number(key(link, "knet_pong_count"), 0);
+            if (configured > MAX_PONG_COUNT) {
+                warnings.add("knet_pong_count " + configured + " of link " + link + " is more than " + MAX_PONG_COUNT
+                        + ", using " + MAX_PONG_COUNT + ".");
+            }
+            long pingInterval = Math.max(1, tokenMillis / (pongCount * 2L));
+            links.put(
+                    link,
+                    new InterfaceConfiguration(
+                            link,
+                            port(link),
+                            transport(link),
+                            keys.intOrDefault(key(link, "knet_link_priority"), 1),
+                            keys.numberOrDefault(key(link, "knet_ping_interval"), pingInterval),
+                            pingTimeoutMillis(link, tokenMillis),
+                            keys.intOrDefault(key(link, "knet_ping_precision"), DEFAULT_PING_PRECISION),
+                            pongCount));
+        }
+        return Collections.unmodifiableSortedMap(links);
+    }
+
+    private String transport(int link) {
+        return keys.text(key(link, "knet_transport"), "udp");
+    }
+
+    private static String key(int link, String name) {
+        return "totem.interface." + link + "." + name;
+    }
+}

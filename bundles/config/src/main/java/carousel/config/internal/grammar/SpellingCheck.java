@@ -1,0 +1,150 @@
+package carousel.config.internal.grammar;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds keys and sections that Corosync stores without acting on them, because they are unknown, mistyped or in the wrong place. The
+ * keys inside an unknown section and what people add to a node are not checked.
+ */
+final class SpellingCheck {
+    /** The key that lists the top-level sections which other programs or the user's own bundles read. */
+    static final String EXTRA_SECTIONS = "totem.extra_sections";
+
+    /** Features whose settings are in a file of their own. */
+    private static final Set<String> WITH_SETTINGS_FILE = Set.of("administration", "console", "metrics", "notify");
+
+    private SpellingCheck() {}
+
+    /** What is wrong with a key, null when nothing is. */
+    static @Nullable String ofKey(String section, String key) {
+        if (!KnownKeys.isSection(section) || KnownKeys.isKey(section, key)) {
+            return null;
+        }
+        if (section.isEmpty()) {
+            int dot = key.lastIndexOf('.');
+            boolean isPath = dot > 0 && KnownKeys.isKey(key.substring(0, dot), key.substring(dot + 1));
+            return isPath
+                    ? belongsInMessage(key.substring(dot + 1), List.of(key.substring(0, dot)))
+                    : placementHint(key);
+        }
+        String path = section + "." + key;
+        String near = nearest(key, KnownKeys.keys(section));
+        if (near != null) {
+            return path + " is unknown to Corosync; did you mean " + near.replace("ringX", "ring0") + "?";
+        }
+        if (KnownKeys.isOpen(section)) {
+            return null;
+        }
+        String place = placementHint(key);
+        return path + " is unknown to Corosync" + (place == null ? " and has no effect" : "; " + place);
+    }
+
+    /** Says where a key belongs; null when that is nowhere, or could be anywhere. */
+    private static @Nullable String placementHint(String key) {
+        List<String> owners = KnownKeys.sectionsWith(key);
+        return owners.isEmpty() || owners.size() > 2 ? null : belongsInMessage(key, owners);
+    }
+
+    private static String belongsInMessage(String key, List<String> owners) {
+        return key + " belongs into the section " + String.join(" or ", owners);
+    }
+
+    /** What people take for notation and Corosync for a part of the value, null when there is nothing of the kind. */
+    static @Nullable String ofValue(String section, String value) {
+        if (!KnownKeys.isSection(section) || KnownKeys.hasCommands(section)) {
+            return null;
+        }
+        if (value.contains(" #")) {
+            return "a comment needs a line of its own; here it belongs to the value \"" + value + "\"";
+        }
+        return value.matches("\"[^\"]*\"|'[^']*'")
+                ? "values stand without quotes; here they belong to the value " + value
+                : null;
+    }
+
+    /** What is wrong with the name of a section, null when nothing is. */
+    static @Nullable String ofSection(String parent, String path) {
+        if (KnownKeys.isSection(path) || KnownKeys.isIgnored(path) || !KnownKeys.isSection(parent)) {
+            return null;
+        }
+        String name = lastName(path);
+        List<String> owners = KnownKeys.sections().stream()
+                .filter(known -> lastName(known).equals(name))
+                .toList();
+        if (!owners.isEmpty()) {
+            return "the section " + name + " is unknown to Corosync in this place; it belongs into " + parents(owners);
+        }
+        List<String> siblings = KnownKeys.sections().stream()
+                .filter(known -> known.equals(GrammarParser.join(parent, lastName(known))))
+                .map(SpellingCheck::lastName)
+                .toList();
+        String near = nearest(name, siblings);
+        if (near != null) {
+            return "the section " + path + " is unknown to Corosync; did you mean " + near + "?";
+        }
+        return KnownKeys.isOpen(parent) ? null : "the section " + path + " is unknown and has no effect" + advice(path);
+    }
+
+    private static String advice(String unknownSection) {
+        if (WITH_SETTINGS_FILE.contains(unknownSection)) {
+            return "; its settings belong in etc/carousel." + unknownSection + ".cfg";
+        }
+        return unknownSection.contains(".") ? "" : "; if another program reads it, list it in " + EXTRA_SECTIONS;
+    }
+
+    private static String parents(List<String> paths) {
+        return String.join(
+                " or ",
+                paths.stream()
+                        .map(path -> path.indexOf('.') < 0
+                                ? "the top of the file"
+                                : path.substring(0, path.lastIndexOf('.')))
+                        .toList());
+    }
+
+    private static String lastName(String path) {
+        return path.substring(path.lastIndexOf('.') + 1);
+    }
+
+    /** The word that was probably meant: a third of its letters may be wrong, or its beginning be missing. */
+    private static @Nullable String nearest(String name, Collection<String> known) {
+        String nearest = null;
+        int smallest = Integer.MAX_VALUE;
+        for (String candidate : known) {
+            int distance = distance(name.toLowerCase(Locale.ROOT), candidate);
+            if (distance < smallest && distance <= candidate.length() / 3) {
+                nearest = candidate;
+                smallest = distance;
+            }
+        }
+        List<String> longer = known.stream()
+                .filter(candidate -> candidate.endsWith("_" + name))
+                .toList();
+        return nearest == null && longer.size() == 1 ? longer.get(0) : nearest;
+    }
+
+    /** How many letters have to be added, left out, replaced or swapped with the next to make one word of the other. */
+    static int distance(String one, String other) {
+        int[][] steps = new int[one.length() + 1][other.length() + 1];
+        for (int i = 0; i <= one.length(); i++) {
+            for (int j = 0; j <= other.length(); j++) {
+                if (i == 0 || j == 0) {
+                    steps[i][j] = i + j;
+                    continue;
+                }
+                int replaced = one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1;
+                int best = Math.min(steps[i - 1][j - 1] + replaced, 1 + Math.min(steps[i - 1][j], steps[i][j - 1]));
+                boolean isSwapped = i > 1
+                        && j > 1
+                        && one.charAt(i - 1) == other.charAt(j - 2)
+                        && one.charAt(i - 2) == other.charAt(j - 1);
+                steps[i][j] = isSwapped ? Math.min(best, steps[i - 2][j - 2] + 1) : best;
+            }
+        }
+        return steps[one.length()][other.length()];
+    }
+}

@@ -1,0 +1,205 @@
+package carousel.config.internal;
+
+import static carousel.config.internal.Verdicts.NODES;
+import static carousel.config.internal.Verdicts.node;
+import static carousel.config.internal.Verdicts.nodelist;
+import static carousel.config.internal.Verdicts.totem;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.ConfigurationException;
+import carousel.api.config.NodeConfiguration;
+import carousel.api.crypto.CryptoSettings;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Files as editors and tools leave them. */
+class FileEncodingTest {
+    private static final String GOOD = (totem("token: 4000") + NODES).replace(Verdicts.HOST, "here");
+
+    @TempDir
+    Path folder;
+
+    private ReaderFixture reading;
+
+    @BeforeEach
+    void setUp() {
+        reading = new ReaderFixture(folder);
+    }
+
+    @Test
+    void secondNodelistOverwritesFirst() throws Exception {
+        ClusterConfiguration read = reading.read(totem()
+                + nodelist(node("a", 1, "ring0_addr: 127.0.0.1", "tag: x"), node("here", 2, "ring0_addr: 127.0.0.2"))
+                + nodelist(node("c", 3, "ring0_addr: 127.0.0.3")));
+        assertEquals(
+                List.of("c", "here"),
+                read.nodes().stream().map(NodeConfiguration::name).toList());
+        assertEquals("x", read.keys().get("nodelist.node.0.tag"), "what the second node does not set stays");
+    }
+
+    @Test
+    void noBreakSpacesAreBlanks() throws Exception {
+        String spaced =
+                GOOD.replace("token: ", "\u00a0\u00a0token\u00a0:\u00a0").replace("4000", "4000\u00a0");
+        assertEquals(4000, reading.read(spaced.getBytes(ISO_8859_1)).totem().tokenMillis());
+        assertEquals(4000, reading.read(spaced.getBytes(UTF_8)).totem().tokenMillis());
+    }
+
+    @Test
+    void keepsCharactersThatEndInByteA0() throws Exception {
+        String named = GOOD.replace("token: 4000", "cluster_name: Canadà");
+        assertEquals("Canadà", reading.read(named.getBytes(UTF_8)).clusterName());
+    }
+
+    @Test
+    void decodesWindows1252Names() throws Exception {
+        byte[] named = GOOD.replace("token: 4000", "cluster_name: M\u00fcnchen").getBytes(ISO_8859_1);
+        assertEquals("München", reading.read(named).clusterName());
+        // An indentation by an old editor before a name in UTF-8.
+        byte[] mixed = GOOD.replace("token: 4000", "\u00a0cluster_name: M\u00c3\u00bcnchen")
+                .getBytes(ISO_8859_1);
+        assertEquals("München", reading.read(mixed).clusterName());
+    }
+
+    @Test
+    void readsInlineKeyAsBytes() throws Exception {
+        byte[] key = new byte[200];
+        for (int i = 0; i < key.length; i++) {
+            key[i] = (byte) ('\u00a1' + i % 90);
+        }
+        String line = "crypto_hash: sha256\n key: " + new String(key, ISO_8859_1);
+        ClusterConfiguration read =
+                reading.read(GOOD.replace("token: 4000", line).getBytes(ISO_8859_1));
+        CryptoSettings crypto = Objects.requireNonNull(read.knet().crypto());
+        assertArrayEquals(Arrays.copyOf(key, 201), crypto.key());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UTF-8, true, begins with a byte-order mark; save it as UTF-8 without one",
+        "UTF-16LE, true, is saved in UTF-16; save it as UTF-8 without a byte-order mark",
+        "UTF-16BE, true, is saved in UTF-16; save it as UTF-8 without a byte-order mark",
+        "UTF-16LE, false, is saved in UTF-16; save it as UTF-8 without a byte-order mark"
+    })
+    void rejectsOtherUnicodeEncodingsWithAdvice(String charset, boolean isMarked, String fault) {
+        String text = (isMarked ? "\ufeff" : "") + GOOD.replace("token: 4000", "token: 3");
+        List<String> problems = problems(text.getBytes(Charset.forName(charset)));
+        // Corosync's own sentence, what else is wrong with the file, and the remedy.
+        assertEquals(3, problems.size(), problems::toString);
+        assertTrue(problems.get(0).startsWith("parser error: corosync.conf:"), problems::toString);
+        assertEquals(
+                "parse error in config: The token timeout parameter (3 ms) may not be less than (30 ms).",
+                problems.get(1));
+        assertEquals("corosync.conf: the file " + fault, problems.get(2));
+    }
+
+    @Test
+    void givesAdviceForFileThatLooksEmptyToCorosync() {
+        List<String> problems = problems(GOOD.getBytes(StandardCharsets.UTF_16BE)); // begins each line with a zero byte
+        assertEquals("parse error in config: No interfaces defined", problems.get(0));
+        assertTrue(
+                problems.contains(
+                        "corosync.conf: the file is saved in UTF-16; save it as UTF-8 without a byte-order mark"),
+                problems::toString);
+    }
+
+    @Test
+    void reportsZeroByte() {
+        byte[] damaged = GOOD.replace("token", "to\0ken").getBytes(UTF_8);
+        assertEquals(
+                List.of(
+                        "parser error: corosync.conf:3: Line too long",
+                        "corosync.conf:3: the line has a zero byte; type it anew"),
+                problems(damaged));
+    }
+
+    private List<String> problems(byte[] content) {
+        return reading.sentences(assertThrows(ConfigurationException.class, () -> reading.read(content)));
+    }
+
+    @Test
+    void rejectsCarriageReturnLineEndingsWithAdvice() {
+        String remedy =
+                "corosync.conf: the file has lines that end with a carriage return alone, as on old Macs; save it with"
+                        + " line feeds (LF, Unix)";
+        assertEquals(
+                List.of("parser error: corosync.conf:1: Extra characters after opening bracket '{'", remedy),
+                problems(GOOD.replace('\n', '\r').getBytes(UTF_8)));
+        // To Corosync this is a single comment.
+        List<String> problems =
+                problems(("# Two nodes\n" + GOOD).replace('\n', '\r').getBytes(UTF_8));
+        assertEquals("parse error in config: No interfaces defined", problems.get(0));
+        assertTrue(problems.contains(remedy), problems::toString);
+    }
+
+    @Test
+    void reportsEmptyFile() {
+        assertEquals(
+                List.of(
+                        "parse error in config: No interfaces defined",
+                        "parse error in config: This totem parser can only parse version 2 configurations.",
+                        "corosync.conf: the file is empty",
+                        "a node with an address is missing: nodelist { node { ring0_addr: ... } }"),
+                problems(new byte[0]));
+    }
+
+    @Test
+    void reportsInvisibleCharacters() throws Exception {
+        assertEquals(
+                "corosync.conf:3: the line has the character ZERO WIDTH SPACE (U+200B); type it anew",
+                reading.problems(GOOD.replace("4000", "4000\u200b")).get(1));
+        assertEquals(
+                "corosync.conf:3: the line has the character FULLWIDTH COLON (U+FF1A); type it anew",
+                reading.problems(GOOD.replace("token:", "token\uff1a")).get(1));
+        ClusterConfiguration read = reading.read(GOOD.replace("token: 4000", "cluster_name: a\rtoken: 4000\n# \u200b"));
+        assertEquals(
+                List.of(reading.file() + ":3: the line has the character CARRIAGE RETURN (CR) (U+000D); type it anew"),
+                read.warnings());
+    }
+
+    @Test
+    void checksEncodingOfUidGidFiles() throws Exception {
+        Path file = Files.createDirectory(folder.resolve("uidgid.d")).resolve("hacluster");
+        Files.writeString(file, "\ufeffuidgid {\n\u00a0uid: root\n}\n");
+        assertEquals(
+                List.of(
+                        "parser error: uidgid.d/hacluster:1: uidgid: Can't add subsection different than uidgid",
+                        "uidgid.d/hacluster: the file begins with a byte-order mark; save it as UTF-8 without one"),
+                problems(GOOD.getBytes(UTF_8)));
+        Files.write(file, "uidgid {\r\n\u00a0uid: root\r\n}".getBytes(ISO_8859_1));
+        assertTrue(reading.read(GOOD).access().userIds().contains(0L));
+    }
+
+    @Test
+    void reportsHostNameMissingFromNodelist() throws Exception {
+        String file = Files.writeString(reading.file(), GOOD.replace("here", "elsewhere"))
+                .toString();
+        ConfigurationException checked = assertThrows(
+                ConfigurationException.class, () -> reading.reader().check(Path.of(file), null));
+        assertEquals(
+                List.of(
+                        "parse error in config: No valid name found for local host",
+                        "this machine is called here; --node NAME checks for another one"),
+                reading.sentences(checked));
+        ConfigurationException named = assertThrows(
+                ConfigurationException.class, () -> reading.reader().check(Path.of(file), "vm2"));
+        assertEquals(
+                "no node of the list is called vm2", reading.sentences(named).get(1));
+    }
+}

@@ -1,0 +1,280 @@
+package carousel.console.internal.action;
+
+import carousel.api.cfg.Cfg;
+import carousel.api.cfg.ReloadResult;
+import carousel.api.cfg.ShutdownMode;
+import carousel.api.cmap.Cmap;
+import carousel.api.cmap.CmapMap;
+import carousel.api.cmap.CmapValue;
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.ConfigurationException;
+import carousel.api.config.ConfigurationReader;
+import carousel.api.config.InterfaceConfiguration;
+import carousel.api.config.ReloadPlan;
+import carousel.api.crypto.CryptoSettings;
+import carousel.api.knet.LinkStatus;
+import carousel.api.node.NodeStatus;
+import carousel.api.totem.RingState;
+import carousel.console.internal.support.Blocking;
+import carousel.console.internal.support.ConsoleException;
+import carousel.console.internal.support.NodeServices;
+import carousel.console.internal.view.InstalledBundle;
+import carousel.console.internal.view.Votes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleException;
+
+/** Works out what an act would do on this node as it stands now. Refuses what the console could not take back, but for a stop of the node. */
+public final class ActionPlanner {
+    private static final int MAX_NAMED_KEYS = 12;
+    private static final long NEW_LINK_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** The preview of an action, and the task that performs it. The task throws a {@link ConsoleException} on failure. */
+    public record Plan(Action.Preview preview, Runnable task) {
+        Plan(String title, String effect, Votes.Outcome quorum, Runnable task) {
+            this(new Action.Preview(title, effect, quorum), task);
+        }
+    }
+
+    private final NodeServices services;
+    private final NodeStatus status;
+    private final ClusterConfiguration configuration;
+    private final Votes votes;
+
+    private ActionPlanner(NodeServices services) {
+        this.services = services;
+        status = services.status();
+        configuration = services.configuration();
+        votes = Votes.of(services, configuration.quorum());
+    }
+
+    public static Plan of(Action action, NodeServices services) {
+        ActionPlanner planner = new ActionPlanner(services);
+        return switch (action.kind()) {
+            case RELOAD -> planner.reload();
+            case LOG_LEVEL -> planner.logLevel(action.subject());
+            case LINK_OUT -> planner.disableLink(planner.link(action.subject()));
+            case LINK_IN -> planner.enableLink(planner.link(action.subject()));
+            case STOP_NODE -> planner.stopNode();
+            case START_BUNDLE -> planner.startBundle(planner.bundle(action.subject()));
+            case STOP_BUNDLE -> planner.stopBundle(planner.bundle(action.subject()));
+        };
+    }
+
+    private Plan reload() {
+        ReloadPlan change = services.use(ConfigurationReader.class, this::reread);
+        List<String> keys = new ArrayList<>(change.keys().keySet());
+        keys.removeIf(key -> key.startsWith("runtime."));
+        if (change.cryptoChanged()) {
+            keys.add(0, "how packets are sealed");
+        }
+        String named = keys.size() > MAX_NAMED_KEYS
+                ? String.join(", ", keys.subList(0, MAX_NAMED_KEYS)) + " and more"
+                : String.join(", ", keys);
+        return new Plan(
+                "Reload corosync.conf on all nodes",
+                "Each node reads its own file. That of " + status.nodeName() + " changes "
+                        + (keys.isEmpty() ? "nothing" : named) + ".",
+                change.quorumChanged() || differsFromFile()
+                        ? votes.under(change.next().quorum())
+                        : votes.unchanged(),
+                () -> {
+                    ReloadResult result = services.query(Cfg.class, Cfg::reload);
+                    if (!result.isApplied()) {
+                        throw new ConsoleException("The file is not applied: " + result.problems());
+                    }
+                });
+    }
+
+    /** A reload takes back what corosync-quorumtool or last_man_standing made of the votes. */
+    private boolean differsFromFile() {
+        Map<Integer, Long> listed = configuration.quorum().nodeVotes();
+        long all = votes.device()
+                + listed.values().stream().mapToLong(Long::longValue).sum();
+        return votes.basis() == Votes.Basis.VOTES
+                && (votes.expected() != all
+                        || !listed.entrySet().containsAll(votes.members().entrySet()));
+    }
+
+    private ReloadPlan reread(ConfigurationReader reader) {
+        try {
+            return reader.reread(configuration, services.context().getProperty("carousel.node"));
+        } catch (ConfigurationException e) {
+            throw new ConsoleException("The file of " + status.nodeName() + " cannot be used: " + e.getMessage());
+        }
+    }
+
+    private Plan logLevel(String level) {
+        String debug = switch (level) {
+            case "normal" -> "off";
+            case "debug" -> "on";
+            case "trace" -> "trace";
+            default -> throw new ConsoleException("The level is \"" + level + "\", expected normal, debug or trace.");
+        };
+        return new Plan(
+                "Set the log of " + status.nodeName() + " to " + level,
+                "logging.debug is " + debug + " until the next reload or start.",
+                votes.unchanged(),
+                () -> services.query(
+                        Cmap.class, cmap -> cmap.set(CmapMap.ICMAP, "logging.debug", CmapValue.of(debug))));
+    }
+
+    private int link(String number) {
+        return configuration.local().addresses().keySet().stream()
+                .filter(link -> link.toString().equals(number))
+                .findFirst()
+                .orElseThrow(() -> new ConsoleException(status.nodeName() + " has no link \"" + number + "\"."));
+    }
+
+    private Plan disableLink(int number) {
+        requireOtherPath("link " + number, link -> link.linkNumber() == number);
+        return new Plan(
+                "Take link " + number + " of " + status.nodeName() + " out",
+                "Other links reach every member; if this one is in use, messages pause until they take over. It stays out until it is put back or the node starts again.",
+                status.links().stream().anyMatch(link -> link.linkNumber() == number && isFailureDetectedLate(link))
+                        ? new Votes.Outcome(
+                                true,
+                                "The token may be missed before this link is, so the node may leave the ring for a moment. "
+                                        + withoutThisNode().sentence())
+                        : votes.unchanged(),
+                () -> Blocking.result(services.node().setLinkEnabled(number, false)));
+    }
+
+    /** Peers send on a link until its heartbeats time out, which takes up to ten times as long while it is young. */
+    private boolean isFailureDetectedLate(LinkStatus link) {
+        InterfaceConfiguration settings = configuration.interfaces().get(link.linkNumber());
+        if (link.hostId() == status.nodeId() || !link.active() || settings == null) {
+            return false;
+        }
+        return settings.pingTimeoutMillis() >= configuration.totem().tokenMillis()
+                || link.statistics().upTimesNanos().stream().anyMatch(up -> link.lastPongNanos() - up < NEW_LINK_NANOS);
+    }
+
+    private Plan enableLink(int number) {
+        return new Plan(
+                "Put link " + number + " of " + status.nodeName() + " back",
+                "It is up again when its heartbeats are answered.",
+                votes.unchanged(),
+                () -> Blocking.result(services.node().setLinkEnabled(number, true)));
+    }
+
+    private void requireOtherPath(String what, Predicate<LinkStatus> lost) {
+        for (int member : status.ring().members()) {
+            if (member != status.nodeId()
+                    && status.links().stream()
+                            .noneMatch(link -> link.hostId() == member && link.connected() && !lost.test(link))) {
+                throw wouldIsolate(what, "node " + member);
+            }
+        }
+    }
+
+    private ConsoleException wouldIsolate(String what, String from) {
+        return new ConsoleException("Without " + what + ", " + status.nodeName() + " would be cut off from " + from
+                + ". Stop the node in order instead.");
+    }
+
+    /** Votes are those of the last ring, which may have lost a member already. */
+    private Votes.Outcome withoutThisNode() {
+        return status.synchronised() && status.ring().state() == RingState.OPERATIONAL
+                ? votes.without(status.nodeId())
+                : new Votes.Outcome(true, "Quorum cannot be foretold: a new ring is being formed.");
+    }
+
+    private Plan stopNode() {
+        return new Plan(
+                "Stop " + status.nodeName(),
+                "Its programs are asked and may refuse. Then it leaves the ring and ends; the console cannot start it again.",
+                withoutThisNode(),
+                () -> services.query(Cfg.class, cfg -> cfg.tryShutdown(ShutdownMode.REQUEST)));
+    }
+
+    private Bundle bundle(String id) {
+        Bundle bundle = id.matches("[0-9]+") ? services.context().getBundle(Long.parseLong(id)) : null;
+        if (bundle == null) {
+            throw new ConsoleException(status.nodeName() + " has no bundle \"" + id + "\".");
+        }
+        return bundle;
+    }
+
+    private Plan startBundle(Bundle bundle) {
+        InstalledBundle installed = InstalledBundle.of(bundle);
+        return new Plan(
+                "Start " + installed.name() + " on " + status.nodeName(),
+                "If it has a service of the cluster, the same members form a new ring.",
+                countsVotes(installed) ? new Votes.Outcome(false, "The node's votes count again.") : votes.unchanged(),
+                () -> setActive(bundle, true));
+    }
+
+    private Plan stopBundle(Bundle bundle) {
+        InstalledBundle installed = InstalledBundle.of(bundle);
+        if (installed.vital()) {
+            throw new ConsoleException("The console ends with " + installed.name()
+                    + " and could not start it again. Use the node's shell.");
+        }
+        requireOtherPath(installed.name(), link -> installed.provides().contains("transport " + link.transport()));
+        CryptoSettings crypto = configuration.knet().crypto();
+        if (installed.provides().contains("compression " + status.compressionModel())) {
+            throw wouldIsolate(installed.name(), "all who compress");
+        }
+        boolean providesEncryption = crypto != null && hasCrypto(installed);
+        if (providesEncryption
+                && Stream.of(services.context().getBundles())
+                        .noneMatch(other -> !other.equals(bundle)
+                                && other.getState() == Bundle.ACTIVE
+                                && hasCrypto(InstalledBundle.of(other)))) {
+            throw wouldIsolate(installed.name(), "all others");
+        }
+        Votes.Outcome quorum = votes.unchanged();
+        if (countsVotes(installed) || providesEncryption) {
+            String risk = providesEncryption
+                    ? "Unless another provider has the same cipher, the node leaves the ring."
+                    : "Programs on this node lose quorum, and the others may lose its votes.";
+            quorum = new Votes.Outcome(true, risk + " " + withoutThisNode().sentence());
+        }
+        Optional<String> warning = StopWarning.of(bundle, services, this::isProviderInUse);
+        if (warning.isPresent()) {
+            quorum = new Votes.Outcome(true, (quorum.danger() ? quorum.sentence() + " " : "") + warning.get());
+        }
+        return new Plan(
+                "Stop " + installed.name() + " on " + status.nodeName(),
+                installed.provides().isEmpty()
+                        ? "What depends on it stops, too."
+                        : "The node loses: " + String.join(", ", installed.provides()) + ".",
+                quorum,
+                () -> setActive(bundle, false));
+    }
+
+    private boolean isProviderInUse(Bundle bundle) {
+        InstalledBundle installed = InstalledBundle.of(bundle);
+        return installed.provides().contains("compression " + status.compressionModel())
+                || (configuration.knet().crypto() != null && hasCrypto(installed))
+                || status.links().stream()
+                        .anyMatch(link -> installed.provides().contains("transport " + link.transport()));
+    }
+
+    private static boolean countsVotes(InstalledBundle bundle) {
+        return bundle.provides().contains("service quorum");
+    }
+
+    private static boolean hasCrypto(InstalledBundle bundle) {
+        return bundle.provides().stream().anyMatch(what -> what.startsWith("crypto "));
+    }
+
+    private static void setActive(Bundle bundle, boolean active) {
+        try {
+            if (active) {
+                bundle.start();
+            } else {
+                bundle.stop();
+            }
+        } catch (BundleException | IllegalStateException e) {
+            throw new ConsoleException(ConsoleException.messageOf(e));
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package carousel.console.internal.action;
+
+import carousel.api.log.Priority;
+import carousel.console.internal.support.ConsoleException;
+import carousel.console.internal.view.Timeline;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Performs actions on this node one at a time, if their impact preview is still accurate, and records them. */
+public final class ActionRunner {
+    private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
+
+    private final Function<Action, ActionPlanner.Plan> planner;
+    private final Timeline timeline;
+    private final Semaphore running = new Semaphore(1);
+
+    public ActionRunner(Function<Action, ActionPlanner.Plan> planner, Timeline timeline) {
+        this.planner = planner;
+        this.timeline = timeline;
+    }
+
+    public Action.Preview preview(Action action) {
+        return planner.apply(action).preview();
+    }
+
+    /** Performs a confirmed action. {@code through} is the id of the node that serves the page. */
+    public void perform(Action.Signed signed, int servingNodeId) {
+        if (!running.tryAcquire()) {
+            throw new ConsoleException("Another act is under way on this node.");
+        }
+        String by = ", by " + signed.who() + " through node " + servingNodeId;
+        try {
+            ActionPlanner.Plan plan = planner.apply(signed.confirmed().act());
+            if (!plan.preview().equals(signed.confirmed().forecast())) {
+                throw new ConsoleException(
+                        "The cluster has changed since you were asked, so nothing is done. Ask again.");
+            }
+            record(false, plan.preview().title() + by); // record first: the action may stop the node
+            plan.task().run();
+        } catch (ConsoleException e) {
+            record(true, "Not done: " + signed.confirmed().act() + by + ": " + e.getMessage());
+            throw e;
+        } finally {
+            running.release();
+        }
+    }
+
+    private void record(boolean trouble, String text) {
+        LOG.info(Priority.NOTICE, "{}", text);
+        timeline.add(Timeline.Kind.ACT, trouble, text);
+    }
+}

@@ -1,0 +1,116 @@
+package carousel.console.internal.action;
+
+import carousel.api.cfg.Cfg;
+import carousel.api.cmap.Cmap;
+import carousel.api.cmap.CmapMap;
+import carousel.api.cpg.Cpg;
+import carousel.api.ipc.IpcService;
+import carousel.api.node.Node;
+import carousel.api.quorum.Quorum;
+import carousel.api.sam.ApplicationStatus;
+import carousel.api.sam.Sam;
+import carousel.api.service.ClusterService;
+import carousel.console.internal.support.ConsoleException;
+import carousel.console.internal.support.NodeServices;
+import carousel.console.internal.view.InstalledBundle;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.osgi.framework.Bundle;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
+
+/** Works out what clients and the cluster lose when a bundle stops. */
+final class StopWarning {
+    private static final int MAX_NAMES = 20;
+
+    /** The services that clients or other nodes rely on. The watchdog and users' own services are cluster services. */
+    private static final Set<String> ESSENTIAL = Stream.of(
+                    Node.class,
+                    ClusterService.class,
+                    IpcService.class,
+                    Cpg.class,
+                    Cmap.class,
+                    Cfg.class,
+                    Quorum.class,
+                    Sam.class)
+            .map(Class::getName)
+            .collect(Collectors.toUnmodifiableSet());
+
+    private StopWarning() {}
+
+    /**
+     * Returns the warning, or nothing if no essential service depends on the bundle.
+     *
+     * @param isProviderInUse whether a bundle provides a transport, cipher or compression that the ring uses
+     */
+    static Optional<String> of(Bundle stopped, NodeServices services, Predicate<Bundle> isProviderInUse) {
+        List<Bundle> essential = services
+                .use(ServiceComponentRuntime.class, components -> new Dependents(services.context(), components))
+                .affectedBy(stopped)
+                .stream()
+                .filter(bundle -> Dependents.servicesOf(bundle).anyMatch(ESSENTIAL::contains)
+                        || (!bundle.equals(stopped) && isProviderInUse.test(bundle)))
+                .toList();
+        if (essential.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> dependents = essential.stream()
+                .filter(bundle -> !bundle.equals(stopped))
+                .map(InstalledBundle::nameOf)
+                .toList();
+        StringJoiner warning = new StringJoiner(" ");
+        warning.add("Clients or the cluster depend on this bundle"
+                + (dependents.isEmpty() ? "." : ", and so do " + names(dependents) + "."));
+        if (registers(essential, IpcService.class)) {
+            warning.add("Programs can lose their connections and cannot veto that."
+                    + " Pacemaker then exits, and the node may be fenced.");
+        }
+        if (essential.stream()
+                .anyMatch(bundle -> InstalledBundle.of(bundle).provides().contains("service mon"))) {
+            warning.add("The watchdog and resource monitoring are affected.");
+        }
+        if (registers(essential, Sam.class)) {
+            warning.add("Supervised applications may be stopped: " + names(applications(services)) + ".");
+        }
+        return Optional.of(warning.add(connectedClients(services)).toString());
+    }
+
+    private static boolean registers(List<Bundle> bundles, Class<?> service) {
+        return bundles.stream().flatMap(Dependents::servicesOf).anyMatch(service.getName()::equals);
+    }
+
+    private static List<String> applications(NodeServices services) {
+        return services.query(Sam.class, Sam::applications).stream()
+                .map(ApplicationStatus::name)
+                .toList();
+    }
+
+    /** Has no process ids, because the text must be the same when the operator confirms it. */
+    private static String connectedClients(NodeServices services) {
+        try {
+            List<String> clients =
+                    services.query(Cmap.class, cmap -> cmap.entries(CmapMap.STATS, "stats.ipcs.")).entrySet().stream()
+                            .filter(entry -> entry.getKey().endsWith(".procname"))
+                            .map(entry -> entry.getValue().toString())
+                            .toList();
+            return "Connected programs: " + names(clients) + ".";
+        } catch (ConsoleException e) {
+            return "The connected programs cannot be listed: " + ConsoleException.messageOf(e);
+        }
+    }
+
+    /** The forecast is sent back in a request of limited size. */
+    private static String names(Collection<String> all) {
+        Set<String> distinct = new TreeSet<>(all);
+        return distinct.isEmpty()
+                ? "none"
+                : distinct.stream().limit(MAX_NAMES).collect(Collectors.joining(", "))
+                        + (distinct.size() > MAX_NAMES ? " and " + (distinct.size() - MAX_NAMES) + " more" : "");
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package carousel.console.internal.action;
+
+import org.jspecify.annotations.NullMarked;

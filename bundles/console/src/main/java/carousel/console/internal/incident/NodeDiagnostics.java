@@ -1,0 +1,154 @@
+package carousel.console.internal.incident;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import carousel.api.cmap.Cmap;
+import carousel.api.cmap.CmapMap;
+import carousel.api.cmap.CmapValue;
+import carousel.api.log.FlightRecorder;
+import carousel.api.os.FileErrors;
+import carousel.console.internal.support.Blocking;
+import carousel.console.internal.support.ConsoleException;
+import carousel.console.internal.support.JsonBytes;
+import carousel.console.internal.support.NodeServices;
+import carousel.console.internal.view.NodeReport;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+
+/** This node's part of an incident's archive: a zip file, handed out in pieces so that the ring stays free for others. */
+public final class NodeDiagnostics {
+    static final int CHUNK_BYTES = 64 << 10;
+    static final String CONFIGURATION = "configuration.txt";
+    static final String DATAGRAMS = "datagrams.json";
+    static final String DETAILS = "console.json";
+    static final String MISSING = "missing.txt";
+
+    private interface Content {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    private final NodeServices services;
+    private final Supplier<NodeReport.Details> details;
+    /** By the node that fetches it, until it has the last piece or begins anew. */
+    private final Map<Integer, byte[]> packed = new HashMap<>();
+
+    public NodeDiagnostics(NodeServices services, Supplier<NodeReport.Details> details) {
+        this.services = services;
+        this.details = details;
+    }
+
+    /** The piece at offset 0 collects anew; one shorter than {@link #CHUNK_BYTES} is the last. */
+    public synchronized byte[] chunk(int requesterNodeId, int offset) {
+        byte[] archive = offset == 0 ? pack() : packed.get(requesterNodeId);
+        if (archive == null || offset < 0 || offset > archive.length) {
+            throw new ConsoleException("What was collected is gone; collect again.");
+        }
+        byte[] chunk = Arrays.copyOfRange(archive, offset, Math.min(archive.length, offset + CHUNK_BYTES));
+        if (chunk.length < CHUNK_BYTES) {
+            packed.remove(requesterNodeId);
+        } else {
+            packed.put(requesterNodeId, archive);
+        }
+        return chunk;
+    }
+
+    private Map<String, Content> contents() {
+        Map<String, Content> files = new LinkedHashMap<>();
+        files.put(CONFIGURATION, out -> out.write(lines(services.configuration().map())));
+        files.put(
+                DATAGRAMS,
+                out -> out.write(JsonBytes.of(Blocking.result(services.node().membershipDatagrams()))));
+        files.put(DETAILS, out -> out.write(JsonBytes.of(details.get())));
+        files.put("counters.txt", out -> {
+            out.write(lines(services.query(Cmap.class, cmap -> cmap.entries(CmapMap.ICMAP, "runtime."))));
+            out.write(lines(services.query(Cmap.class, cmap -> cmap.entries(CmapMap.STATS, ""))));
+        });
+        files.put("fdata", this::flightData);
+        Path earlier = services.stateDirectory().resolve("fdata");
+        if (Files.exists(earlier)) {
+            files.put("fdata-earlier", out -> Files.copy(earlier, out));
+        }
+        files.put("carousel.log", this::log);
+        return files;
+    }
+
+    /** A node in trouble gives what it can, and says what it cannot. */
+    private byte[] pack() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        StringBuilder missing = new StringBuilder();
+        SecretFilter secrets = new SecretFilter();
+        try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
+            for (Map.Entry<String, Content> file : contents().entrySet()) {
+                zip.putNextEntry(new ZipEntry(file.getKey()));
+                ByteArrayOutputStream content = new ByteArrayOutputStream();
+                try {
+                    file.getValue().writeTo(content);
+                } catch (IOException | ConsoleException e) {
+                    missing.append(file.getKey() + ": " + FileErrors.reason(e) + "\n");
+                }
+                zip.write(secrets.removeFrom(file.getKey(), content.toByteArray()));
+            }
+            if (!missing.isEmpty()) {
+                zip.putNextEntry(new ZipEntry(MISSING));
+                zip.write(secrets.removeFrom(MISSING, missing.toString().getBytes(UTF_8)));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    static byte[] lines(Map<String, CmapValue> keys) {
+        StringBuilder text = new StringBuilder();
+        keys.forEach((key, value) -> text.append(key + " = " + value + "\n"));
+        return text.toString().getBytes(UTF_8);
+    }
+
+    /** The older file too: the present one may have been begun a second ago. */
+    private void log(OutputStream out) throws IOException {
+        Path older = services.stateDirectory().resolve("carousel.log.1");
+        if (Files.exists(older)) {
+            Files.copy(older, out);
+        }
+        Files.copy(services.stateDirectory().resolve("carousel.log"), out);
+    }
+
+    /** In a folder of its own, since the link {@code fdata} of the state folder may point to what a crash left. */
+    private void flightData(OutputStream out) throws IOException {
+        Path directory = Files.createTempDirectory(services.stateDirectory(), "evidence");
+        try {
+            // not to be interrupted: the recorder would write into the folder while it is removed
+            Files.copy(
+                    services.use(
+                            FlightRecorder.class,
+                            recorder -> recorder.dump(directory)
+                                    .orTimeout(10, TimeUnit.SECONDS)
+                                    .join()),
+                    out);
+        } catch (CompletionException e) {
+            throw new IOException(ConsoleException.messageOf(Objects.requireNonNullElse(e.getCause(), e)), e);
+        } finally {
+            try (Stream<Path> files = Files.list(directory)) {
+                for (Path file : files.toList()) {
+                    Files.delete(file);
+                }
+            }
+            Files.delete(directory);
+        }
+    }
+}

@@ -1,0 +1,141 @@
+package carousel.console.internal.incident;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import carousel.console.internal.support.JsonBytes;
+import carousel.console.internal.view.NodeReport;
+import carousel.console.internal.view.Timeline;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Removes one node's secrets from the files of an incident archive. It learns them from the configuration, and masks them in other files as well, because
+ * logs quote the output of applications and may have been written by an earlier version. The configuration must therefore come first. Not thread-safe.
+ */
+final class SecretFilter {
+    private static final String OMITTED = "(left out)";
+    private static final String SEPARATOR = " = ";
+    private static final byte MASK = '*';
+
+    /** Shorter values, such as "1" or "true", occur everywhere by chance. */
+    private static final int MIN_MASKED_BYTES = 6;
+
+    private static final Pattern ENVIRONMENT = Pattern.compile(".*\\.environment\\..*");
+    private static final Pattern COMMAND_LINE =
+            Pattern.compile("sam\\..*\\.(command|arguments|java_options|health)|.*\\.heuristics\\.exec_.*");
+    private static final Pattern SECRET_NAME =
+            Pattern.compile(".*(key|pwd|pass|auth|community)|.*(secret|passw|passphrase|credential|webhook)[^.]*");
+
+    /** In Corosync's own sections, "token" names a timer. */
+    private static final Pattern TOKEN_NAME = Pattern.compile("(?!totem\\.|runtime\\.).*token");
+
+    /** The groups are the user with the password, and everything after the host. */
+    private static final Pattern URL =
+            Pattern.compile("://(?:([!-~&&[^/\"]]{1,512})@)?[!-~&&[^/?\"\\\\]]*+[/?]?([!-~&&[^\"\\\\]]*+)");
+
+    private static final Pattern WORD_SEPARATOR = Pattern.compile("[\\s=:'\"]+");
+
+    /** UTF-8 bytes, one per character. */
+    private final Set<String> values = new HashSet<>();
+
+    /** Returns lines of the form {@code KEY = VALUE} without the secret values, and remembers these. */
+    private String omitFromConfiguration(String lines) {
+        StringBuilder result = new StringBuilder();
+        lines.lines().forEach(line -> {
+            int separator = line.indexOf(SEPARATOR);
+            String key = separator < 0 ? line : line.substring(0, separator);
+            String value = separator < 0 ? "" : line.substring(separator + SEPARATOR.length());
+            boolean isSecret = isSecret(key.toLowerCase(Locale.ROOT), value);
+            if (isSecret && !value.equals(OMITTED)) {
+                remember(key, value);
+            }
+            result.append(isSecret ? key + SEPARATOR + OMITTED : line).append('\n');
+        });
+        return result.toString();
+    }
+
+    private static boolean isSecret(String key, String value) {
+        return ENVIRONMENT.matcher(key).matches()
+                || (COMMAND_LINE.matcher(key).matches() && !value.matches("alive|heartbeat"))
+                || SECRET_NAME.matcher(key).matches()
+                || TOKEN_NAME.matcher(key).matches()
+                || value.contains("://");
+    }
+
+    private void remember(String key, String value) {
+        remember(value);
+        URL.matcher(value)
+                .results()
+                .filter(url -> url.group(1) != null)
+                .forEach(url -> remember(url.group(1).substring(url.group(1).indexOf(':') + 1)));
+        if (COMMAND_LINE.matcher(key).matches()) {
+            // An application that rejects an argument tends to print it. Options and paths are needed to read the log.
+            WORD_SEPARATOR
+                    .splitAsStream(value)
+                    .skip(key.endsWith("command") || key.endsWith("health") ? 1 : 0)
+                    .filter(word -> !word.startsWith("-") && !word.startsWith("/"))
+                    .forEach(this::remember);
+        }
+    }
+
+    private void remember(String value) {
+        byte[] bytes = value.getBytes(UTF_8);
+        if (bytes.length >= MIN_MASKED_BYTES) {
+            values.add(new String(bytes, ISO_8859_1));
+        }
+    }
+
+    /** Overwrites the remembered values, and the user and path of URLs. The length does not change, so binary flight data stays readable. */
+    private void mask(byte[] content) {
+        String text = new String(content, ISO_8859_1);
+        for (String value : values) {
+            for (int at = text.indexOf(value); at >= 0; at = text.indexOf(value, at + 1)) {
+                Arrays.fill(content, at, at + value.length(), MASK);
+            }
+        }
+        Matcher url = URL.matcher(text);
+        while (url.find()) {
+            for (int group = 1; group <= url.groupCount(); group++) {
+                if (url.start(group) >= 0) {
+                    Arrays.fill(content, url.start(group), url.end(group), MASK);
+                }
+            }
+        }
+    }
+
+    /** Returns a file of a node's evidence without secrets. May overwrite {@code content}. */
+    byte[] removeFrom(String file, byte[] content) {
+        return switch (file) {
+            case NodeDiagnostics.CONFIGURATION ->
+                omitFromConfiguration(new String(content, UTF_8)).getBytes(UTF_8);
+            case NodeDiagnostics.DETAILS -> content.length == 0 ? content : maskEvents(content);
+            case NodeDiagnostics.DATAGRAMS -> content; // numbers and addresses only
+            default -> {
+                mask(content);
+                yield content;
+            }
+        };
+    }
+
+    /** Masks only the texts, because a value might also match a number or a name in the JSON. */
+    private byte[] maskEvents(byte[] json) {
+        NodeReport.Details details = JsonBytes.read(json, NodeReport.Details.class);
+        List<Timeline.Event> events = details.events().stream()
+                .map(event ->
+                        new Timeline.Event(event.epochMillis(), event.kind(), event.trouble(), masked(event.text())))
+                .toList();
+        return JsonBytes.of(new NodeReport.Details(details.bundles(), events, details.traffic()));
+    }
+
+    private String masked(String text) {
+        byte[] bytes = text.getBytes(UTF_8);
+        mask(bytes);
+        return new String(bytes, UTF_8);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package carousel.console.internal.incident;
+
+import org.jspecify.annotations.NullMarked;

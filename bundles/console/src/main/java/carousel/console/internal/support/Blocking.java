@@ -1,0 +1,42 @@
+package carousel.console.internal.support;
+
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Blocking calls and threads for the console. Console threads wait for the node; the node never waits for them. */
+public final class Blocking {
+    private static final long LOCAL_TIMEOUT_SECONDS = 10;
+
+    private Blocking() {}
+
+    /** Waits for the result of a local service. Throws {@link ConsoleException} on failure or timeout. */
+    public static <T> T result(Future<T> future) {
+        return result(future, LOCAL_TIMEOUT_SECONDS, "The node");
+    }
+
+    public static <T> T result(Future<T> future, long timeoutSeconds, String responder) {
+        try {
+            return future.get(timeoutSeconds, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw new ConsoleException(ConsoleException.messageOf(Objects.requireNonNullElse(e.getCause(), e)));
+        } catch (TimeoutException e) {
+            throw new ConsoleException(responder + " has not answered within " + timeoutSeconds
+                    + " s; it may still do what it was asked.");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ConsoleException("Interrupted.");
+        }
+    }
+
+    public static ThreadFactory threads(String name) {
+        return task -> {
+            Thread thread = new Thread(task, "carousel-console-" + name);
+            thread.setDaemon(true);
+            return thread;
+        };
+    }
+}

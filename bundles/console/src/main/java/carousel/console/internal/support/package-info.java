@@ -1,0 +1,4 @@
+@NullMarked
+package carousel.console.internal.support;
+
+import org.jspecify.annotations.NullMarked;

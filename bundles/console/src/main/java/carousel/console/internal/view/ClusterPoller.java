@@ -1,0 +1,161 @@
+package carousel.console.internal.view;
+
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.node.NodeStatus;
+import carousel.console.internal.support.Blocking;
+import carousel.console.internal.support.ConsolePeers;
+import carousel.console.internal.support.JsonBytes;
+import carousel.console.internal.support.NodeServices;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Samples this node every second, and polls the other nodes while a page is open. The work runs on one thread. */
+public final class ClusterPoller implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
+    private static final long PERIOD_MILLIS = 1000;
+    /** How long to wait for reports before publishing. Later ones appear in the next view. */
+    private static final long PUBLISH_DELAY_MILLIS = 50;
+    /**
+     * Limits polls and reports to every other tick, shared by the pages of all nodes. A message makes an idle token
+     * rotate, which costs more than all the other work.
+     */
+    private static final long MIN_POLL_INTERVAL_MILLIS = 1500;
+
+    private static final long STALE_MILLIS = 5000;
+
+    private record ReceivedReport(long epochMillis, NodeReport report) {}
+
+    private final ScheduledExecutorService thread =
+            new ScheduledThreadPoolExecutor(1, Blocking.threads("lookout"), new ThreadPoolExecutor.DiscardPolicy());
+    private final Map<Integer, ReceivedReport> received = new ConcurrentHashMap<>();
+    private final AtomicBoolean reportWanted = new AtomicBoolean();
+    private final AtomicBoolean publishScheduled = new AtomicBoolean();
+    private final NodeServices services;
+    private final Sampler sampler;
+    private final ConsolePeers peers;
+    private final ViewFeed feed;
+    private final InstantSource clock;
+    private Future<Void> pendingPoll = CompletableFuture.completedFuture(null);
+    private long pollSentMillis;
+    private volatile long pollReceivedMillis;
+    private long reportedMillis;
+    private long reportedRevision;
+
+    public ClusterPoller(
+            NodeServices services, Sampler sampler, ConsolePeers peers, ViewFeed feed, InstantSource clock) {
+        this.services = services;
+        this.sampler = sampler;
+        this.peers = peers;
+        this.feed = feed;
+        this.clock = clock;
+    }
+
+    public void start() {
+        var unused = thread.scheduleWithFixedDelay(guarded(this::tick), 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private static Runnable guarded(Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                LOG.debug("The node cannot be looked at now", e);
+            }
+        };
+    }
+
+    private void tick() {
+        sampler.sample(services.status(), clock.millis());
+        if (feed.isWatched()
+                && pendingPoll.isDone()
+                && peers.nodes().size() > 1
+                && !isWithin(pollSentMillis, MIN_POLL_INTERVAL_MILLIS)) {
+            pollSentMillis = clock.millis();
+            pendingPoll = peers.broadcast(ConsolePeers.Kind.POLL, new byte[0]);
+        }
+        if (isWithin(pollReceivedMillis, STALE_MILLIS) && sampler.revision() != reportedRevision) {
+            report(); // send changes without waiting for a poll
+        }
+        publishSoon();
+    }
+
+    /** Schedules a view to be published shortly. */
+    public void publishSoon() {
+        if (feed.isWatched() && !publishScheduled.getAndSet(true)) {
+            var unused = thread.schedule(guarded(this::publish), PUBLISH_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void publish() {
+        publishScheduled.set(false);
+        NodeStatus status = services.status();
+        ClusterConfiguration configuration = services.configuration();
+        received.values().removeIf(one -> !isWithin(one.epochMillis(), STALE_MILLIS));
+        Map<Integer, NodeReport> reports = new HashMap<>();
+        received.forEach((id, one) -> reports.put(id, one.report()));
+        reports.put(status.nodeId(), sampler.report(configuration));
+        feed.publish(ClusterView.of(
+                clock.millis(),
+                status,
+                Votes.of(services, configuration.quorum()),
+                Blocking.result(services.cpg().groups()),
+                peers.nodes(),
+                reports));
+    }
+
+    /** Handles a poll from a node that has a page open. */
+    public void pollReceived() {
+        pollReceivedMillis = clock.millis();
+        if (!reportWanted.getAndSet(true)) {
+            thread.execute(guarded(this::respondToPoll));
+        }
+    }
+
+    private void respondToPoll() {
+        reportWanted.set(false);
+        if (!isWithin(reportedMillis, MIN_POLL_INTERVAL_MILLIS)) {
+            report();
+        }
+    }
+
+    private void report() {
+        NodeReport report = sampler.report(services.configuration());
+        reportedMillis = clock.millis();
+        reportedRevision = report.revision();
+        var unused = peers.broadcast(ConsolePeers.Kind.REPORT, JsonBytes.of(report));
+    }
+
+    public void reportReceived(int nodeId, NodeReport report) {
+        ReceivedReport before = received.put(nodeId, new ReceivedReport(clock.millis(), report));
+        if (before == null || before.report().revision() != report.revision()) {
+            publishSoon();
+        }
+    }
+
+    /** Returns the revision in another node's latest report. */
+    public Optional<Long> revisionOf(int nodeId) {
+        return Optional.ofNullable(received.get(nodeId)).map(one -> one.report().revision());
+    }
+
+    /** Compares in both directions, because the clock may have been set back. */
+    private boolean isWithin(long epochMillis, long millis) {
+        return Math.abs(clock.millis() - epochMillis) < millis;
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

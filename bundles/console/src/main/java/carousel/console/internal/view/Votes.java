@@ -1,0 +1,163 @@
+package carousel.console.internal.view;
+
+import carousel.api.config.QuorumConfiguration;
+import carousel.api.quorum.NodeVotes;
+import carousel.api.quorum.Quorum;
+import carousel.api.quorum.Votequorum;
+import carousel.api.quorum.VotequorumInfo;
+import carousel.console.internal.support.Blocking;
+import carousel.console.internal.support.ConsoleException;
+import carousel.console.internal.support.NodeServices;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Future;
+
+/**
+ * A node's view of quorum, with predictions of how changes would affect it.
+ *
+ * @param members the votes by node id
+ * @param device the votes that a quorum device casts
+ * @param tieBreaker the node whose half wins an even split; 0 for none
+ * @param downscale whether a node that leaves cleanly may lower the expected votes
+ */
+public record Votes(
+        Basis basis,
+        boolean quorate,
+        Map<Integer, Long> members,
+        long device,
+        long needed,
+        long expected,
+        int tieBreaker,
+        boolean downscale) {
+    /** How quorum is decided. */
+    public enum Basis {
+        VOTES,
+        /** Every node is quorate. */
+        NO_PROVIDER,
+        /** The provider is YKD, or the quorum bundle is not running. */
+        UNCOUNTED
+    }
+
+    /** A prediction. {@code danger} is whether quorum would or might be missing afterwards. */
+    public record Outcome(boolean danger, String sentence) {}
+
+    public static Votes of(NodeServices services, QuorumConfiguration rules) {
+        if (rules.provider() == QuorumConfiguration.Provider.NONE) {
+            return withoutVotes(Basis.NO_PROVIDER, true);
+        }
+        try {
+            return rules.provider() == QuorumConfiguration.Provider.YKD
+                    ? withoutVotes(
+                            Basis.UNCOUNTED,
+                            services.use(Quorum.class, Quorum::state).quorate())
+                    : services.use(Votequorum.class, votequorum -> counted(votequorum, rules));
+        } catch (ConsoleException stopped) {
+            return withoutVotes(Basis.UNCOUNTED, false);
+        }
+    }
+
+    static Votes withoutVotes(Basis basis, boolean quorate) {
+        return new Votes(basis, quorate, Map.of(), 0, 0, 0, 0, false);
+    }
+
+    private static Votes counted(Votequorum votequorum, QuorumConfiguration rules) {
+        Future<List<NodeVotes>> nodes = votequorum.nodes();
+        VotequorumInfo info = Blocking.result(votequorum.info(0));
+        NavigableMap<Integer, Long> members = new TreeMap<>();
+        for (NodeVotes node : Blocking.result(nodes)) {
+            if (node.state() == NodeVotes.State.MEMBER) {
+                members.put(node.nodeId(), node.votes());
+            }
+        }
+        boolean breaksTies = info.flags().contains(VotequorumInfo.Flag.AUTO_TIE_BREAKER) && !members.isEmpty();
+        return new Votes(
+                Basis.VOTES,
+                info.flags().contains(VotequorumInfo.Flag.QUORATE),
+                members,
+                info.node().device().castsVote() ? info.deviceVotes() : 0,
+                info.quorum(),
+                info.highestExpected(),
+                breaksTies ? tieBreakerAmong(members, rules.tieBreakerNode()) : 0,
+                rules.allowDownscale());
+    }
+
+    private static int tieBreakerAmong(NavigableMap<Integer, Long> members, QuorumConfiguration.TieBreakerNode rule) {
+        return switch (rule.choice()) {
+            case LOWEST -> members.firstKey();
+            case HIGHEST -> members.lastKey();
+            case LIST ->
+                rule.nodeIds().stream().filter(members::containsKey).findFirst().orElse(0);
+        };
+    }
+
+    long present() {
+        return device + members.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    public Outcome unchanged() {
+        return new Outcome(
+                false, "Quorum is not touched" + (basis == Basis.VOTES ? ": " + tally(present(), needed) : "") + ".");
+    }
+
+    /** Predicts the quorum of the remaining members if a member leaves. */
+    public Outcome without(int nodeId) {
+        if (basis != Basis.VOTES) {
+            return withoutCount();
+        }
+        long left = present() - members.getOrDefault(nodeId, 0L);
+        String tally = tally(left, needed);
+        if (members.keySet().equals(Set.of(nodeId))) {
+            return new Outcome(true, "No node would be left.");
+        }
+        if (!quorate) {
+            return new Outcome(true, "Still no quorum: " + tally + ".");
+        }
+        if (left >= needed) {
+            return new Outcome(
+                    false,
+                    "Quorum would hold" + (left - device < needed ? " while the quorum device votes" : "") + ": "
+                            + tally + ".");
+        }
+        if (tieBreaker != 0 && tieBreaker != nodeId && left == expected / 2) {
+            return new Outcome(false, "Quorum would hold by the tie breaker, node " + tieBreaker + ": " + tally + ".");
+        }
+        return new Outcome(
+                true,
+                "Quorum would be lost" + (downscale ? ", unless allow_downscale lowers it" : "") + ": " + tally + ".");
+    }
+
+    /** Predicts the quorum of the current members under another configuration. */
+    public Outcome under(QuorumConfiguration next) {
+        if (basis != Basis.VOTES) {
+            return withoutCount();
+        }
+        long here = members.keySet().stream()
+                .mapToLong(id -> next.nodeVotes().getOrDefault(id, 0L))
+                .sum();
+        if (next.device() != null || next.expectedVotes() != null || next.expectedVotesTracking() || downscale) {
+            return new Outcome(
+                    true,
+                    "Quorum may change: the file has other votes or rules, and what is needed does not follow from its nodelist alone. Votes of the members by the file: "
+                            + here + ".");
+        }
+        long all = next.nodeVotes().values().stream().mapToLong(Long::longValue).sum();
+        long majority = next.twoNode() && next.nodeVotes().size() <= 2 ? 1 : all / 2 + 1;
+        return new Outcome(
+                here < majority,
+                "By the file the members have " + (here < majority ? "too few" : "enough") + " for quorum: "
+                        + tally(here, majority) + ".");
+    }
+
+    private Outcome withoutCount() {
+        return basis == Basis.NO_PROVIDER
+                ? new Outcome(false, "There is no quorum provider: every node goes on.")
+                : new Outcome(true, "Quorum cannot be foretold: this node counts no votes.");
+    }
+
+    private static String tally(long votes, long needed) {
+        return votes + (votes == 1 ? " vote, " : " votes, ") + needed + " needed";
+    }
+}

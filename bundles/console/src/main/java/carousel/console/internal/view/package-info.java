@@ -1,0 +1,4 @@
+@NullMarked
+package carousel.console.internal.view;
+
+import org.jspecify.annotations.NullMarked;

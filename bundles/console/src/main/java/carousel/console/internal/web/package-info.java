@@ -1,0 +1,4 @@
+@NullMarked
+package carousel.console.internal.web;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,59 @@
+package carousel.console.internal.view;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.config.QuorumConfiguration;
+import carousel.console.internal.view.Votes.Outcome;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class VotesTest {
+    private static final Map<Integer, Long> TWO = Map.of(1, 1L, 2, 1L);
+
+    private static Votes quorate(Map<Integer, Long> members, long device, long needed, long expected, int tieBreaker) {
+        return new Votes(Votes.Basis.VOTES, true, members, device, needed, expected, tieBreaker, false);
+    }
+
+    @Test
+    void predictionUsesEachNodesVotes() {
+        Votes votes = quorate(Map.of(1, 3L, 2, 1L, 3, 1L), 0, 3, 5, 0);
+        assertEquals(new Outcome(true, "Quorum would be lost: 2 votes, 3 needed."), votes.without(1));
+        assertEquals(new Outcome(false, "Quorum would hold: 4 votes, 3 needed."), votes.without(2));
+    }
+
+    @Test
+    void onlyTheHalfWithTheTieBreakerStaysQuorate() {
+        Votes votes = quorate(TWO, 0, 2, 2, 1);
+        assertTrue(votes.without(1).danger());
+        assertFalse(votes.without(2).danger());
+    }
+
+    @Test
+    void deviceKeepsQuorumUnlessNoNodeRemains() {
+        assertEquals(
+                new Outcome(false, "Quorum would hold while the quorum device votes: 2 votes, 2 needed."),
+                quorate(TWO, 1, 2, 3, 0).without(1));
+        assertEquals(
+                new Outcome(true, "No node would be left."),
+                quorate(Map.of(1, 1L), 2, 2, 3, 0).without(1));
+    }
+
+    @Test
+    void warnsWhenVotesAreNotCounted() {
+        assertTrue(Votes.withoutVotes(Votes.Basis.UNCOUNTED, true).without(1).danger());
+        assertFalse(Votes.withoutVotes(Votes.Basis.NO_PROVIDER, true).without(1).danger());
+    }
+
+    @Test
+    void longerNodelistNeedsMoreVotes() {
+        QuorumConfiguration next = QuorumConfiguration.none();
+        next.nodeVotes().putAll(Map.of(1, 1L, 2, 1L, 3, 1L));
+        assertFalse(quorate(TWO, 0, 2, 2, 0).under(next).danger());
+        next.nodeVotes().put(4, 1L);
+        assertEquals(
+                new Outcome(true, "By the file the members have too few for quorum: 2 votes, 3 needed."),
+                quorate(TWO, 0, 2, 2, 0).under(next));
+    }
+}

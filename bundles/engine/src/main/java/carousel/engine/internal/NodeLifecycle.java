@@ -1,0 +1,425 @@
+package carousel.engine.internal;
+
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
+import carousel.api.cmap.CmapValue;
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.ConfigurationDraft;
+import carousel.api.config.ConfigurationException;
+import carousel.api.config.ConfigurationProblem;
+import carousel.api.config.ConfigurationReader;
+import carousel.api.config.LoggingConfiguration;
+import carousel.api.knet.DirectLinksFactory;
+import carousel.api.knet.KnetFactory;
+import carousel.api.log.Priority;
+import carousel.api.loop.EventLoop;
+import carousel.api.node.ExitStatus;
+import carousel.api.service.ClusterService;
+import carousel.api.totem.TotemFactory;
+import carousel.engine.internal.process.ProcessExit;
+import carousel.engine.internal.process.StateDirectory;
+import carousel.engine.internal.ring.RingIdFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts the node, stops it, and ends the process when the node cannot go on. */
+final class NodeLifecycle implements NodeEngine.Owner {
+    /** How far the node is; it never goes back. */
+    private enum State {
+        /** There may be a node yet: bundles that it needs may still come. */
+        STARTING,
+        /** The node was made. */
+        RUNNING,
+        /** The component is taken down, and the node with it. */
+        LEAVING,
+        /** The node failed or was told to go, and the process ends with a status of its own. */
+        ENDED
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+
+    /** What of the features that a daemon may be built with is here: {@code sd_notify}. */
+    private static final String FEATURES = "systemd";
+
+    private final BundleContext bundle;
+    private final NodeRegistration registration;
+    private final EventLoop loop;
+    private final KnetFactory knet;
+
+    /** For a ring without knet; null while no bundle has them. */
+    volatile @Nullable DirectLinksFactory directLinks;
+
+    private final TotemFactory totem;
+    private final ConfigurationReader reader;
+    private final ProcessEnvironment environment;
+    private final ProcessExit process;
+    private final AtomicReference<State> state = new AtomicReference<>(State.STARTING);
+
+    /** Null while there is no node to keep it for. */
+    private @Nullable RingIdFile ringIdFile;
+
+    /** Null until the node is about to be made. */
+    private volatile @Nullable Path stateDirectory;
+
+    /** The running node; written and read on the loop only. */
+    private @Nullable NodeEngine node;
+
+    /** What is there for a node, which may be made later; on the loop only. */
+    private final Set<ClusterService> services = new LinkedHashSet<>();
+
+    private final StartupProgress steps = new StartupProgress(this::componentsReady, this::ready);
+
+    /** The life of a node that is not started yet. */
+    NodeLifecycle(
+            BundleContext bundle,
+            NodeRegistration registration,
+            EventLoop loop,
+            KnetFactory knet,
+            TotemFactory totem,
+            ConfigurationReader reader,
+            ProcessEnvironment environment,
+            ProcessExit process) {
+        this.bundle = bundle;
+        this.registration = registration;
+        this.loop = loop;
+        this.knet = knet;
+        this.totem = totem;
+        this.reader = reader;
+        this.environment = environment;
+        this.process = process;
+    }
+
+    /** Starts the node, or ends the process. */
+    void start(Path file) {
+        start(file, true);
+    }
+
+    /**
+     * Starts the node, or ends the process.
+     *
+     * @param first whether a configuration that lacks nothing but a provider is read again when all bundles have had their start:
+     *     those that were dropped in come last
+     */
+    private void start(Path file, boolean first) {
+        try {
+            ClusterConfiguration configuration = reader.read(file, bundle.getProperty("carousel.node"));
+            KnetFactory links = links(configuration);
+            if (!startLog(configuration.logging())) {
+                return;
+            }
+            LOG.info(
+                    Priority.NOTICE,
+                    "Corosync Cluster Engine (Carousel {}) starting up",
+                    bundle.getBundle().getVersion());
+            LOG.info("Corosync built-in features: {}", FEATURES);
+            configuration.warnings().forEach(LOG::warn);
+            Path directory = StateDirectory.open(configuration, bundle.getProperty("carousel.state"));
+            stateDirectory = directory;
+            environment.applySystemSettings(configuration.system());
+            RingIdFile ringId = new RingIdFile(directory, configuration.local().nodeId());
+            ringIdFile = ringId;
+            LoopWait.run(loop, () -> createEngine(configuration, links, ringId));
+            registration.register(() -> state.get() == State.RUNNING);
+            onLoop(steps::componentStarted);
+            if (!PendingBundleStarts.await(bundle, this::bundlesStarted)) {
+                bundlesStarted();
+            }
+        } catch (ConfigurationException e) {
+            if (first && e.isAwaitingProvider() && PendingBundleStarts.await(bundle, () -> retryStart(file))) {
+                return;
+            }
+            state.set(State.ENDED);
+            process.exit(e);
+        } catch (IOException e) {
+            LOG.error("{}", e.getMessage());
+            terminate(ExitStatus.STATE_DIRECTORY);
+        } catch (RuntimeException e) {
+            LOG.error("The node cannot start: {}", e.getMessage(), e);
+            stop(() -> {}); // behind a start that failed half-way, or that the loop has yet to come to
+            terminate(ExitStatus.FATAL);
+        }
+    }
+
+    /** What the file's {@code totem.transport} asks for. */
+    private KnetFactory links(ClusterConfiguration configuration) throws ConfigurationException {
+        String transport = configuration.keys().getOrDefault("totem.transport", "knet");
+        DirectLinksFactory direct = directLinks;
+        if (transport.equals("knet")) {
+            return knet;
+        }
+        if (direct == null) {
+            String text = "totem.transport is " + transport + ", which no bundle of this node offers";
+            throw new ConfigurationException(
+                    ExitStatus.CONFIGURATION,
+                    List.of(new ConfigurationProblem(configuration.file().toString(), 0, text, "")),
+                    true);
+        }
+        return (settings, nodeLoop, listener) -> direct.open(configuration, nodeLoop, listener);
+    }
+
+    /** On the loop. */
+    private void createEngine(ClusterConfiguration configuration, KnetFactory links, RingIdFile ringId) {
+        if (!state.compareAndSet(State.STARTING, State.RUNNING)) {
+            return; // on a thread that did not hear of it
+        }
+        NodeEngine engine = new NodeEngine(configuration, loop, links, totem, ringId, this);
+        node = engine;
+        engine.start();
+        services.forEach(engine::attach);
+    }
+
+    private void retryStart(Path file) {
+        if (state.get() == State.STARTING) {
+            start(file, false);
+        }
+    }
+
+    /** A file may have become unusable since the configuration was checked. */
+    private boolean startLog(LoggingConfiguration settings) {
+        try {
+            log(settings);
+            return true;
+        } catch (IOException e) {
+            LOG.error("parse error in config: {}.", e.getMessage());
+            terminate(ExitStatus.LOGGING);
+            return false;
+        }
+    }
+
+    /** Has the node leave the ring in order, if there is one. */
+    void leave() {
+        boolean processEnds = bundle.getBundle(Constants.SYSTEM_BUNDLE_ID).getState() == Bundle.STOPPING;
+        if (processEnds) {
+            environment.stopping();
+        }
+        state.updateAndGet(before -> before == State.ENDED ? before : State.LEAVING);
+        registration.unregister();
+        CountDownLatch done = new CountDownLatch(1);
+        boolean leaves = stop(done::countDown);
+        if (leaves) {
+            LoopWait.await(loop, done, "The node did not leave the ring");
+        } else if (stateDirectory != null) {
+            environment.writeFlightData(stateDirectory); // its loop has died
+        }
+        if (ringIdFile != null) {
+            ringIdFile.close();
+        }
+        if (leaves && processEnds && state.get() == State.LEAVING) {
+            LOG.info(Priority.NOTICE, "Corosync Cluster Engine exiting normally");
+        }
+    }
+
+    /** Stops the node if there is one; false when the loop is gone, and the node with it. */
+    private boolean stop(Runnable done) {
+        return loop.tryExecute(() -> {
+            NodeEngine running = node;
+            node = null;
+            if (running == null) {
+                done.run();
+            } else {
+                running.stop(done);
+            }
+        });
+    }
+
+    /** A service came, perhaps before the node. */
+    void attach(ClusterService service) {
+        onLoop(() -> {
+            services.add(service);
+            NodeEngine running = node;
+            if (running != null) {
+                running.attach(service);
+            }
+        });
+    }
+
+    /** Returns when the node does not use the service any more. */
+    void detach(ClusterService service) {
+        CountDownLatch done = new CountDownLatch(1);
+        boolean accepted = loop.tryExecute(() -> {
+            services.remove(service);
+            NodeEngine running = node;
+            if (running != null) {
+                running.detach(service);
+            }
+            done.countDown();
+        });
+        if (accepted) {
+            LoopWait.await(loop, done, "Service " + service.name() + " was not unloaded");
+        }
+    }
+
+    /** See {@link carousel.api.node.Node#delayStartUntil}. */
+    void startsWith(CompletionStage<?> part) {
+        onLoop(steps::componentStarting);
+        var unused = part.whenComplete((nothing, failure) -> onLoop(() -> componentStarted(failure)));
+    }
+
+    private void componentStarted(@Nullable Throwable failure) {
+        if (state.get() == State.ENDED) {
+            return; // An earlier part has decided the exit status.
+        }
+        NodeEngine engine = node;
+        if (engine != null
+                && failure != null
+                && hasStatus(failure, CorosyncStatus.FAILED_OPERATION)
+                && !steps.isComplete()) {
+            LOG.error("The node cannot start: {}", unwrap(failure).getMessage());
+            stop(() -> {});
+            terminate(ExitStatus.SERVICE);
+            return;
+        }
+        String taken = engine != null && hasStatus(failure, CorosyncStatus.EXIST) ? engine.addressInUse() : null;
+        if (taken == null) {
+            steps.componentStarted();
+            return;
+        }
+        LOG.error("Another Corosync instance is already running: {}", taken);
+        stop(() -> {});
+        terminate(ExitStatus.ALREADY_RUNNING);
+    }
+
+    private static boolean hasStatus(@Nullable Throwable failure, CorosyncStatus status) {
+        return failure != null
+                && unwrap(failure) instanceof CorosyncException exception
+                && exception.status() == status;
+    }
+
+    private static Throwable unwrap(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    private void componentsReady() {
+        NodeEngine engine = node;
+        if (engine != null) {
+            engine.componentsReady();
+        }
+    }
+
+    private void bundlesStarted() {
+        environment.loadCode();
+        onLoop(() -> {
+            steps.bundlesStarted();
+            synchronised();
+        });
+    }
+
+    /** Not on the loop: who hears of it may do what he likes. */
+    private void ready() {
+        var unused = CompletableFuture.runAsync(registration::publishReady);
+    }
+
+    /** Asks the running node on the loop. */
+    <T> CompletableFuture<T> query(Function<NodeEngine, T> query) {
+        try {
+            // Not on the loop: who waits for the result may do there what he likes.
+            return CompletableFuture.supplyAsync(
+                            () -> {
+                                NodeEngine running = node;
+                                if (running == null) {
+                                    throw notRunning();
+                                }
+                                return query.apply(running);
+                            },
+                            loop)
+                    .thenApplyAsync(Function.identity());
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(notRunning());
+        }
+    }
+
+    private static CorosyncException notRunning() {
+        return new CorosyncException(CorosyncStatus.LIBRARY, "The node does not run.");
+    }
+
+    @Override
+    public ConfigurationDraft draft(ClusterConfiguration running) throws ConfigurationException {
+        return reader.draft(running, bundle.getProperty("carousel.node"));
+    }
+
+    @Override
+    public ConfigurationDraft draft(ClusterConfiguration running, String key, @Nullable CmapValue value)
+            throws ConfigurationException {
+        return reader.draft(running, bundle.getProperty("carousel.node"), key, value);
+    }
+
+    @Override
+    public Path stateDirectory() {
+        return Objects.requireNonNull(stateDirectory, "asked for by a node");
+    }
+
+    @Override
+    public void log(LoggingConfiguration settings) throws IOException {
+        environment.log(settings);
+    }
+
+    /** The service manager is told each time, as a daemon does it. */
+    @Override
+    public void synchronised() {
+        NodeEngine running = node;
+        if (state.get() != State.ENDED && steps.update(running != null && running.isUpToDate())) {
+            environment.ready();
+        }
+    }
+
+    @Override
+    public void shutDown() {
+        process.shutDown();
+    }
+
+    @Override
+    public void exit(int status) {
+        closed();
+        terminate(status);
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+        boolean isDiskAtFault = cause instanceof IOException;
+        if (isDiskAtFault) {
+            LOG.error("The node stopped: {}", cause.getMessage()); // where it noticed does not matter
+        } else {
+            LOG.error("The node stopped: {}", cause.getMessage(), cause);
+        }
+        closed();
+        Path directory = stateDirectory;
+        if (!isDiskAtFault && directory != null) {
+            environment.writeFlightData(directory);
+        }
+        terminate(isDiskAtFault ? ExitStatus.RING_ID : ExitStatus.FATAL);
+    }
+
+    /** The node is closed already. */
+    private void closed() {
+        node = null;
+        state.set(State.ENDED);
+        registration.unregister();
+    }
+
+    private void terminate(int status) {
+        state.set(State.ENDED);
+        process.exit(status);
+    }
+
+    /** Hands over what has no meaning without the loop. */
+    private void onLoop(Runnable task) {
+        var unused = loop.tryExecute(task);
+    }
+}

@@ -1,0 +1,96 @@
+package carousel.engine.internal.process;
+
+import carousel.api.loop.EventLoop;
+import carousel.api.loop.LoopTimer;
+import carousel.api.service.NodeStatistics;
+import carousel.api.service.SchedulingMiss;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warns when the event loop has not run for so long that the ring may consider the node failed, for example because the
+ * machine was suspended or overloaded. Corosync's main loop does the same (logging 8).
+ */
+public final class SchedulingMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final long NANOS_PER_MILLISECOND = 1_000_000;
+    private static final int CHECKS_PER_TOKEN = 3;
+    private static final double THRESHOLD = 0.8;
+
+    private final EventLoop loop;
+    private final ArrayDeque<SchedulingMiss> misses = new ArrayDeque<>();
+    private long tokenMillis;
+    private final LoopTimer timer;
+    private long lastNanos;
+
+    public SchedulingMonitor(EventLoop loop, long tokenMillis) {
+        this.loop = loop;
+        this.tokenMillis = tokenMillis;
+        timer = loop.newTimer(this::check);
+    }
+
+    /** Sets the token timeout and restarts the timer, because the old interval may be longer than the new threshold. */
+    public void setTokenMillis(long millis) {
+        boolean isOther = tokenMillis != millis;
+        tokenMillis = millis;
+        if (isOther && timer.isRunning()) {
+            start();
+        }
+    }
+
+    /** Returns the recorded misses, newest first. */
+    public List<SchedulingMiss> misses() {
+        return List.copyOf(misses);
+    }
+
+    public void clearMisses() {
+        misses.clear();
+    }
+
+    public void start() {
+        lastNanos = loop.nanoTime();
+        timer.start(tokenMillis * NANOS_PER_MILLISECOND / CHECKS_PER_TOKEN);
+    }
+
+    public void stop() {
+        timer.cancel();
+    }
+
+    private void check() {
+        long elapsedNanos = loop.nanoTime() - lastNanos;
+        long nowEpochMillis = System.currentTimeMillis();
+        String warning = warning(elapsedNanos, nowEpochMillis);
+        if (warning != null) {
+            LOG.warn(warning);
+            recordMiss(nowEpochMillis, elapsedNanos);
+        }
+        start();
+    }
+
+    void recordMiss(long nowEpochMillis, long elapsedNanos) {
+        if (misses.size() == NodeStatistics.MAX_MISSES) {
+            misses.removeLast();
+        }
+        misses.addFirst(new SchedulingMiss(nowEpochMillis, (float) elapsedNanos / NANOS_PER_MILLISECOND));
+    }
+
+    /** Returns the warning for a pause of this length, or null if the pause is within the threshold. */
+    @Nullable
+    String warning(long elapsedNanos, long nowEpochMillis) {
+        double elapsedMillis = (double) elapsedNanos / NANOS_PER_MILLISECOND;
+        double thresholdMillis = tokenMillis * THRESHOLD;
+        return elapsedMillis <= thresholdMillis
+                ? null
+                : String.format(
+                        Locale.ROOT,
+                        "Corosync main process was not scheduled (@%d) for %.4f ms (threshold is %.4f ms)."
+                                + " Consider token timeout increase.",
+                        nowEpochMillis,
+                        elapsedMillis,
+                        thresholdMillis);
+    }
+}

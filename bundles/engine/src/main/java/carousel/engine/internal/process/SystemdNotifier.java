@@ -1,0 +1,61 @@
+package carousel.engine.internal.process;
+
+import carousel.api.os.LocalDatagrams;
+import carousel.api.os.LocalDatagrams.LocalDatagramSocket;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports the node's state to systemd (sd_notify(3)) if the environment names a notification socket. Like Corosync, the
+ * node reports that it is ready after every completed service synchronisation.
+ */
+public final class SystemdNotifier {
+    /** The environment variable that holds the socket's address. */
+    public static final String ADDRESS_VARIABLE = "NOTIFY_SOCKET";
+
+    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+
+    private final @Nullable String address;
+    private final Supplier<@Nullable LocalDatagrams> datagrams;
+
+    /**
+     * @param address the notification socket; null or empty if there is none
+     * @param datagrams supplies the service that sends to the socket, or null while that service is unavailable
+     */
+    public SystemdNotifier(@Nullable String address, Supplier<@Nullable LocalDatagrams> datagrams) {
+        this.address = address;
+        this.datagrams = datagrams;
+    }
+
+    public void ready() {
+        send("READY=1");
+    }
+
+    public void stopping() {
+        send("STOPPING=1");
+    }
+
+    /** Sends a state without blocking. Logs a failure, because the service manager may be waiting for the state. */
+    private void send(String state) {
+        if (address == null || address.isEmpty()) {
+            return;
+        }
+        LocalDatagrams service = datagrams.get();
+        if (service == null) {
+            LOG.warn(
+                    "The service manager at {} is not told {}: the bundle carousel.native is not there or does not run",
+                    address,
+                    state);
+            return;
+        }
+        try (LocalDatagramSocket socket = service.connect(address)) {
+            socket.send(state.getBytes(StandardCharsets.US_ASCII));
+        } catch (IOException e) {
+            LOG.warn("The service manager at {} is not told {}: {}", address, state, e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package carousel.engine.internal.process;
+
+import org.jspecify.annotations.NullMarked;

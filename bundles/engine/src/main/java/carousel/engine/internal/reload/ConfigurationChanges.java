@@ -1,0 +1,171 @@
+package carousel.engine.internal.reload;
+
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
+import carousel.api.cmap.CmapValue;
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.ConfigurationDraft;
+import carousel.api.config.ConfigurationException;
+import carousel.api.config.ConfigurationProblem;
+import carousel.api.config.NodeConfiguration;
+import carousel.api.config.ReloadPlan;
+import carousel.api.loop.EventLoop;
+import carousel.api.node.ExitStatus;
+import carousel.api.service.ClusterService;
+import carousel.api.service.PendingReload;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes of a running node's configuration, by its file or by one key. A change is read and checked
+ * through {@link FileOperations}, and applied in one go on the loop. If it lacks host names, it is checked again when they are known.
+ */
+public final class ConfigurationChanges {
+    /** Where new configurations come from. */
+    public interface Source {
+        /** The file as it is now. */
+        ConfigurationDraft draft(ClusterConfiguration running) throws ConfigurationException;
+
+        /** What runs, with another value of one key. */
+        ConfigurationDraft draft(ClusterConfiguration running, String key, @Nullable CmapValue value)
+                throws ConfigurationException;
+    }
+
+    /** What follows a change. */
+    public interface Node {
+        /** Whether nothing can be changed any more. */
+        boolean isStopped();
+
+        /** Whether a node is in the ring. */
+        boolean isMember(int nodeId);
+
+        /** The node runs with something else. */
+        void changed(ReloadPlan change, BiConsumer<ClusterService, ReloadPlan> notification);
+    }
+
+    private final Source source;
+    private final RunningConfiguration live;
+    private final EventLoop loop;
+    private final FileOperations files;
+    private final Node node;
+
+    public ConfigurationChanges(
+            Source source, RunningConfiguration live, EventLoop loop, FileOperations files, Node node) {
+        this.source = source;
+        this.live = live;
+        this.loop = loop;
+        this.files = files;
+        this.node = node;
+    }
+
+    /** Follows the file, however long it takes. */
+    public ReloadPlan reload() throws ConfigurationException {
+        ConfigurationDraft draft = source.draft(live.get());
+        Optional<ReloadPlan> plan = draft.plan(live.get());
+        while (plan.isEmpty()) {
+            draft.lookUpNames().join();
+            plan = draft.plan(live.get());
+        }
+        return apply(plan.get(), ClusterService::configurationReread);
+    }
+
+    /** Reads the file. */
+    public PendingReload readAgain() {
+        ClusterConfiguration running = live.get();
+        CompletableFuture<ConfigurationDraft> read =
+                files.run("Reading " + running.file(), FileOperations.Wait.LONG, () -> source.draft(running));
+        return new PendingReload() {
+            @Override
+            public CompletableFuture<ReloadPlan> apply() {
+                CompletableFuture<ReloadPlan> result =
+                        read.thenCompose(draft -> planAndApply(draft, ClusterService::configurationReread));
+                if (!result.isDone() && read.isDone()) {
+                    live.expectKey(read.join().crypto());
+                }
+                return result;
+            }
+
+            @Override
+            public void forgetKey() {
+                live.forgetKey();
+            }
+        };
+    }
+
+    /** Sets a key, or takes it away. */
+    public CompletableFuture<ReloadPlan> change(String key, @Nullable CmapValue value) {
+        try {
+            return planAndApply(source.draft(live.get(), key, value), ClusterService::configurationChanged);
+        } catch (ConfigurationException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private CompletableFuture<ReloadPlan> planAndApply(
+            ConfigurationDraft draft, BiConsumer<ClusterService, ReloadPlan> notification) {
+        ClusterConfiguration running = live.get();
+        // The check looks at the log files that the configuration names.
+        return files.run("Checking the configuration", FileOperations.Wait.SHORT, () -> draft.plan(running))
+                .thenCompose(plan -> planned(draft, running, plan, notification));
+    }
+
+    private CompletableFuture<ReloadPlan> planned(
+            ConfigurationDraft draft,
+            ClusterConfiguration running,
+            Optional<ReloadPlan> plan,
+            BiConsumer<ClusterService, ReloadPlan> notification) {
+        if (node.isStopped()) {
+            return CompletableFuture.failedFuture(
+                    new CorosyncException(CorosyncStatus.LIBRARY, "The node has stopped."));
+        }
+        if (plan.isEmpty()) {
+            return draft.lookUpNames().thenComposeAsync(known -> planAndApply(draft, notification), loop);
+        }
+        if (!running.equals(live.get())) {
+            return planAndApply(draft, notification); // Another change was applied while this one waited for the disk.
+        }
+        try {
+            return CompletableFuture.completedFuture(apply(plan.get(), notification));
+        } catch (ConfigurationException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private ReloadPlan apply(ReloadPlan plan, BiConsumer<ClusterService, ReloadPlan> notification)
+            throws ConfigurationException {
+        checkMembersKeepTheirIds(plan);
+        live.apply(plan);
+        node.changed(plan, notification);
+        return plan;
+    }
+
+    /**
+     * Refuses another id for a node that runs. It would refuse that itself, and all others would drop it; now who asked for the reload is
+     * told.
+     */
+    private void checkMembersKeepTheirIds(ReloadPlan plan) throws ConfigurationException {
+        List<ConfigurationProblem> problems = new ArrayList<>();
+        for (NodeConfiguration removed : plan.removedNodes()) {
+            for (NodeConfiguration added : plan.addedNodes()) {
+                boolean isSameMachine = removed.addresses().entrySet().stream()
+                        .anyMatch(
+                                link -> link.getValue().equals(added.addresses().get(link.getKey())));
+                if (isSameMachine && node.isMember(removed.nodeId())) {
+                    problems.add(new ConfigurationProblem(
+                            plan.next().file().toString(),
+                            0,
+                            "Node " + removed.nodeId() + " is running, and its nodeid cannot be changed to "
+                                    + added.nodeId() + " at run-time",
+                            ""));
+                }
+            }
+        }
+        if (!problems.isEmpty()) {
+            throw new ConfigurationException(ExitStatus.CONFIGURATION, problems);
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package carousel.engine.internal.reload;
+
+import carousel.api.loop.EventLoop;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the file operations of a configuration change on another thread, in order. For the event loop only.
+ *
+ * <p>The loop waits for an operation, but for less than the token timeout. It waits because a Corosync daemon switches
+ * to a new key as soon as the token returns, so this node must read the key before it passes the token on. It stops
+ * waiting because a stalled disk must not cost the node its membership.
+ */
+public final class FileOperations {
+    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final long IDLE_SECONDS = 5;
+
+    /** How long the loop waits. A reload reads, checks and opens log files, in less than one token timeout in total. */
+    enum Wait {
+        /** For reading a key. Giving up too early on a busy machine would cost the ring. */
+        LONG(2),
+        SHORT(5);
+
+        private final int perTokenTimeout;
+
+        Wait(int perTokenTimeout) {
+            this.perTokenTimeout = perTokenTimeout;
+        }
+    }
+
+    private final EventLoop loop;
+    private final Executor thread;
+    private final LongSupplier tokenMillis;
+
+    /** The last operation that the loop has stopped waiting for. */
+    private CompletableFuture<?> overdue = CompletableFuture.completedFuture(null);
+
+    /** Uses a thread that exists only while there is work. */
+    public FileOperations(EventLoop loop, LongSupplier tokenMillis) {
+        this(
+                loop,
+                new ThreadPoolExecutor(
+                        0, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), FileOperations::newThread),
+                tokenMillis);
+    }
+
+    FileOperations(EventLoop loop, Executor thread, LongSupplier tokenMillis) {
+        this.loop = loop;
+        this.thread = thread;
+        this.tokenMillis = tokenMillis;
+    }
+
+    private static Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, "carousel-files");
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /**
+     * Runs an operation.
+     *
+     * @param description what the operation does, for the log
+     * @return a future that is complete already if the disk responded in time, and otherwise completes on the loop
+     */
+    <T> CompletableFuture<T> run(String description, Wait wait, Callable<T> operation) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        thread.execute(() -> complete(result, operation));
+        if (result.isDone() || (overdue.isDone() && await(description, wait, result))) {
+            return result;
+        }
+        overdue = result;
+        return result.whenCompleteAsync((value, failure) -> {}, loop);
+    }
+
+    @SuppressWarnings("CatchingUnchecked") // The caller gets every failure through the future.
+    private static <T> void complete(CompletableFuture<T> result, Callable<T> operation) {
+        try {
+            result.complete(operation.call());
+        } catch (Exception | LinkageError | AssertionError e) {
+            result.completeExceptionally(e);
+        }
+    }
+
+    private boolean await(String description, Wait wait, CompletableFuture<?> result) {
+        long waitMillis = tokenMillis.getAsLong() / wait.perTokenTimeout;
+        try {
+            result.get(waitMillis, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            return true;
+        } catch (TimeoutException e) {
+            LOG.info("{} takes more than {} ms and continues in the background", description, waitMillis);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return result.isDone();
+    }
+}

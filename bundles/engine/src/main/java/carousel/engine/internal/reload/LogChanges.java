@@ -1,0 +1,45 @@
+package carousel.engine.internal.reload;
+
+import carousel.api.config.LoggingConfiguration;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Changes the log's targets outside the event loop, because that opens files. */
+public final class LogChanges implements RunningConfiguration.Log {
+    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+
+    private final FileOperations files;
+    private final RunningConfiguration.Log targets;
+
+    public LogChanges(FileOperations files, RunningConfiguration.Log targets) {
+        this.files = files;
+        this.targets = targets;
+    }
+
+    /** A failure rejects the configuration change only if the disk reports it in time. A later one is logged. */
+    @Override
+    public void apply(LoggingConfiguration settings) throws IOException {
+        CompletableFuture<LoggingConfiguration> applied =
+                files.run("Opening the log files", FileOperations.Wait.SHORT, () -> {
+                    targets.apply(settings);
+                    return settings;
+                });
+        if (!applied.isDone()) {
+            var unused = applied.whenComplete((result, failure) -> {
+                if (failure != null) {
+                    Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+                    LOG.error("{}. The log keeps its previous targets.", cause.getMessage());
+                }
+            });
+            return;
+        }
+        try {
+            applied.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
+        }
+    }
+}

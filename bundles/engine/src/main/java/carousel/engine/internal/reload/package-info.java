@@ -1,0 +1,4 @@
+@NullMarked
+package carousel.engine.internal.reload;
+
+import org.jspecify.annotations.NullMarked;

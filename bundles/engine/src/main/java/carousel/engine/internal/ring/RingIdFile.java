@@ -1,0 +1,218 @@
+package carousel.engine.internal.ring;
+
+import carousel.api.os.FileErrors;
+import carousel.api.totem.RingStore;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The ring sequence in {@code ringid_NODEID} of the state directory, 8 bytes in native order as Corosync keeps it (A-1), so that a
+ * node can change between Corosync and Carousel. The file is overwritten in place, which needs no free space.
+ *
+ * <p>Corosync writes without a sync. A sync survives a crash of the machine, but can take as long as the disk is busy.
+ * So a separate thread keeps the file some sequences ahead of the ring, and {@link #close} writes the true one. After a
+ * crash, the node continues from a higher sequence than it had, which is all that the protocol requires.
+ *
+ * <p>If the ring gets ahead of the file, the loop waits briefly for that thread. If the disk is slower than that, the
+ * ring continues with a sequence that is not synced yet, as every ring of Corosync does.
+ */
+public final class RingIdFile implements RingStore, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+    private static final int LENGTH = Long.BYTES;
+
+    /** How far ahead of the ring the file is; a new ring's sequence is four higher than the last one's. */
+    static final long RESERVED_SEQUENCES = 400;
+
+    private static final long CLOSE_TIMEOUT_SECONDS = 2;
+
+    /** Much shorter than a token timeout, and long enough for a sync on a healthy disk. */
+    private static final long STORE_WAIT_MILLIS = 200;
+
+    private final Path file;
+    private final Path newFile;
+    private final long closeTimeoutSeconds;
+    private final long storeWaitMillis;
+    private final ExecutorService writer;
+
+    /** What the disk has. Written while holding this object's lock. */
+    private volatile long durable;
+
+    /** Whether the last write failed, so that a lasting failure is logged once. For the writing thread only. */
+    private boolean failing;
+
+    /** The last write that the loop has stopped waiting for. For the loop only. */
+    private @Nullable Future<?> overdue;
+
+    /** The newest sequence that was stored; null before. Written by the loop only. */
+    private volatile @Nullable Long newest;
+
+    public RingIdFile(Path stateDirectory, int nodeId) {
+        this(stateDirectory, nodeId, CLOSE_TIMEOUT_SECONDS, STORE_WAIT_MILLIS, newWriter());
+    }
+
+    static ExecutorService newWriter() {
+        return Executors.newSingleThreadExecutor(task -> {
+            Thread thread = new Thread(task, "carousel-ring-id");
+            thread.setDaemon(true);
+            return thread;
+        });
+    }
+
+    RingIdFile(
+            Path stateDirectory, int nodeId, long closeTimeoutSeconds, long storeWaitMillis, ExecutorService writer) {
+        this.storeWaitMillis = storeWaitMillis;
+        this.writer = writer;
+        this.closeTimeoutSeconds = closeTimeoutSeconds;
+        String name = "ringid_" + Integer.toUnsignedString(nodeId);
+        file = stateDirectory.resolve(name);
+        newFile = stateDirectory.resolve(name + ".new");
+    }
+
+    @Override
+    public long load() throws IOException {
+        byte[] bytes = new byte[0];
+        try {
+            bytes = Files.readAllBytes(file);
+        } catch (NoSuchFileException e) {
+            LOG.debug("{} is made, this is the node's first start", file);
+        } catch (IOException e) {
+            LOG.warn("The ring id in {} cannot be read, it begins anew: {}", file, FileErrors.reason(e));
+        }
+        if (bytes.length < LENGTH) {
+            write(0);
+            return 0;
+        }
+        long loaded = ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getLong();
+        durable = loaded;
+        return loaded;
+    }
+
+    /**
+     * Returns immediately as long as the file is ahead of the ring.
+     *
+     * @throws IOException if the ring is ahead of the file and the disk rejects the write
+     */
+    @Override
+    public void store(long ringSequence) throws IOException {
+        newest = ringSequence;
+        Future<?> written;
+        try {
+            written = writer.submit(() -> {
+                writeAhead(ringSequence + RESERVED_SEQUENCES);
+                return null;
+            });
+        } catch (RejectedExecutionException e) {
+            LOG.debug("No ring follows that would need more than {}", Long.toUnsignedString(ringSequence), e);
+            return;
+        }
+        if (Long.compareUnsigned(ringSequence, durable) > 0 && (overdue == null || overdue.isDone())) {
+            await(written);
+        }
+    }
+
+    private void await(Future<?> written) throws IOException {
+        try {
+            written.get(storeWaitMillis, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
+        } catch (TimeoutException e) {
+            overdue = written;
+            LOG.info("Writing {} takes more than {} ms and continues in the background", file, storeWaitMillis);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void writeAhead(long sequence) throws IOException {
+        if (Long.compareUnsigned(sequence, durable) <= 0) {
+            return;
+        }
+        try {
+            write(sequence);
+            failing = false;
+        } catch (IOException e) {
+            if (!failing) {
+                LOG.error(
+                        "{}. Unless this is fixed, the node stops when the ring sequence exceeds {}",
+                        e.getMessage(),
+                        Long.toUnsignedString(durable));
+            }
+            failing = true;
+            throw e;
+        }
+    }
+
+    private synchronized void write(long ringSequence) throws IOException {
+        ByteBuffer bytes =
+                ByteBuffer.allocate(LENGTH).order(ByteOrder.nativeOrder()).putLong(0, ringSequence);
+        try {
+            writeAndSync(file, bytes.duplicate());
+        } catch (IOException e) {
+            LOG.debug("{} cannot be overwritten and is replaced: {}", file, FileErrors.reason(e));
+            replace(bytes);
+        }
+        durable = ringSequence;
+    }
+
+    private void replace(ByteBuffer bytes) throws IOException {
+        String step = "create";
+        try {
+            Files.deleteIfExists(newFile);
+            Files.createFile(
+                    newFile, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            step = "write";
+            writeAndSync(newFile, bytes);
+            Files.move(newFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent())) {
+                directory.force(true);
+            }
+        } catch (IOException e) {
+            throw new IOException("Couldn't " + step + " ringid file '" + file + "': " + FileErrors.reason(e), e);
+        }
+    }
+
+    /** Eight bytes at the start of a file lie in one sector, so a crash leaves either the old or the new value. */
+    private static void writeAndSync(Path target, ByteBuffer bytes) throws IOException {
+        try (FileChannel channel = FileChannel.open(target, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            while (bytes.hasRemaining()) {
+                channel.write(bytes);
+            }
+            channel.force(false);
+        }
+    }
+
+    /** Writes the sequence itself: the node has left its ring. Must not be called on the loop. */
+    @Override
+    public void close() {
+        writer.shutdown();
+        Long last = newest;
+        try {
+            boolean idle = writer.awaitTermination(closeTimeoutSeconds, TimeUnit.SECONDS);
+            if (idle && last != null && last != durable) {
+                write(last);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (IOException e) {
+            LOG.warn("{}. The node will begin at a higher sequence", e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package carousel.engine.internal.ring;
+
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.knet.Knet;
+import carousel.api.knet.KnetFactory;
+import carousel.api.knet.KnetListener;
+import carousel.api.knet.LinkStatus;
+import carousel.api.log.Priority;
+import carousel.api.loop.EventLoop;
+import carousel.api.totem.RingStore;
+import carousel.api.totem.Totem;
+import carousel.api.totem.TotemFactory;
+import carousel.api.totem.TotemListener;
+import carousel.api.totem.TotemNetwork;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The ring and the links below it: carries datagrams of the ring down to all nodes or one, and up those that are for this node. */
+public final class RingOverLinks implements KnetListener, TotemNetwork {
+    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+
+    /**
+     * What fills 44 packets at an MTU of 1500 with the most that sealing adds. They go through the kernel as one, which takes no more than 64 KiB; the
+     * last packets of a longer datagram would cost every node a second system call.
+     */
+    private static final int PREFERRED_DATAGRAM_BYTES = 58 << 10;
+
+    private final int nodeId;
+    private final Knet knet;
+    private final Totem totem;
+    private final MembershipTrace trace;
+
+    /**
+     * Opens the links and the ring, which do nothing yet.
+     *
+     * @param listener gets what the ring delivers
+     */
+    public RingOverLinks(
+            ClusterConfiguration configuration,
+            EventLoop loop,
+            KnetFactory knetFactory,
+            TotemFactory totemFactory,
+            RingStore ringStore,
+            TotemListener listener) {
+        nodeId = configuration.local().nodeId();
+        trace = new MembershipTrace(loop);
+        LOG.info(Priority.NOTICE, "Initializing transport (Kronosnet).");
+        knet = knetFactory.open(configuration.knet(), loop, this);
+        LOG.info("totemknet initialized");
+        Totem opened = null;
+        try {
+            opened = totemFactory.open(configuration.totem(), loop, this, ringStore, listener);
+        } finally {
+            if (opened == null) {
+                knet.close();
+            }
+        }
+        totem = opened;
+    }
+
+    public Knet knet() {
+        return knet;
+    }
+
+    public MembershipTrace trace() {
+        return trace;
+    }
+
+    /** See {@link carousel.api.node.Node#setLinkEnabled}. */
+    public void setLinkEnabled(int linkNumber, boolean enabled) {
+        List<LinkStatus> links = linksToPeers(linkNumber);
+        if (links.isEmpty()) {
+            throw new CorosyncException(CorosyncStatus.NOT_EXIST, "There is no link " + linkNumber + " to any node.");
+        }
+        links.forEach(link -> knet.setLinkEnabled(link.hostId(), linkNumber, enabled));
+        if (!enabled && linksToPeers(linkNumber).stream().anyMatch(LinkStatus::enabled)) {
+            throw new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "Only links of knet can be switched off.");
+        }
+    }
+
+    private List<LinkStatus> linksToPeers(int linkNumber) {
+        return knet.links().stream()
+                .filter(link -> link.linkNumber() == linkNumber && link.hostId() != nodeId)
+                .toList();
+    }
+
+    public Totem totem() {
+        return totem;
+    }
+
+    @Override
+    public void broadcast(ByteBuffer datagram, boolean loopback) {
+        trace.sent(0, datagram);
+        knet.broadcast(datagram, loopback);
+    }
+
+    @Override
+    public void unicast(int targetNodeId, ByteBuffer datagram) {
+        trace.sent(targetNodeId, datagram);
+        knet.unicast(targetNodeId, datagram);
+    }
+
+    @Override
+    public int preferredDatagramBytes() {
+        return PREFERRED_DATAGRAM_BYTES;
+    }
+
+    @Override
+    public boolean accepts(int sourceHostId, ByteBuffer datagram) {
+        return TotemTarget.isFor(nodeId, datagram);
+    }
+
+    @Override
+    public void received(int sourceHostId, ByteBuffer datagram) {
+        if (sourceHostId != nodeId) {
+            trace.received(sourceHostId, datagram);
+        }
+        totem.received(sourceHostId, datagram); // also while the node leaves: its last messages wait for the token
+    }
+
+    @Override
+    public void reachabilityChanged(int hostId, boolean reachable) {
+        // The ring finds members by their messages and misses them by the token; Corosync does not use this either.
+    }
+
+    @Override
+    public boolean isMember(int hostId) {
+        return totem.status().members().contains(hostId);
+    }
+
+    @Override
+    public void hostGone(int hostId) {
+        totem.memberGone(hostId);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package carousel.engine.internal.ring;
+
+import org.jspecify.annotations.NullMarked;

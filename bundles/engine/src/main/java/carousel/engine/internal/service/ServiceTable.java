@@ -1,0 +1,264 @@
+package carousel.engine.internal.service;
+
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.log.Priority;
+import carousel.api.service.BuiltInServiceIds;
+import carousel.api.service.ClusterService;
+import carousel.api.service.GroupService;
+import carousel.api.service.LocalService;
+import carousel.api.service.RequestHeader;
+import carousel.api.service.ServiceContext;
+import carousel.api.service.ServiceTraffic;
+import carousel.api.totem.MessageGroup;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The services attached to the node, by id; on the loop only. A service that throws is logged and does not hurt the others. One
+ * whose id is taken waits for the other to leave, so that a new version may come before the old one goes.
+ */
+public final class ServiceTable {
+    private static final Logger LOG = LoggerFactory.getLogger("SERV");
+    private static final int DROPS_PER_LOG_LINE = 1000;
+    private static final int VOTE_QUORUM = 5;
+    private static final int MAX_COROSYNC_ID = 7;
+
+    /** The slots of local services follow those of the services that have messages. */
+    static final int FIRST_LOCAL_SLOT = RequestHeader.MAX_SERVICE_ID + 1;
+
+    private record Attached(ClusterService service, MessageCounts counts) {}
+
+    private final TreeMap<Integer, ClusterService> services = new TreeMap<>();
+    private final List<ClusterService> waiting = new ArrayList<>();
+
+    /** The services again, with what is counted of them, for the way of each message. */
+    private final @Nullable Attached[] attached = new @Nullable Attached[RequestHeader.MAX_SERVICE_ID + 1];
+
+    private Set<String> reportedConflicts = Set.of();
+    private long dropped;
+
+    /** Returns the place of a service in the table: its id, unless it is a local service, which occupies none. */
+    public static int slot(ClusterService service) {
+        return service instanceof LocalService ? FIRST_LOCAL_SLOT + service.id() : service.id();
+    }
+
+    /** Returns a live view of the attached services by {@link #slot}. */
+    public SortedMap<Integer, ClusterService> bySlot() {
+        return Collections.unmodifiableSortedMap(services);
+    }
+
+    /** Returns the names of the services by id. A local service whose id another one has is listed by its slot. */
+    public SortedMap<Integer, String> names() {
+        TreeMap<Integer, String> names = new TreeMap<>();
+        services.forEach(
+                (slot, service) -> names.put(names.containsKey(service.id()) ? slot : service.id(), service.name()));
+        return names;
+    }
+
+    /** Logs each service that has the id of a configured built-in service, once while the conflict lasts. */
+    public void reportIdConflicts(ClusterConfiguration configuration) {
+        Set<String> conflicts = new HashSet<>();
+        services.headMap(FIRST_LOCAL_SLOT).forEach((id, service) -> {
+            if (services.containsKey(FIRST_LOCAL_SLOT + id)) {
+                BuiltInServiceIds.conflict(service.name(), id, configuration).ifPresent(conflicts::add);
+            }
+        });
+        conflicts.stream().filter(text -> !reportedConflicts.contains(text)).forEach(LOG::warn);
+        reportedConflicts = conflicts;
+    }
+
+    /**
+     * Adds a service.
+     *
+     * @return false when its id is out of range or taken, or it failed
+     */
+    public boolean attach(ClusterService service, ServiceContext context) {
+        if (service.id() < 0 || service.id() > RequestHeader.MAX_SERVICE_ID) {
+            LOG.error(
+                    "Service {} has the id {}, expected 0 to {}; it is not loaded",
+                    service.name(),
+                    service.id(),
+                    RequestHeader.MAX_SERVICE_ID);
+            return false;
+        }
+        ClusterService present = services.get(slot(service));
+        if (present != null) {
+            waiting.add(service);
+            LOG.error(
+                    "Service {} has the id {}, which service {} has already; it is not loaded before that one leaves",
+                    service.name(),
+                    service.id(),
+                    present.name());
+            return false;
+        }
+        if (!guarded(service, s -> s.attach(context))) {
+            return false;
+        }
+        services.put(slot(service), service);
+        if (!(service instanceof LocalService)) {
+            attached[service.id()] = new Attached(service, new MessageCounts(service.functions()));
+        }
+        LOG.info(Priority.NOTICE, "Service engine loaded: {} [{}]", service.description(), service.id());
+        return true;
+    }
+
+    /**
+     * Removes a service.
+     *
+     * @return false when it was not attached
+     */
+    public boolean detach(ClusterService service) {
+        if (!services.remove(slot(service), service)) {
+            waiting.remove(service);
+            return false;
+        }
+        if (!(service instanceof LocalService)) {
+            attached[service.id()] = null;
+        }
+        unload(service);
+        return true;
+    }
+
+    /** Takes the first of those that wait for a slot, or null. */
+    public @Nullable ClusterService takeWaiting(int slot) {
+        for (ClusterService service : waiting) {
+            if (slot(service) == slot) {
+                waiting.remove(service);
+                return service;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Removes every service: first what Corosync does not have, which may stand on the others, the newest id first; then Corosync's
+     * in its order, where votequorum goes before all and the others in the order they came (services reference 1.1).
+     */
+    public void detachAll() {
+        LOG.info(Priority.NOTICE, "Unloading all Corosync service engines.");
+        waiting.clear();
+        List<ClusterService> order =
+                new ArrayList<>(services.tailMap(MAX_COROSYNC_ID, false).values());
+        Collections.reverse(order);
+        ClusterService voteQuorum = services.get(VOTE_QUORUM);
+        if (voteQuorum != null) {
+            order.add(voteQuorum);
+        }
+        services.headMap(MAX_COROSYNC_ID, true).forEach((id, service) -> {
+            if (id != VOTE_QUORUM) {
+                order.add(service);
+            }
+        });
+        for (ClusterService service : order) {
+            detach(service);
+        }
+    }
+
+    private static void unload(ClusterService service) {
+        guarded(service, ClusterService::detach);
+        LOG.info(Priority.NOTICE, "Service engine unloaded: {}", service.description());
+    }
+
+    /** Hands a message to the service that its header names; without that service it is dropped (totem-wire 12). */
+    public void deliver(int senderNodeId, ByteBuffer message) {
+        int length = message.remaining();
+        int size = length < RequestHeader.LENGTH ? 0 : RequestHeader.size(message);
+        int id = size == 0 ? 0 : RequestHeader.id(message);
+        if (size < RequestHeader.LENGTH || size > length || RequestHeader.service(id) > RequestHeader.MAX_SERVICE_ID) {
+            drop(senderNodeId, message);
+            return;
+        }
+        Attached receiver = attached(RequestHeader.service(id));
+        if (receiver == null) {
+            return; // other nodes may run services that this one does not
+        }
+        ClusterService service = receiver.service;
+        receiver.counts.received(RequestHeader.function(id));
+        try {
+            service.deliver(RequestHeader.function(id), senderNodeId, message);
+        } catch (RuntimeException | LinkageError e) {
+            LOG.error(
+                    "Service {} failed on message {} of node {}",
+                    service.name(),
+                    RequestHeader.function(id),
+                    Integer.toUnsignedString(senderNodeId),
+                    e);
+        }
+    }
+
+    /** Hands a message without a request header to the services that read its group. */
+    public void deliverToGroup(MessageGroup group, int senderNodeId, ByteBuffer message) {
+        each(service -> {
+            if (service instanceof GroupService reader && reader.group() == group) {
+                reader.deliverToGroup(senderNodeId, message);
+            }
+        });
+    }
+
+    /** Counts a message of a service of this node. */
+    public void sent(ByteBuffer header) {
+        int id = RequestHeader.id(header);
+        Attached sender = attached(RequestHeader.service(id));
+        if (sender != null) {
+            sender.counts.sent(RequestHeader.function(id));
+        }
+    }
+
+    /** Messages of a service by function number. */
+    public List<ServiceTraffic> traffic(int serviceId) {
+        Attached service = attached(serviceId);
+        return service == null ? List.of() : service.counts.get();
+    }
+
+    private @Nullable Attached attached(int serviceId) {
+        return serviceId >= 0 && serviceId < attached.length ? attached[serviceId] : null;
+    }
+
+    /** Messages that no node should send; only every so many are logged (checklist 62). */
+    private void drop(int senderNodeId, ByteBuffer message) {
+        if (dropped++ % DROPS_PER_LOG_LINE == 0) {
+            LOG.warn(
+                    "Dropped a malformed message of {} bytes of node {} ({} so far)",
+                    message.remaining(),
+                    Integer.toUnsignedString(senderNodeId),
+                    dropped);
+        }
+    }
+
+    /** Messages that were malformed. */
+    long dropped() {
+        return dropped;
+    }
+
+    /** Tells every service something. */
+    public void each(Consumer<ClusterService> call) {
+        for (ClusterService service : services.values()) {
+            guarded(service, call);
+        }
+    }
+
+    /**
+     * Calls a service, which may be anybody's and half gone.
+     *
+     * @return whether the call came back
+     */
+    static boolean guarded(ClusterService service, Consumer<ClusterService> call) {
+        try {
+            call.accept(service);
+            return true;
+        } catch (RuntimeException | LinkageError e) {
+            LOG.error("Service {} failed", service.name(), e);
+            return false;
+        }
+    }
+}

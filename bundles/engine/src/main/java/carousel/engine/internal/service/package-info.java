@@ -1,0 +1,4 @@
+@NullMarked
+package carousel.engine.internal.service;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,316 @@
+package carousel.knet.internal.compression;
+
+import carousel.api.compression.CompressionProvider;
+import carousel.api.compression.Compressor;
+import carousel.api.compression.Decompressor;
+import carousel.api.knet.CompressionSettings;
+import carousel.api.knet.Knet;
+import carousel.api.loop.EventLoop;
+import carousel.knet.internal.HandleCounters;
+import carousel.knet.internal.MissingProviders;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compression of outgoing messages by the configured model and of incoming ones by whatever model they name (knet-wire
+ * 2.3, 3.6), as far as providers are there.
+ */
+public final class Compression {
+    /** The number of an uncompressed message. */
+    public static final int NONE = 0;
+
+    /** The number of zstd, the model that a libknet may not survive (knet-wire 10.2). */
+    public static final int ZSTD = 7;
+
+    /** Names of libknet's models, by their numbers (knet-wire 2.3). */
+    private static final List<String> MODELS = List.of("none", "zlib", "lz4", "lz4hc", "lzo2", "lzma", "bzip2", "zstd");
+
+    private static final int MAX_MODEL_NUMBER = 255;
+    private static final int DEFAULT_THRESHOLD_BYTES = 100;
+    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+
+    private final EventLoop loop;
+    private final HandleCounters counters;
+    private final MissingDecompressor missingDecompressor;
+    private final MissingProviders missingProviders;
+    private @Nullable CompressionSettings settings;
+    private List<CompressionProvider> available = List.of();
+
+    private @Nullable CompressionProvider transmitProvider;
+    private @Nullable Compressor compressor;
+    private @Nullable ByteBuffer compressed;
+    private int usedModelNumber = NONE;
+    /** Model with which the others compress, if they have the same configuration; unknown below {@link #NONE}. */
+    private int clusterModelNumber = NONE;
+
+    private boolean isFailureLogged;
+    private boolean isPostponementLogged;
+
+    private final @Nullable CompressionProvider[] providers = new @Nullable CompressionProvider[MAX_MODEL_NUMBER + 1];
+    private final @Nullable Decompressor[] decompressors = new @Nullable Decompressor[MAX_MODEL_NUMBER + 1];
+    private @Nullable ByteBuffer decompressed;
+
+    public Compression(
+            EventLoop loop,
+            @Nullable CompressionSettings settings,
+            HandleCounters counters,
+            MissingProviders missingProviders) {
+        this.missingProviders = missingProviders;
+        this.loop = loop;
+        this.settings = settings;
+        this.counters = counters;
+        missingDecompressor = new MissingDecompressor(loop);
+        updateClusterModel(settings, null);
+    }
+
+    /** Whether messages of the others cannot be read, so that links have to be down. */
+    public boolean isDecompressorMissing() {
+        return settings != null && missingDecompressor.isOverdue();
+    }
+
+    /** Logs, once, that links are down because messages of the others cannot be read. */
+    public void reportMissingDecompressor() {
+        if (settings != null && missingProviders.isStartupFinished()) {
+            missingDecompressor.report(settings.model());
+        }
+    }
+
+    private void updateClusterModel(@Nullable CompressionSettings wanted, @Nullable CompressionProvider provider) {
+        if (provider != null) {
+            clusterModelNumber = provider.modelNumber();
+        } else {
+            clusterModelNumber = wanted == null ? NONE : MODELS.indexOf(wanted.model());
+        }
+    }
+
+    /**
+     * Changes the model for outgoing messages, or ends their compression.
+     *
+     * @throws IllegalArgumentException when the model is there and refuses the level; nothing changes then
+     */
+    public void configure(@Nullable CompressionSettings wanted) {
+        CompressionProvider provider = wanted == null ? null : bestFor(wanted);
+        Compressor encoder = wanted == null || provider == null ? null : provider.newCompressor(wanted.level());
+        closeCompressor();
+        settings = wanted;
+        transmitProvider = provider;
+        compressor = encoder;
+        isFailureLogged = false;
+        isPostponementLogged = false;
+        updateClusterModel(wanted, provider);
+        missingDecompressor.found(); // the next message shows whether it is
+    }
+
+    /** The number of the model that outgoing messages are compressed with now, {@link #NONE} without one. */
+    public int transmitModelNumber() {
+        CompressionProvider provider = transmitProvider;
+        return provider == null || compressor == null ? NONE : provider.modelNumber();
+    }
+
+    /**
+     * Compresses a message if that is configured, possible and of use.
+     *
+     * @param isSafeForAll whether all who get it can take the model
+     * @return the message itself, or a buffer that is valid until the next call; {@link #usedModelNumber} tells which
+     */
+    public ByteBuffer compress(ByteBuffer message, boolean isSafeForAll) {
+        usedModelNumber = NONE;
+        CompressionSettings configured = settings;
+        if (configured == null) {
+            return message;
+        }
+        if (!isSafeForAll) {
+            logPostponement(configured);
+            counters.txUncompressedPackets++;
+            return message;
+        }
+        int length = message.remaining();
+        int thresholdBytes = configured.thresholdBytes() == 0 ? DEFAULT_THRESHOLD_BYTES : configured.thresholdBytes();
+        Compressor encoder = compressor;
+        CompressionProvider provider = transmitProvider;
+        if (encoder != null && provider != null && length > thresholdBytes) {
+            ByteBuffer target = compressed;
+            if (target == null) {
+                target = ByteBuffer.allocateDirect(Knet.MAX_MESSAGE_BYTES);
+                compressed = target;
+            }
+            // a result that is not shorter is not wanted
+            target.clear().limit(length - 1);
+            if (compress(encoder, message, target)) {
+                target.flip();
+                usedModelNumber = provider.modelNumber();
+                counters.txCompressedPackets++;
+                counters.txCompressedOriginalBytes += length;
+                counters.txCompressedSizeBytes += target.remaining();
+                return target;
+            }
+        }
+        counters.txUncompressedPackets++;
+        return message;
+    }
+
+    /** Number of the model that {@link #compress} has just used, for the data header. */
+    public int usedModelNumber() {
+        return usedModelNumber;
+    }
+
+    /** Decompresses a message into a buffer that is valid until the next call; null when that is not possible. */
+    public @Nullable ByteBuffer decompress(int modelNumber, ByteBuffer message) {
+        ByteBuffer target = decompressed;
+        if (target == null) {
+            target = ByteBuffer.allocateDirect(Knet.MAX_MESSAGE_BYTES);
+            decompressed = target;
+        }
+        target.clear();
+        long begin = loop.nanoTime();
+        try {
+            Decompressor decoder = decompressor(modelNumber);
+            if (decoder == null) {
+                if (modelNumber == clusterModelNumber) {
+                    missingDecompressor.missed();
+                }
+                return null;
+            }
+            if (!decoder.decompress(message, target)) {
+                return null;
+            }
+        } catch (RuntimeException e) {
+            logFailure("decompress", e);
+            return null;
+        }
+        target.flip();
+        counters.rxCompressTime.add(loop.nanoTime() - begin, 1);
+        counters.rxCompressedPackets++;
+        counters.rxCompressedSizeBytes += message.remaining();
+        counters.rxCompressedOriginalBytes += target.remaining();
+        return target;
+    }
+
+    /** Takes the providers that are there now, the best first. Those in use that are still the best stay undisturbed. */
+    public void useProviders(List<CompressionProvider> currentProviders) {
+        available = currentProviders;
+        for (int number = 1; number <= MAX_MODEL_NUMBER; number++) {
+            CompressionProvider best = null;
+            for (CompressionProvider candidate : available) {
+                if (best == null && candidate.modelNumber() == number) {
+                    best = candidate;
+                }
+            }
+            if (best != providers[number]) {
+                closeDecompressor(number);
+                providers[number] = best;
+            }
+        }
+        if (settings != null) {
+            useTransmitProvider(settings);
+        }
+        if (clusterModelNumber > NONE && providers[clusterModelNumber] != null) {
+            missingDecompressor.found();
+        }
+    }
+
+    public void close() {
+        closeCompressor();
+        for (int number = 0; number <= MAX_MODEL_NUMBER; number++) {
+            closeDecompressor(number);
+        }
+    }
+
+    private @Nullable CompressionProvider bestFor(CompressionSettings wanted) {
+        for (CompressionProvider candidate : available) {
+            if (candidate.model().equals(wanted.model())) {
+                return candidate;
+            }
+        }
+        return null;
+    }
+
+    /** Returns a log message if the configured model has no provider. */
+    public Optional<String> missingProvider() {
+        return settings == null || transmitProvider != null
+                ? Optional.empty()
+                : Optional.of(
+                        "compress: No provider for model " + settings.model() + ": messages are sent uncompressed");
+    }
+
+    private void logPostponement(CompressionSettings wanted) {
+        if (!isPostponementLogged) {
+            LOG.info(
+                    "compress: Messages go uncompressed until every peer has shown that {} does it no harm",
+                    wanted.model());
+            isPostponementLogged = true;
+        }
+    }
+
+    private void useTransmitProvider(CompressionSettings wanted) {
+        CompressionProvider best = bestFor(wanted);
+        if (best == transmitProvider) {
+            return;
+        }
+        closeCompressor();
+        transmitProvider = best;
+        if (best == null) {
+            return; // the others may go on with its model
+        }
+        updateClusterModel(wanted, best);
+        isFailureLogged = false;
+        try {
+            compressor = best.newCompressor(wanted.level());
+        } catch (RuntimeException e) {
+            LOG.error(
+                    "compress: Model {} refused level {}, messages are sent uncompressed: {}",
+                    wanted.model(),
+                    wanted.level(),
+                    e.getMessage());
+        }
+    }
+
+    private boolean compress(Compressor encoder, ByteBuffer message, ByteBuffer target) {
+        long begin = loop.nanoTime();
+        try {
+            boolean isShorter = encoder.compress(message, target);
+            counters.txCompressTime.add(loop.nanoTime() - begin, 1);
+            return isShorter;
+        } catch (RuntimeException e) {
+            logFailure("compress", e);
+            return false;
+        }
+    }
+
+    private void logFailure(String operation, RuntimeException e) {
+        if (!isFailureLogged) {
+            LOG.error("compress: A model failed to {}", operation, e);
+            isFailureLogged = true;
+        }
+    }
+
+    private void closeCompressor() {
+        Compressor encoder = compressor;
+        compressor = null;
+        if (encoder != null) {
+            encoder.close();
+        }
+    }
+
+    private void closeDecompressor(int modelNumber) {
+        Decompressor decoder = decompressors[modelNumber];
+        decompressors[modelNumber] = null;
+        if (decoder != null) {
+            decoder.close();
+        }
+    }
+
+    private @Nullable Decompressor decompressor(int modelNumber) {
+        Decompressor decoder = decompressors[modelNumber];
+        CompressionProvider provider = providers[modelNumber];
+        if (decoder == null && provider != null) {
+            decoder = provider.newDecompressor();
+            decompressors[modelNumber] = decoder;
+        }
+        return decoder;
+    }
+}

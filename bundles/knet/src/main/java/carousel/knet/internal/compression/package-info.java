@@ -1,0 +1,4 @@
+@NullMarked
+package carousel.knet.internal.compression;
+
+import org.jspecify.annotations.NullMarked;

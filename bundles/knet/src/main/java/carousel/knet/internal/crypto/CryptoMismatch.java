@@ -1,0 +1,129 @@
+package carousel.knet.internal.crypto;
+
+import carousel.api.loop.EventLoop;
+import carousel.knet.internal.link.Host;
+import carousel.knet.internal.link.HostTable;
+import carousel.knet.internal.link.Link;
+import carousel.knet.internal.wire.Header;
+import carousel.knet.internal.wire.PacketCheck;
+import carousel.knet.internal.wire.Ping;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Warns of a peer whose key or crypto settings differ from this node's, at most once a minute for each peer. Without the
+ * warning, the mismatch looks like a firewall. The node never adapts its settings, because any sender could then
+ * switch encryption off.
+ */
+public final class CryptoMismatch {
+    private static final long PERIOD_NANOS = 60_000_000_000L;
+    private static final String REMEDY =
+            "; secauth, crypto_cipher, crypto_hash and the key have to be the same on all nodes";
+
+    /** The id under which all senders outside of the nodelist share one rate limit. */
+    private static final int UNLISTED = 0;
+
+    private final EventLoop loop;
+    private final HostTable hosts;
+    private final Logger logger;
+    private final Map<Integer, Long> loggedNanosByHost = new HashMap<>();
+
+    public CryptoMismatch(EventLoop loop, HostTable hosts, Logger logger) {
+        this.loop = loop;
+        this.hosts = hosts;
+        this.logger = logger;
+    }
+
+    /** Notes that a packet came which is none in clear, though this node expects those alone. */
+    public void unreadable(InetSocketAddress source) {
+        Host host = unreachableHostAt(source);
+        if (host != null && takeLine(host.id)) {
+            logger.warn(
+                    "rx: host: {} seems to encrypt its packets, and this node does not (they come from {}){} (Corosync"
+                            + " encrypts by default since the release after 3.1.10)",
+                    host.id,
+                    Link.formatAddress(source),
+                    REMEDY);
+        }
+    }
+
+    /** Notes a packet that no key decrypts. It may be unencrypted. */
+    public void notAuthentic(ByteBuffer packet, InetSocketAddress source) {
+        Host host = unreachableHostAt(source);
+        if (host == null || !isUnencrypted(packet, host)) {
+            otherKey(source);
+        } else if (takeLine(host.id)) {
+            logger.warn(
+                    "rx: host: {} does not encrypt its packets, and this node does (they come from {}){}",
+                    host.id,
+                    Link.formatAddress(source),
+                    REMEDY);
+        }
+    }
+
+    /** Notes a packet that was made with another key, cipher or hash. */
+    public void otherKey(InetSocketAddress source) {
+        Host host = unreachableHostAt(source);
+        if (host != null && takeLine(host.id)) {
+            logger.warn(
+                    "rx: Cannot decrypt or authenticate packets from {} (host {}): it has a different key, cipher or"
+                            + " hash{}. Compare the key files (totem.keyfile or /etc/corosync/authkey), then reload or"
+                            + " restart the node that differs",
+                    Link.formatAddress(source),
+                    host.id,
+                    REMEDY);
+        } else if (host == null && !isListed(source) && takeLine(UNLISTED)) {
+            logger.warn(
+                    "rx: Cannot decrypt or authenticate packets from {}, which is not in the nodelist: it has a"
+                            + " different key or belongs to another cluster. Add it with this cluster's key, or stop it",
+                    Link.formatAddress(source));
+        }
+    }
+
+    /** A peer with a hash but no cipher also sends readable headers, but its pings are longer by the HMAC. */
+    private static boolean isUnencrypted(ByteBuffer packet, Host host) {
+        packet.order(ByteOrder.BIG_ENDIAN);
+        int at = packet.position();
+        return packet.remaining() == Ping.LENGTH
+                && Header.validate(packet, at, packet.remaining()) == PacketCheck.ACCEPTED
+                && Header.node(packet, at) == host.id;
+    }
+
+    /**
+     * Returns the peer with this address unless it is reachable. Packets of a reachable peer were damaged, or were sent
+     * just before a key change ended.
+     */
+    private @Nullable Host unreachableHostAt(InetSocketAddress source) {
+        for (Host host : hosts.all()) {
+            if (!host.isReachable() && host.linkFrom(source.getAddress()) != null) {
+                return host;
+            }
+        }
+        return null;
+    }
+
+    private boolean isListed(InetSocketAddress source) {
+        for (Host host : hosts.all()) {
+            if (host.linkFrom(source.getAddress()) != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns true once a minute for each host. */
+    private boolean takeLine(int hostId) {
+        long now = loop.nanoTime();
+        Long loggedNanos = loggedNanosByHost.get(hostId);
+        if (loggedNanos != null && now - loggedNanos < PERIOD_NANOS) {
+            return false;
+        }
+        loggedNanosByHost.put(hostId, now);
+        return true;
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package carousel.knet.internal.crypto;
+
+import org.jspecify.annotations.NullMarked;

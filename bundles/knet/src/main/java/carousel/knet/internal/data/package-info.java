@@ -1,0 +1,4 @@
+@NullMarked
+package carousel.knet.internal.data;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,111 @@
+package carousel.knet.internal.endpoint;
+
+import carousel.api.knet.LinkSettings;
+import carousel.api.loop.EventLoop;
+import carousel.api.transport.LinkKeys;
+import carousel.api.transport.TransportProvider;
+import carousel.knet.internal.crypto.CryptoSlots;
+import carousel.knet.internal.data.Receiver;
+import carousel.knet.internal.link.Link;
+import carousel.knet.internal.link.LinkStates;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The open local addresses of a handle: one for each address and transport, whatever the number of links and hosts. */
+public final class Endpoints {
+    private final EventLoop loop;
+    private final Receiver receiver;
+    private final LinkStates linkStates;
+    private final CryptoSlots crypto;
+    private final InterfaceNumbers interfaces;
+    private final int ipDscp;
+    private final List<SharedEndpoint> endpoints = new ArrayList<>();
+    private List<TransportProvider> providers = List.of();
+    private @Nullable LinkKeys keys;
+
+    public Endpoints(
+            EventLoop loop,
+            Receiver receiver,
+            LinkStates linkStates,
+            CryptoSlots crypto,
+            InterfaceNumbers interfaces,
+            int ipDscp) {
+        this.loop = loop;
+        this.receiver = receiver;
+        this.linkStates = linkStates;
+        this.crypto = crypto;
+        this.interfaces = interfaces;
+        this.ipDscp = ipDscp;
+    }
+
+    /** Refuses a static link where dynamic ones are, and the other way round (knet-wire 4.5). */
+    public void check(LinkSettings settings) {
+        SharedEndpoint endpoint = find(settings);
+        Boolean isDynamic = endpoint == null ? null : endpoint.isDynamic();
+        if (isDynamic != null && isDynamic != settings.isDynamic()) {
+            throw new IllegalArgumentException("The local address " + settings.local() + " has "
+                    + (isDynamic ? "dynamic" : "static") + " links; a " + (isDynamic ? "static" : "dynamic")
+                    + " one needs another.");
+        }
+    }
+
+    /** Link-local addresses of two interfaces may be equal; but the one that carries links of this number is the same, renamed. */
+    private @Nullable SharedEndpoint find(LinkSettings settings) {
+        SharedEndpoint renamed = null;
+        for (SharedEndpoint endpoint : endpoints) {
+            if (endpoint.isAt(settings.transport(), settings.local())) {
+                if (endpoint.isOnInterfaceOf(settings.local())) {
+                    return endpoint;
+                }
+                if (endpoint.hasLink(settings.linkNumber())) {
+                    renamed = endpoint;
+                }
+            }
+        }
+        return renamed;
+    }
+
+    public void add(Link link) {
+        LinkSettings settings = link.settings();
+        SharedEndpoint endpoint = find(settings);
+        if (endpoint == null) {
+            endpoint = new SharedEndpoint(
+                    loop, receiver, linkStates, crypto, settings.transport(), settings.local(), interfaces, ipDscp);
+            endpoints.add(endpoint);
+            endpoint.useKeys(keys);
+            endpoint.useProviders(providers);
+        }
+        endpoint.add(link);
+    }
+
+    /** Takes a link off the network; the last one closes its address. */
+    public void remove(Link link) {
+        SharedEndpoint endpoint = find(link.settings());
+        if (endpoint != null && endpoint.remove(link)) {
+            endpoints.remove(endpoint);
+            endpoint.close();
+        }
+    }
+
+    public void useKeys(LinkKeys newKeys) {
+        keys = newKeys;
+        for (SharedEndpoint endpoint : List.copyOf(endpoints)) {
+            endpoint.useKeys(newKeys);
+        }
+    }
+
+    /** Returns a log message for each address whose transport has no provider. */
+    public List<String> missingProviders() {
+        return endpoints.stream()
+                .flatMap(endpoint -> endpoint.missingProvider().stream())
+                .toList();
+    }
+
+    public void useProviders(List<TransportProvider> available) {
+        providers = available;
+        for (SharedEndpoint endpoint : List.copyOf(endpoints)) {
+            endpoint.useProviders(available);
+        }
+    }
+}

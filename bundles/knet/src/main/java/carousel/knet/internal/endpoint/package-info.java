@@ -1,0 +1,4 @@
+@NullMarked
+package carousel.knet.internal.endpoint;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,99 @@
+package carousel.knet.internal.link;
+
+import carousel.api.knet.Knet;
+import carousel.api.loop.EventLoop;
+import carousel.api.loop.LoopTimer;
+import carousel.api.transport.TransportLink;
+import carousel.knet.internal.compression.Compression;
+
+/**
+ * Periodically pings the links, marks unresponsive links as down (knet-wire 4.1, 4.2) and triggers path MTU discovery.
+ */
+public final class Heartbeat {
+    /** libknet's fixed tick: intervals are rounded up to it. */
+    static final long TICK_NANOS = 200_000_000L;
+
+    private static final int TICKS_PER_ADJUSTMENT = 5;
+
+    private final EventLoop loop;
+    private final HostTable hosts;
+    private final LinkStates linkStates;
+    private final ControlSender control;
+    private final Compression compression;
+    private final LoopTimer timer;
+    private int ticksToAdjustment = TICKS_PER_ADJUSTMENT;
+
+    public Heartbeat(
+            EventLoop loop, HostTable hosts, LinkStates linkStates, ControlSender control, Compression compression) {
+        this.loop = loop;
+        this.hosts = hosts;
+        this.linkStates = linkStates;
+        this.control = control;
+        this.compression = compression;
+        this.timer = loop.newTimer(this::tick);
+    }
+
+    public void start() {
+        timer.start(TICK_NANOS);
+    }
+
+    public void stop() {
+        timer.cancel();
+    }
+
+    /** Sends a link's first ping immediately instead of at the next tick. */
+    public void sendFirstPing(Link link) {
+        long now = loop.nanoTime();
+        if (link.isEnabled() && link.heartbeat.isPingDue(now)) {
+            link.heartbeat.pingSent(now);
+            control.ping(link, true);
+        }
+    }
+
+    private void tick() {
+        // Restart the timer first, so that an exception in a callback does not stop the heartbeat.
+        timer.start(TICK_NANOS);
+        boolean adjust = --ticksToAdjustment == 0;
+        if (adjust) {
+            ticksToAdjustment = TICKS_PER_ADJUSTMENT;
+        }
+        long now = loop.nanoTime();
+        for (Host host : hosts.all()) {
+            linkStates.checkProcessExit(host);
+            for (int number = 0; number < Knet.MAX_LINKS; number++) {
+                Link link = host.link(number);
+                if (link != null) {
+                    check(link, now, adjust);
+                }
+            }
+        }
+    }
+
+    private void check(Link link, long now, boolean adjust) {
+        TransportLink transportLink = link.transportLink();
+        if (transportLink == null || !link.isSwitchedOn()) {
+            return;
+        }
+        if (compression.isDecompressorMissing()) {
+            compression.reportMissingDecompressor();
+            linkStates.down(link);
+            return;
+        }
+        if (!transportLink.isConnected() || link.reportedUnreachable) {
+            linkStates.down(link);
+            return;
+        }
+        if (link.heartbeat.isPingDue(now)) {
+            link.heartbeat.pingSent(now);
+            control.ping(link, true);
+        }
+        if (link.heartbeat.isSilent(now)) {
+            linkStates.down(link);
+            transportLink.reconnect();
+        }
+        if (adjust) {
+            link.heartbeat.adjustTimeout();
+        }
+        link.pathMtu.tick(link, now);
+    }
+}

@@ -1,0 +1,223 @@
+package carousel.knet.internal.link;
+
+import carousel.api.knet.Knet;
+import carousel.api.knet.LinkPolicy;
+import carousel.knet.internal.HandleCounters;
+import carousel.knet.internal.compression.Compression;
+import carousel.knet.internal.data.DuplicateWindow;
+import carousel.knet.internal.data.Reassembly;
+import carousel.knet.internal.data.ReassemblyPool;
+import java.net.InetAddress;
+import org.jspecify.annotations.Nullable;
+
+/** A peer node: its links, the links that currently carry data, and the receive state. */
+public final class Host {
+    /**
+     * After the last data packet, duplicates or a ping that it overtook can still arrive for this many heartbeats: the
+     * current one and one full heartbeat.
+     */
+    private static final int HEARTBEATS_OF_DUPLICATES = 2;
+
+    /** A ping up to this much older than the newest one was delayed. If it is older, the peer's clock has restarted. */
+    private static final long LATE_PING_NANOS = 10_000_000_000L;
+
+    public final int id;
+    final String name;
+    public final DuplicateWindow window = new DuplicateWindow();
+    public final Reassembly reassembly;
+    public final ProcessExitDetector exitDetector = new ProcessExitDetector();
+
+    private final @Nullable Link[] links = new @Nullable Link[Knet.MAX_LINKS];
+    private final @Nullable Link[] active = new @Nullable Link[Knet.MAX_LINKS];
+    private int activeCount;
+
+    private int lastTimedSequence;
+    private int lastUntimedSequence;
+    private boolean dataSinceUntimedPing;
+    private boolean pinged;
+    private long newestPingNanos;
+    private boolean isCarousel;
+
+    /** Whether the peer's current process has sent data. */
+    private boolean hasSentData;
+
+    /** Heartbeats since the peer's last data packet, capped at HEARTBEATS_OF_DUPLICATES. */
+    private int quietHeartbeats;
+
+    private int lastCompressModel;
+
+    public Host(int id, String name, ReassemblyPool pool, HandleCounters counters) {
+        this.id = id;
+        this.name = name;
+        this.reassembly = new Reassembly(pool, counters);
+    }
+
+    public @Nullable Link link(int number) {
+        return links[number];
+    }
+
+    public void setLink(int number, @Nullable Link link) {
+        links[number] = link;
+    }
+
+    /**
+     * Returns the first link with this peer address, or null. Data packets are matched to links this way (knet-wire
+     * 3.1).
+     */
+    public @Nullable Link linkFrom(InetAddress source) {
+        for (Link link : links) {
+            if (link != null && link.isFrom(source)) {
+                return link;
+            }
+        }
+        return null;
+    }
+
+    public boolean isReachable() {
+        return activeCount > 0;
+    }
+
+    /** Returns the number of links that the link policy has selected for sending. */
+    public int activeCount() {
+        return activeCount;
+    }
+
+    /** Returns the active link at this index, or null if the index is not below {@link #activeCount}. */
+    public @Nullable Link active(int index) {
+        return active[index];
+    }
+
+    boolean isActive(Link link) {
+        for (int i = 0; i < activeCount; i++) {
+            if (active[i] == link) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Selects the active links according to the policy, in link order (knet-wire 2.7). */
+    void chooseActive(LinkPolicy policy) {
+        activeCount = 0;
+        for (Link link : links) {
+            if (link == null || !link.isUsable()) {
+                continue;
+            }
+            Link best = active[0];
+            if (policy != LinkPolicy.PASSIVE || activeCount == 0 || best == null) {
+                active[activeCount++] = link;
+            } else if (link.settings().priority() > best.settings().priority()) {
+                active[0] = link;
+            }
+        }
+        for (int i = activeCount; i < Knet.MAX_LINKS; i++) {
+            active[i] = null;
+        }
+    }
+
+    /** Moves the first active link to the end, for round robin. */
+    public void rotateActive() {
+        Link first = active[0];
+        System.arraycopy(active, 1, active, 0, activeCount - 1);
+        active[activeCount - 1] = first;
+    }
+
+    /**
+     * Records that data arrived, even a duplicate. The next untimed ping then does not clear the duplicate window
+     * (knet-wire 3.7).
+     */
+    public void dataReceived() {
+        hasSentData = true;
+        quietHeartbeats = 0;
+        dataSinceUntimedPing = true;
+    }
+
+    /**
+     * Updates the duplicate window from a ping's sequence number, which reveals a restart of the peer (knet-wire 3.7).
+     *
+     * @param sentNanos the peer's timestamp in the ping
+     * @param fromCarousel whether the ping has Carousel's mark
+     */
+    public void pingReceived(int sequence, boolean timed, long sentNanos, boolean fromCarousel) {
+        isCarousel = fromCarousel;
+        if (isLate(sentNanos)) {
+            return;
+        }
+        pinged = true;
+        newestPingNanos = sentNanos;
+        if (timed) {
+            // If the previous process exited before its next ping, all its pings carried the number 0. libknet misses
+            // such a restart and drops the new process's data as duplicates.
+            boolean hasExitedEarly = fromCarousel && hasSentData && quietHeartbeats == HEARTBEATS_OF_DUPLICATES;
+            if (sequence == 0 && (lastTimedSequence != 0 || hasExitedEarly)) {
+                restarted();
+            }
+            lastTimedSequence = sequence;
+            return;
+        }
+        if (sequence != lastUntimedSequence) {
+            lastUntimedSequence = sequence;
+            if (!dataSinceUntimedPing) {
+                resetWindow(sequence);
+            }
+            dataSinceUntimedPing = false;
+        }
+        reassembly.expire(window.reference());
+        window.moveTo(sequence);
+    }
+
+    /**
+     * Returns whether a newer ping has already arrived on another link. libknet 1.25 processes such a ping anyway. It
+     * then mistakes a late 0 for a restart, clears the window, and delivers duplicates from other active links.
+     */
+    private boolean isLate(long sentNanos) {
+        long ageNanos = newestPingNanos - sentNanos;
+        return pinged && ageNanos > 0 && ageNanos < LATE_PING_NANOS;
+    }
+
+    void countHeartbeat() {
+        quietHeartbeats = Math.min(quietHeartbeats + 1, HEARTBEATS_OF_DUPLICATES);
+    }
+
+    /** Returns whether the peer's pings have Carousel's mark. */
+    boolean isCarousel() {
+        return isCarousel;
+    }
+
+    /** Records that a complete message compressed with this model was received. */
+    public void compressedReceived(int model) {
+        lastCompressModel = model;
+    }
+
+    /**
+     * Returns whether it is safe to send the peer a message compressed with this model. libknet crashes if it receives
+     * zstd while configured for another model or none (knet-wire 10.2), so a libknet peer must have sent zstd first.
+     */
+    public boolean canReceive(int model) {
+        return model != Compression.ZSTD || isCarousel || lastCompressModel == Compression.ZSTD;
+    }
+
+    /** Resets the state of an unreachable peer, because its next packets may come from a new process. */
+    public void reset() {
+        resetWindow(0);
+        pinged = false;
+        isCarousel = false;
+        lastCompressModel = Compression.NONE;
+    }
+
+    /** Resets the receive state after a restart of the peer, so that new packets are not taken for duplicates. */
+    private void restarted() {
+        resetWindow(0);
+        hasSentData = false;
+        for (Link link : links) {
+            if (link != null) {
+                link.peerRestarted();
+            }
+        }
+    }
+
+    private void resetWindow(int newReference) {
+        window.reset(newReference);
+        reassembly.clear();
+    }
+}

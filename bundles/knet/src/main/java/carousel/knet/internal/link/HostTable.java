@@ -1,0 +1,55 @@
+package carousel.knet.internal.link;
+
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** The peers. Lookup by id needs no hashing or boxing, and iteration is in id order. */
+public final class HostTable {
+    public static final int MAX_HOST_ID = 65_535;
+
+    private static final int PAGE_SIZE = 256;
+
+    private final @Nullable Host[] @Nullable [] pages = new @Nullable Host[PAGE_SIZE] @Nullable [];
+
+    /** Copied on every change, so that callbacks can add or remove hosts during an iteration. */
+    private Host[] all = new Host[0];
+
+    public @Nullable Host get(int id) {
+        @Nullable Host[] page = pages[id >> 8];
+        return page == null ? null : page[id & 0xff];
+    }
+
+    /** Returns a snapshot of all hosts in id order. The caller must not modify the array. */
+    public Host[] all() {
+        return all;
+    }
+
+    public boolean isDaemonReachable() {
+        return Arrays.stream(all).anyMatch(host -> host.isReachable() && !host.isCarousel());
+    }
+
+    public void add(Host host) {
+        @Nullable Host[] page = pages[host.id >> 8];
+        if (page == null) {
+            page = new @Nullable Host[PAGE_SIZE];
+            pages[host.id >> 8] = page;
+        }
+        page[host.id & 0xff] = host;
+        int index = 0;
+        while (index < all.length && all[index].id < host.id) {
+            index++;
+        }
+        Host[] grown = Arrays.copyOf(all, all.length + 1);
+        System.arraycopy(all, index, grown, index + 1, all.length - index);
+        grown[index] = host;
+        all = grown;
+    }
+
+    public void remove(Host host) {
+        @Nullable Host[] page = pages[host.id >> 8];
+        if (page != null) {
+            page[host.id & 0xff] = null;
+        }
+        all = Arrays.stream(all).filter(other -> other != host).toArray(Host[]::new);
+    }
+}

@@ -1,0 +1,282 @@
+package carousel.knet.internal.link;
+
+import carousel.api.knet.AccessRule;
+import carousel.api.knet.LinkSettings;
+import carousel.api.knet.LinkStatus;
+import carousel.api.transport.TransportLink;
+import carousel.knet.internal.crypto.CryptoOverhead;
+import carousel.knet.internal.endpoint.SharedEndpoint;
+import carousel.knet.internal.wire.Header;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One link to one host: its addresses, its transport and whether it is up. {@link LinkHeartbeat} and {@link LinkMtu}
+ * hold its heartbeat and MTU state, and {@link LinkStates} brings it up and down.
+ */
+public final class Link {
+    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final int IPV4_HEADER_BYTES = 20;
+    private static final int IPV6_HEADER_BYTES = 40;
+
+    /** The overhead of UDP, assumed until a transport reports its own. */
+    private static final int ASSUMED_TRANSPORT_OVERHEAD_BYTES = 8;
+
+    public final Host host;
+    public final int number;
+    public final PathMtuDiscovery pathMtu;
+    public final LinkCounters counters = new LinkCounters();
+    public final LinkHeartbeat heartbeat;
+    final LinkMtu mtu = new LinkMtu();
+
+    private final AccessList accessList;
+    private LinkSettings settings;
+
+    /** The peer's address, or null for a dynamic link that is waiting for a packet from its peer. */
+    private @Nullable InetSocketAddress remote;
+
+    private boolean isSwitchedOn;
+    private @Nullable SharedEndpoint endpoint;
+    private @Nullable TransportLink transportLink;
+    private int transportOverheadBytes = ASSUMED_TRANSPORT_OVERHEAD_BYTES;
+
+    /**
+     * Set when the transport reports the peer as unreachable. The next heartbeat takes the link down (knet-wire 6.2).
+     */
+    public boolean reportedUnreachable;
+
+    private boolean isConnected;
+    private boolean wasEverUp;
+
+    /** Whether the peer restarted while the link was down. In that case the link itself did not fail. */
+    private boolean isPeerNew;
+
+    public Link(Host host, LinkSettings settings, PathMtuDiscovery pathMtu, CryptoOverhead overhead) {
+        this.host = host;
+        this.number = settings.linkNumber();
+        this.settings = settings;
+        this.remote = settings.remote();
+        this.pathMtu = pathMtu;
+        this.heartbeat = new LinkHeartbeat(settings, counters);
+        this.accessList = new AccessList(
+                remote == null
+                        ? List.of()
+                        : List.of(AccessRule.address(AccessRule.Action.ACCEPT, remote.getAddress())));
+        resetMtu(overhead);
+    }
+
+    public LinkSettings settings() {
+        return settings;
+    }
+
+    /** Applies the settings that can change at run time: priority, heartbeat timing and the interface name. */
+    public void update(LinkSettings changed) {
+        settings = changed;
+        if (endpoint != null) {
+            endpoint.rename(changed.local());
+        }
+        heartbeat.update(changed);
+    }
+
+    public AccessList accessList() {
+        return accessList;
+    }
+
+    public @Nullable InetSocketAddress remote() {
+        return remote;
+    }
+
+    boolean isFrom(InetAddress source) {
+        InetSocketAddress peer = remote;
+        return peer != null && peer.getAddress().equals(source);
+    }
+
+    /** Sets the local endpoint that carries the link, or will carry it once a transport is available. */
+    public void setEndpoint(@Nullable SharedEndpoint newEndpoint) {
+        endpoint = newEndpoint;
+    }
+
+    /**
+     * Points a dynamic link at the source of a received packet. A change of only the port is ignored (knet-wire 4.5).
+     */
+    public void updatePeerAddress(InetSocketAddress source) {
+        SharedEndpoint currentEndpoint = endpoint;
+        if (settings.isDynamic() && currentEndpoint != null && !isFrom(source.getAddress())) {
+            remote = source;
+            currentEndpoint.reconnect(this);
+            pathMtu.abort();
+            pathMtu.force();
+        }
+    }
+
+    /** Clears a dynamic link's peer address, so that the link waits for the peer's next packet. */
+    void clearPeerAddress() {
+        SharedEndpoint currentEndpoint = endpoint;
+        if (settings.isDynamic() && currentEndpoint != null) {
+            remote = null;
+            currentEndpoint.reconnect(this);
+        }
+    }
+
+    /** Returns the transport's link, or null if there is no transport or the peer's address is unknown. */
+    public @Nullable TransportLink transportLink() {
+        return transportLink;
+    }
+
+    public void opened(TransportLink newTransportLink, int overheadBytes, CryptoOverhead overhead) {
+        transportLink = newTransportLink;
+        transportOverheadBytes = overheadBytes;
+        heartbeat.opened();
+        resetMtu(overhead);
+    }
+
+    public void closed() {
+        if (transportLink != null) {
+            counters.closed(transportLink);
+        }
+        transportLink = null;
+    }
+
+    void switchTo(boolean on) {
+        isSwitchedOn = on;
+    }
+
+    public boolean isSwitchedOn() {
+        return isSwitchedOn;
+    }
+
+    /** Sends consecutive packets from one buffer. Does nothing if the link has no transport or is switched off. */
+    public void send(ByteBuffer packets, int packetSizeBytes) {
+        TransportLink out = transportLink;
+        if (out == null || !isSwitchedOn) {
+            return;
+        }
+        try {
+            out.send(packets, packetSizeBytes);
+        } catch (RuntimeException e) {
+            // A transport that is being stopped must not prevent sending on the other links.
+            if (!reportedUnreachable) {
+                LOG.warn("transport: {} failed to send", this, e);
+            }
+            reportedUnreachable = true;
+        }
+    }
+
+    /** Returns whether the link can send packets, regardless of whether the peer responds. */
+    public boolean isEnabled() {
+        return isSwitchedOn && transportLink != null;
+    }
+
+    public boolean isConnected() {
+        return isConnected;
+    }
+
+    /** Returns whether the link may carry data (knet-wire 2.7). */
+    boolean isUsable() {
+        return isEnabled() && isConnected && mtu.isValid();
+    }
+
+    /**
+     * Returns whether the link is enabled but has never been up. Such a link sends the next ping after each pong
+     * instead of once per interval, so it comes up in a few round trips. A link that has failed before must respond
+     * over several intervals.
+     */
+    public boolean isNew() {
+        return isEnabled() && !wasEverUp;
+    }
+
+    void peerRestarted() {
+        isPeerNew = !isConnected;
+    }
+
+    public boolean isPeerNew() {
+        return isEnabled() && isPeerNew;
+    }
+
+    void wentUp(long now) {
+        isConnected = true;
+        isPeerNew = false;
+        wasEverUp = true;
+        heartbeat.wentUp();
+        counters.wentUp(now);
+    }
+
+    /** Marks the link as down and returns whether it was up. */
+    boolean wentDown(long now) {
+        heartbeat.wentDown();
+        reportedUnreachable = false;
+        boolean was = isConnected;
+        isConnected = false;
+        if (was) {
+            counters.wentDown(now);
+        }
+        return was;
+    }
+
+    /** Returns the length of the IP and transport headers of each packet. */
+    int headersBytes() {
+        return (isIpv6() ? IPV6_HEADER_BYTES : IPV4_HEADER_BYTES) + transportOverheadBytes;
+    }
+
+    private boolean isIpv6() {
+        return settings.local().getAddress() instanceof Inet6Address;
+    }
+
+    /** Resets the data MTU to the minimum that every network of this IP version supports (knet-wire 5.2). */
+    void resetMtu(CryptoOverhead overhead) {
+        int onWireBytes = isIpv6() ? CryptoOverhead.IPV6_MINIMUM_BYTES : CryptoOverhead.IPV4_MINIMUM_BYTES;
+        mtu.reset(overhead.dataMtu(onWireBytes - headersBytes()));
+    }
+
+    public LinkStatus status(CryptoOverhead overhead) {
+        return new LinkStatus(
+                host.id,
+                host.name,
+                number,
+                settings.transport(),
+                formatAddress(settings.local()),
+                formatAddress(remote),
+                hasOpenEndpoint(),
+                isConnected,
+                settings.isDynamic() && remote != null,
+                host.isActive(this),
+                settings.priority(),
+                heartbeat.latencyMicros(),
+                heartbeat.lastPongNanos(),
+                mtu.dataMtuBytes(),
+                mtu.isKnown() ? overheadBytes(overhead) : 0,
+                counters.snapshot(transportLink, heartbeat.latencyMicros(), heartbeat.latencySamples()),
+                endpoint == null ? "" : endpoint.problem());
+    }
+
+    /** Returns whether the link is switched on and has a transport. A dynamic link need not know its peer yet. */
+    private boolean hasOpenEndpoint() {
+        SharedEndpoint currentEndpoint = endpoint;
+        return isSwitchedOn && currentEndpoint != null && currentEndpoint.isOpen();
+    }
+
+    private int overheadBytes(CryptoOverhead overhead) {
+        return headersBytes() + Header.MAX_BYTES + overhead.saltBytes() + overhead.hashBytes();
+    }
+
+    /** Formats an address as host:port, or returns an empty string for null. */
+    public static String formatAddress(@Nullable InetSocketAddress address) {
+        if (address == null) {
+            return "";
+        }
+        InetAddress ip = address.getAddress();
+        String host = ip instanceof Inet6Address ? "[" + ip.getHostAddress() + "]" : ip.getHostAddress();
+        return host + ":" + address.getPort();
+    }
+
+    @Override
+    public String toString() {
+        return "host: " + host.id + " link: " + number;
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package carousel.knet.internal.link;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,160 @@
+package carousel.knet.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.knet.KnetSettings;
+import carousel.itest.doubles.VirtualClock;
+import carousel.itest.doubles.VirtualNetwork;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A peer whose system says that nobody listens any more is gone for good, one that is only silent is not. */
+class PeerExitTest {
+    private static final int UP_MILLIS = 5000;
+
+    private final VirtualClock clock = new VirtualClock();
+    private final VirtualNetwork network = new VirtualNetwork(clock, 1);
+    private TestNode node = start(1, 2);
+    private TestNode peer = start(2, 1);
+
+    private TestNode start(int id, int peerId) {
+        TestNode made = new TestNode(clock, KnetSettings.defaults(id), TestNode.transports(network.provider("udp")));
+        made.peer(peerId, 2);
+        return made;
+    }
+
+    @BeforeEach
+    void connectNodes() {
+        network.isClosedPortReported = true;
+        clock.runMillis(UP_MILLIS);
+        assertEquals(List.of("2 up"), node.reachability);
+        node.reachability.clear();
+    }
+
+    private void stopPeer() {
+        peer.loop.run(peer.handle::close);
+    }
+
+    @Test
+    void reportsAnExitedPeerWithinASecond() {
+        stopPeer();
+        clock.runMillis(1500);
+        assertEquals(List.of("2 down", "2 gone"), node.reachability);
+    }
+
+    @Test
+    void doesNotReportASilentPeer() {
+        network.isClosedPortReported = false;
+        stopPeer();
+        clock.runMillis(20_000);
+        assertEquals(List.of("2 down"), node.reachability);
+    }
+
+    @Test
+    void doesNotReportAPeerThatRestartsImmediately() {
+        stopPeer();
+        for (int waitedMillis = 0; node.reachability.isEmpty() && waitedMillis < UP_MILLIS; waitedMillis += 10) {
+            clock.runMillis(10);
+        }
+        peer = start(2, 1);
+        clock.runMillis(UP_MILLIS);
+        assertEquals(List.of("2 down", "2 up"), node.reachability);
+    }
+
+    private void awaitPeerExit() {
+        peer.broadcast(Payloads.text(1, 40));
+        clock.runMillis(1000);
+        stopPeer();
+        clock.runMillis(UP_MILLIS);
+    }
+
+    private void restartPeer() {
+        node.reachability.clear();
+        peer = start(2, 1);
+        clock.runMillis(50);
+    }
+
+    @Test
+    void reconnectsToARestartedPeerInAFewRoundTrips() {
+        awaitPeerExit();
+        restartPeer();
+        assertEquals(List.of("2 up"), node.reachability);
+    }
+
+    @Test
+    void acceptsDataOfAPeerThatRestartedBetweenTwoPings() {
+        network.isClosedPortReported = false;
+        peer.broadcast(Payloads.text(1, 40));
+        clock.runMillis(1);
+        stopPeer();
+        clock.runMillis(500);
+        peer = start(2, 1);
+        clock.runMillis(50);
+        peer.broadcast(Payloads.text(2, 40));
+        clock.runMillis(1);
+        assertEquals(List.of(), node.reachability);
+        assertEquals(2, node.received.size());
+    }
+
+    @Test
+    void usesTheNormalPingIntervalForARestartedPeerAmongDaemons() throws IOException {
+        awaitPeerExit();
+        var unused = new ScriptedPeer(clock, network, 3, 1);
+        node.peer(3, 1);
+        clock.runMillis(50);
+        restartPeer();
+        assertEquals(List.of(), node.reachability);
+        clock.runMillis(UP_MILLIS);
+        assertTrue(node.reachability.contains("2 up"));
+    }
+
+    @Test
+    void doesNotReportAPeerThatClosesOneAddress() {
+        peer.loop.run(() -> peer.handle.removeLink(1, 0));
+        clock.runMillis(20_000);
+        assertEquals(List.of(), node.reachability);
+    }
+
+    @Test
+    void reportsAPeerWithOneCutLinkAndOneClosedPort() {
+        network.disconnected.add(TestNode.address(2, 0).getAddress());
+        clock.runMillis(20_000);
+        assertEquals(List.of(), node.reachability);
+        stopPeer();
+        clock.runMillis(1500);
+        assertEquals(List.of("2 down", "2 gone"), node.reachability);
+    }
+
+    /** Only one address was refused, and the peer has been heard at the other ever since. */
+    @Test
+    void doesNotReportAPeerThatClosedOneAddressBeforeTheOtherWasCut() {
+        peer.loop.run(() -> peer.handle.removeLink(1, 0));
+        clock.runMillis(20_000);
+        network.disconnected.add(TestNode.address(2, 1).getAddress());
+        clock.runMillis(20_000);
+        assertEquals(List.of("2 down"), node.reachability);
+    }
+
+    /** Nothing was heard since: that the other link takes until now to be given up says nothing for the peer. */
+    @Test
+    void reportsAPeerThatExitsJustAfterTheOtherLinkIsCut() {
+        network.disconnected.add(TestNode.address(2, 1).getAddress());
+        clock.runMillis(400);
+        stopPeer();
+        clock.runMillis(20_000);
+        assertEquals(List.of("2 down", "2 gone"), node.reachability);
+    }
+
+    @Test
+    void reportsAnExitOnce() {
+        stopPeer();
+        clock.runMillis(20_000);
+        assertEquals(List.of("2 down", "2 gone"), node.reachability);
+        peer = start(2, 1);
+        clock.runMillis(UP_MILLIS);
+        assertEquals(List.of("2 down", "2 gone", "2 up"), node.reachability);
+    }
+}

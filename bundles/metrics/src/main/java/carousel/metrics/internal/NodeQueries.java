@@ -1,0 +1,36 @@
+package carousel.metrics.internal;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Waits for the node's response to a monitoring query, with a timeout. */
+final class NodeQueries {
+    private static final Logger LOG = LoggerFactory.getLogger("METRICS");
+    private static final long TIMEOUT_SECONDS = 5;
+
+    private NodeQueries() {}
+
+    /**
+     * Waits for the result.
+     *
+     * @param subject the name of the requested data, for the log
+     * @return null on failure or timeout, for example if no node is running or it lacks the data
+     */
+    static <T> @Nullable T await(CompletableFuture<T> future, String subject) {
+        try {
+            return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            LOG.debug("No {}", subject, e.getCause());
+        } catch (TimeoutException e) {
+            LOG.warn("The node did not tell its {} within {} seconds.", subject, TIMEOUT_SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return null;
+    }
+}

@@ -1,0 +1,34 @@
+package carousel.os.internal;
+
+import java.util.Set;
+
+/**
+ * The supported CPU architectures, by their {@code os.arch} names. The Linux constants that this bundle uses are the
+ * same on all of them, except for {@code O_NOFOLLOW}.
+ */
+final class CpuArchitecture {
+    private static final String ARM = "aarch64";
+
+    /** The architectures that use the kernel's generic constants ({@code asm-generic}), as x86-64 does. */
+    private static final Set<String> COMMON = Set.of("amd64", "x86_64", "riscv64", "loongarch64", "s390x");
+
+    private CpuArchitecture() {}
+
+    /** Returns this machine's architecture. */
+    static String name() {
+        return System.getProperty("os.arch", "");
+    }
+
+    /** Returns whether the architecture is supported. */
+    static boolean isSupported(String name) {
+        return name.equals(ARM) || COMMON.contains(name);
+    }
+
+    /**
+     * Returns {@code O_NOFOLLOW} of open(2). On Arm, the generic value is a different flag with no effect, so symbolic
+     * links would be followed.
+     */
+    static int noFollow(String name) {
+        return name.equals(ARM) ? 0x8000 : 0x20000;
+    }
+}

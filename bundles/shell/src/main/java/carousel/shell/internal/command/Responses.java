@@ -1,0 +1,46 @@
+package carousel.shell.internal.command;
+
+import carousel.api.node.Node;
+import carousel.api.node.NodeStatus;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** Waits for the node's responses, with a timeout. */
+public final class Responses {
+    /** The default timeout of a command. */
+    public static final int TIMEOUT_SECONDS = 10;
+
+    /** The timeout of a reload, which includes DNS lookups. */
+    public static final int RELOAD_TIMEOUT_SECONDS = 60;
+
+    private Responses() {}
+
+    /** Returns the node's status. Fails if no node is running or it does not respond in time. */
+    public static NodeStatus status(@Nullable Node node) throws CommandFailure, InterruptedException {
+        if (node == null) {
+            throw new CommandFailure("No node is running in this framework.");
+        }
+        return await(node.status(), "The node has not answered within " + TIMEOUT_SECONDS + " seconds.");
+    }
+
+    /** Waits for a future with the default timeout. Throws its failure, or {@code tooLate}, as a command failure. */
+    public static <T> T await(CompletableFuture<T> future, String timeoutMessage)
+            throws CommandFailure, InterruptedException {
+        return await(future, TIMEOUT_SECONDS, timeoutMessage);
+    }
+
+    /** Waits for a future for up to {@code seconds}. Throws its failure, or {@code tooLate}, as a command failure. */
+    public static <T> T await(CompletableFuture<T> future, int timeoutSeconds, String timeoutMessage)
+            throws CommandFailure, InterruptedException {
+        try {
+            return future.get(timeoutSeconds, TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+            throw new CommandFailure(timeoutMessage);
+        } catch (ExecutionException e) {
+            throw new CommandFailure(Messages.of(e.getCause() == null ? e : e.getCause()));
+        }
+    }
+}

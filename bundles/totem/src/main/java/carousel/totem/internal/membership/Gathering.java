@@ -1,0 +1,379 @@
+package carousel.totem.internal.membership;
+
+import carousel.api.log.Priority;
+import carousel.api.loop.LoopTimer;
+import carousel.api.totem.RingCounter;
+import carousel.api.totem.RingState;
+import carousel.totem.internal.NodeSet;
+import carousel.totem.internal.RingContext;
+import carousel.totem.internal.RingStates;
+import carousel.totem.internal.Statistics;
+import carousel.totem.internal.token.TokenTimers;
+import carousel.totem.internal.wire.Header;
+import carousel.totem.internal.wire.Join;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Random;
+
+/**
+ * Agrees on the members of the next ring by tracking candidates, failed nodes and consensus (G and J rules of
+ * totem-protocol 6 and 7).
+ */
+public final class Gathering {
+    /**
+     * Every candidate sends joins to every other, so joins are sent less often from twice this number of candidates
+     * (G-9).
+     */
+    private static final int CANDIDATES_PER_JOIN_INTERVAL = 6;
+
+    private final RingContext context;
+    private final RingStates states;
+    private final TokenTimers tokenTimers;
+    /** Candidates for the next ring, the failed ones included. */
+    private final NodeSet proc = new NodeSet();
+
+    private final NodeSet failed = new NodeSet();
+    /** Nodes whose last join had the same candidates and failed nodes as ours. */
+    private final NodeSet consensus = new NodeSet();
+
+    private final NodeSet theirProc = new NodeSet();
+    private final NodeSet theirFailed = new NodeSet();
+    private final NodeSet candidates = new NodeSet();
+    private final Random random;
+    private final LoopTimer joinTimer;
+    private final LoopTimer consensusTimer;
+    private final LoopTimer delayedJoin;
+    private ByteBuffer joinBuffer =
+            ByteBuffer.allocateDirect(Join.length(16, 16)).order(ByteOrder.LITTLE_ENDIAN);
+    /**
+     * The FAILED mark (T-12). When set, this node forms a ring of its own as soon as the others agree to exclude it.
+     */
+    private boolean failedToReceive;
+
+    public Gathering(RingContext context, RingStates states, TokenTimers tokenTimers) {
+        this.context = context;
+        this.states = states;
+        this.tokenTimers = tokenTimers;
+        random = new Random(context.settings.randomSeed());
+        joinTimer = context.newTimer(this::joinTimerExpired);
+        consensusTimer = context.newTimer(this::roundEnded);
+        delayedJoin = context.newTimer(this::broadcastJoin);
+    }
+
+    /** Starts a gather round: sends a join and waits for the joins of the other nodes (G-1). */
+    public void begin() {
+        proc.add(context.nodeId);
+        consensus.setTo(context.nodeId);
+        sendJoin();
+        context.start(joinTimer, joinMillis());
+        context.start(consensusTimer, context.settings.consensusMillis());
+    }
+
+    /** Ends the round when the members have agreed and the commit token takes over (K-2). */
+    public void stop() {
+        joinTimer.cancel();
+        consensusTimer.cancel();
+        delayedJoin.cancel();
+    }
+
+    /**
+     * Resets the candidates to the members of the ring being installed (I-7). Clears the consensus so that it does not
+     * carry over to the next round.
+     */
+    public void installed() {
+        proc.setTo(context.newMembers);
+        failed.clear();
+        consensus.clear();
+        failedToReceive = false;
+        context.statistics.continuousGather = 0;
+    }
+
+    /** Asks the other members to exclude this node, because it receives the token but no messages (T-12). */
+    public void reportFailedToReceive() {
+        failedToReceive = true;
+        failed.add(context.nodeId);
+        states.gather(GatherReason.FAILED_TO_RECEIVE);
+    }
+
+    /** Marks a node whose process has exited as failed, which avoids the token and consensus timeouts (G-8). */
+    public void memberGone(int nodeId) {
+        boolean isRelevant = switch (states.current()) {
+            case OPERATIONAL -> context.members.contains(nodeId);
+            case GATHER -> proc.contains(nodeId) && !failed.contains(nodeId);
+            case COMMIT, RECOVERY -> context.newMembers.contains(nodeId);
+        };
+        if (isRelevant) {
+            RingContext.LOG.info(
+                    Priority.NOTICE,
+                    "A processor failed, forming new configuration: the process of node {} has ended.",
+                    Integer.toUnsignedString(nodeId));
+            proc.add(nodeId);
+            failed.add(nodeId);
+            states.gather(GatherReason.MEMBER_GONE);
+        }
+    }
+
+    /**
+     * Adds the sender of a message or merge detect from another ring to the candidates and enters GATHER. In GATHER,
+     * ignores senders that are already candidates (totem-protocol 5).
+     */
+    public void foreignDatagramReceived(int sender, GatherReason whenOperational, GatherReason whenGather) {
+        if (sender == 0 || sender == context.nodeId) {
+            return;
+        }
+        if (states.is(RingState.OPERATIONAL)) {
+            if (addCandidate(sender)) {
+                states.gather(whenOperational);
+            }
+        } else if (states.is(RingState.GATHER) && !proc.contains(sender) && addCandidate(sender)) {
+            states.gather(whenGather);
+        }
+    }
+
+    private boolean addCandidate(int sender) {
+        if (proc.size() >= Header.MAX_MEMBERS && !proc.contains(sender)) {
+            return false;
+        }
+        proc.add(sender);
+        return true;
+    }
+
+    /** Returns the proposed members of the next ring: proc minus failed. The set is valid until the next call. */
+    public NodeSet candidates() {
+        candidates.setToDifference(proc, failed);
+        return candidates;
+    }
+
+    /** Handles a join: ignores it if it is stale, and otherwise compares its sets with ours (J-0 to J-4). */
+    public void joinReceived(ByteBuffer join, int at) {
+        int sender = Join.systemFrom(join, at);
+        long ringSequence = Join.ringSequence(join, at);
+        theirProc.setTo(join, Join.procList(at), Join.procEntries(join, at));
+        theirFailed.setTo(join, Join.failedList(join, at), Join.failedEntries(join, at));
+        if (sender == 0 || theirProc.contains(0) || theirFailed.contains(0)) {
+            return;
+        }
+        boolean isLeave = Join.isLeave(join, at);
+        context.recordRingSequence(ringSequence);
+        if (!isToBeProcessed(sender, ringSequence)) {
+            return;
+        }
+        if (isLeave && context.members.contains(sender)) {
+            context.leavers.add(sender);
+        }
+        switch (states.current()) {
+            case OPERATIONAL -> process(sender, isLeave, GatherReason.JOIN_IN_OPERATIONAL);
+            case GATHER -> process(sender, isLeave, GatherReason.MERGE_DURING_JOIN);
+            case COMMIT -> process(sender, isLeave, GatherReason.JOIN_IN_COMMIT);
+            case RECOVERY -> process(sender, isLeave, GatherReason.JOIN_IN_RECOVERY);
+        }
+    }
+
+    private boolean isToBeProcessed(int sender, long ringSequence) {
+        boolean isOld = Long.compareUnsigned(ringSequence, context.ringId.sequence()) < 0;
+        return switch (states.current()) {
+            case OPERATIONAL ->
+                // J-1: ignore a join that lists this node as failed, and a member's late join from before this ring.
+                !theirFailed.contains(context.nodeId) && !(isOld && context.members.contains(sender));
+            case GATHER -> true;
+            // J-2, J-6: only joins from the new ring's members count, and stale ones only if they add a candidate.
+            case COMMIT -> (!isOld || namesFurtherCandidate()) && context.newMembers.contains(sender);
+            case RECOVERY -> !isOld && context.newMembers.contains(sender); // J-2: current joins of new members only
+        };
+    }
+
+    /**
+     * Returns whether the sender has learned of another candidate since it agreed. It will then reject the commit
+     * token, so there is no point in waiting for the token timeout (J-6).
+     */
+    private boolean namesFurtherCandidate() {
+        for (int i = 0; i < theirProc.size(); i++) {
+            if (!proc.contains(theirProc.get(i)) && !theirFailed.contains(theirProc.get(i))) {
+                return theirProc.containsAll(proc);
+            }
+        }
+        return false;
+    }
+
+    /** Adds the sender to the consensus if its sets equal ours, or merges its sets if they contain new nodes (J-3). */
+    private void process(int sender, boolean isLeave, GatherReason reason) {
+        if (theirProc.sameAs(proc) && theirFailed.sameAs(failed)) {
+            if (!isLeave) {
+                consensus.add(sender);
+            }
+            if (states.is(RingState.GATHER)) {
+                commitWhenAgreed();
+                return;
+            }
+        } else if (!(proc.containsAll(theirProc) && failed.containsAll(theirFailed))
+                && !failed.contains(sender)) { // G-7: joins from failed nodes are not merged
+            merge(sender);
+            return;
+        }
+        if (!states.is(RingState.GATHER)) {
+            states.gather(reason);
+        }
+    }
+
+    private void commitWhenAgreed() {
+        if (!isAgreed()) {
+            return;
+        }
+        if (failedToReceive) {
+            proc.setTo(context.nodeId);
+            failed.clear();
+            failedToReceive = false;
+            states.propose();
+        } else if (!candidates().isEmpty() && candidates.get(0) == context.nodeId) {
+            states.propose();
+        }
+    }
+
+    /**
+     * Merges the sender's sets into ours (J-3d). This may add nothing, because the failed list of a non-member is not
+     * merged. In that case a running gather round continues without a new join. Otherwise non-members that disagree
+     * would answer each join with another, the traffic would grow, and their consensus timers would never expire.
+     */
+    private void merge(int sender) {
+        int known = proc.size() + failed.size();
+        for (int i = 0; i < theirProc.size(); i++) {
+            if (!addCandidate(theirProc.get(i))) {
+                return;
+            }
+        }
+        if (theirFailed.contains(context.nodeId)) {
+            failed.add(sender);
+        } else if (context.members.contains(sender)) {
+            failed.addAll(theirFailed);
+        }
+        if (!states.is(RingState.GATHER) || proc.size() + failed.size() > known) {
+            states.gather(GatherReason.MERGE_DURING_JOIN);
+        }
+    }
+
+    /** Returns whether every candidate that has not failed agrees with this node (G-4). */
+    private boolean isAgreed() {
+        return consensus.containsAll(candidates());
+    }
+
+    /**
+     * Handles the consensus timeout. Waits for the commit token if all candidates agree (G-5), and otherwise marks the
+     * missing ones as failed (G-6).
+     */
+    private void roundEnded() {
+        countRound();
+        if (isAgreed()) {
+            consensus.setTo(context.nodeId);
+            tokenTimers.awaitToken();
+        } else {
+            failUnresponsiveCandidates();
+        }
+    }
+
+    /** Starts a new round because the commit token did not arrive after all candidates had agreed (G-5). */
+    public void tokenTimedOut() {
+        countRound();
+        if (isAgreed()) {
+            states.gather(GatherReason.TOKEN_TIMEOUT_IN_GATHER);
+        } else {
+            failUnresponsiveCandidates();
+        }
+    }
+
+    /** Marks every candidate that has not agreed as failed and starts a new round (G-6). */
+    private void failUnresponsiveCandidates() {
+        context.statistics.count(RingCounter.CONSENSUS_TIMEOUTS);
+        for (int i = 0; i < proc.size(); i++) {
+            if (!consensus.contains(proc.get(i))) {
+                failed.add(proc.get(i));
+            }
+        }
+        states.gather(GatherReason.CONSENSUS_TIMEOUT);
+    }
+
+    /** Counts a round and logs a warning if too many rounds in a row have not formed a ring (P-3). */
+    private void countRound() {
+        if (++context.statistics.continuousGather > Statistics.MAX_QUIET_ROUNDS) {
+            RingContext.MAIN_LOG.warn(
+                    "Totem is unable to form a cluster because of an operating system or network fault"
+                            + " (reason: totem is continuously in gather state)."
+                            + " The most common cause of this message is that the local firewall is configured improperly.");
+        }
+    }
+
+    /** Sends the join again (G-2). */
+    private void joinTimerExpired() {
+        sendJoin();
+        context.start(joinTimer, joinMillis());
+    }
+
+    /**
+     * Sends a join, immediately or after a delay (G-3). The delay uses a timer because the event loop must not sleep
+     * (totem-protocol 20).
+     */
+    private void sendJoin() {
+        long maxDelayMillis = context.settings.sendJoinMillis();
+        if (maxDelayMillis == 0 && joinIntervalFactor() < 2) {
+            broadcastJoin();
+        } else if (!delayedJoin.isRunning()) {
+            // G-9: in a large ring, a short delay lets one join carry several changes.
+            context.start(delayedJoin, maxDelayMillis == 0 ? joinMillis() / 8 : random.nextInt((int) maxDelayMillis));
+        }
+    }
+
+    private int joinIntervalFactor() {
+        return proc.size() / CANDIDATES_PER_JOIN_INTERVAL;
+    }
+
+    /**
+     * Returns the interval between joins. It grows with the number of candidates so that the rate of received joins
+     * stays constant, but only up to a tenth of the consensus timeout (G-9).
+     */
+    private long joinMillis() {
+        long configured = context.settings.joinMillis();
+        return Math.max(
+                configured, Math.min(configured * joinIntervalFactor(), context.settings.consensusMillis() / 10));
+    }
+
+    /** Sends the leave message: a join with this node as the last entry of the failed list. */
+    public void sendLeave() {
+        NodeSet self = new NodeSet();
+        self.setTo(context.nodeId);
+        NodeSet remaining = new NodeSet();
+        remaining.setToDifference(proc, self);
+        NodeSet others = new NodeSet();
+        others.setToDifference(failed, self);
+        int length = Join.length(remaining.size(), others.size() + 1);
+        ByteBuffer join = joinBuffer(length);
+        Join.put(
+                join,
+                0,
+                Join.LEAVE_NODE_ID,
+                context.nodeId,
+                context.ringId.sequence(),
+                remaining.size(),
+                others.size() + 1);
+        remaining.put(join, Join.procList(0));
+        others.put(join, Join.failedList(join, 0));
+        join.putInt(length - Join.ENTRY_LENGTH, context.nodeId);
+        context.statistics.count(RingCounter.MEMB_JOIN_TX);
+        context.network.broadcast(join.limit(length).position(0), false);
+    }
+
+    private void broadcastJoin() {
+        int length = Join.length(proc.size(), failed.size());
+        ByteBuffer join = joinBuffer(length);
+        Join.put(join, 0, context.nodeId, context.nodeId, context.ringId.sequence(), proc.size(), failed.size());
+        proc.put(join, Join.procList(0));
+        failed.put(join, Join.failedList(join, 0));
+        context.statistics.count(RingCounter.MEMB_JOIN_TX);
+        context.network.broadcast(join.limit(length).position(0), true);
+    }
+
+    private ByteBuffer joinBuffer(int length) {
+        if (joinBuffer.capacity() < length) {
+            joinBuffer = ByteBuffer.allocateDirect(length).order(ByteOrder.LITTLE_ENDIAN);
+        }
+        return joinBuffer.clear();
+    }
+}

@@ -1,0 +1,139 @@
+package carousel.totem.internal.membership;
+
+import carousel.api.log.Priority;
+import carousel.api.totem.ConfigurationChange;
+import carousel.totem.internal.NodeSet;
+import carousel.totem.internal.RingContext;
+import carousel.totem.internal.RingStates;
+import carousel.totem.internal.message.Delivery;
+import carousel.totem.internal.message.Frame;
+import carousel.totem.internal.message.FrameSize;
+import carousel.totem.internal.message.MessageWindow;
+import carousel.totem.internal.wire.Datagram;
+import carousel.totem.internal.wire.Header;
+import carousel.totem.internal.wire.Mcast;
+import carousel.totem.internal.wire.MessageType;
+import carousel.totem.internal.wire.RingIdField;
+import carousel.totem.internal.wire.ValidationResult;
+import java.util.List;
+
+/**
+ * The steps that replace the old ring with the recovered one. {@link RingStates#install} calls them in the required
+ * order (I rules of totem-protocol 10).
+ */
+public final class Installation {
+    private final RingContext context;
+    private final Delivery delivery;
+    private final NodeSet left = new NodeSet();
+    private final NodeSet joined = new NodeSet();
+    private final NodeSet silent = new NodeSet();
+
+    public Installation(RingContext context, Delivery delivery) {
+        this.context = context;
+        this.delivery = delivery;
+    }
+
+    /** Inserts the recovered messages into the old ring's window and delivers them up to the first gap (I-1, I-2). */
+    public void deliverRecovered() {
+        decapsulate();
+        delivery.deliverContiguous(context.ringWindow);
+    }
+
+    /**
+     * Reports the transitional configuration: the old members that move to the new ring, and those that left (I-3,
+     * I-4).
+     */
+    public void announceTransition(NodeSet transitional) {
+        left.setToDifference(context.members, transitional);
+        joined.setToDifference(context.newMembers, transitional);
+        log();
+        if (context.running) {
+            context.listener.configurationChanged(new ConfigurationChange(
+                    ConfigurationChange.Kind.TRANSITIONAL,
+                    context.ringId,
+                    transitional.toList(),
+                    left.toList(),
+                    List.of()));
+        }
+    }
+
+    /** Delivers the remaining messages of the old ring, except those from members that left (I-5). */
+    public void deliverAfterGaps(NodeSet transitional) {
+        context.waitingForTransition = true;
+        delivery.deliverAfterGaps(context.ringWindow, transitional);
+    }
+
+    /** Makes the recovered ring the current one (I-6, I-7). */
+    public void changeWindows() {
+        MessageWindow old = context.ringWindow;
+        context.ringWindow = context.recoveryWindow;
+        context.recoveryWindow = old;
+        old.reset(context.start.messageSeq());
+        context.highDelivered = context.ringWindow.highSeq();
+        context.ringWindow.releaseThrough(context.highDelivered);
+        context.members.setTo(context.newMembers);
+        context.leavers.clear();
+        context.installedRingId = context.ringId;
+        context.transitionalStreams = true;
+    }
+
+    /** Discards the partial messages of members that left and reports the regular configuration (I-6, I-8). */
+    public void announceRing() {
+        for (int i = 0; i < left.size(); i++) {
+            delivery.forget(left.get(i));
+        }
+        if (context.running) {
+            context.listener.configurationChanged(new ConfigurationChange(
+                    ConfigurationChange.Kind.REGULAR,
+                    context.ringId,
+                    context.members.toList(),
+                    List.of(),
+                    joined.toList()));
+        }
+    }
+
+    /** Decapsulates the old ring's messages from the recovery messages (I-1). */
+    private void decapsulate() {
+        MessageWindow recovered = context.recoveryWindow;
+        MessageWindow old = context.ringWindow;
+        for (int seq = recovered.lastReleased(); seq != recovered.aru(); seq++) {
+            Frame outer = recovered.get(seq + 1);
+            if (outer == null) {
+                throw new IllegalStateException("recovered message " + (seq + 1) + " is gone: " + recovered);
+            }
+            int at = outer.start + Mcast.LENGTH;
+            int length = outer.length - Mcast.LENGTH;
+            if (Header.encapsulated(outer.bytes, outer.start) != Header.ENCAPSULATED
+                    || Datagram.validate(outer.bytes, at, length) != ValidationResult.ACCEPTED
+                    || Header.type(outer.bytes, at) != MessageType.MCAST
+                    || Header.encapsulated(outer.bytes, at) != Header.PLAIN
+                    || !RingIdField.matches(outer.bytes, at + Mcast.RING_OFFSET, context.installedRingId)) {
+                continue;
+            }
+            int innerSeq = Mcast.seq(outer.bytes, at);
+            if (old.isInWindow(innerSeq) && !old.contains(innerSeq)) {
+                Frame inner = context.pool.take(FrameSize.forDatagram(length));
+                inner.bytes.put(0, outer.bytes, at, length);
+                inner.start = 0;
+                inner.length = length;
+                old.put(innerSeq, inner);
+            }
+        }
+    }
+
+    private void log() {
+        StringBuilder text =
+                new StringBuilder("A new membership (").append(context.ringId).append(") was formed. Members");
+        if (!joined.isEmpty()) {
+            text.append(" joined: ").append(joined);
+        }
+        if (!left.isEmpty()) {
+            text.append(" left: ").append(left);
+        }
+        RingContext.LOG.info(Priority.NOTICE, "{}", text);
+        silent.setToDifference(left, context.leavers);
+        if (!silent.isEmpty()) {
+            RingContext.LOG.info(Priority.NOTICE, "Failed to receive the leave message. failed: {}", silent);
+        }
+    }
+}

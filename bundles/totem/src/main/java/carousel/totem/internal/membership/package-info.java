@@ -1,0 +1,4 @@
+@NullMarked
+package carousel.totem.internal.membership;
+
+import org.jspecify.annotations.NullMarked;

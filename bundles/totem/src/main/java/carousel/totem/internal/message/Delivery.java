@@ -1,0 +1,61 @@
+package carousel.totem.internal.message;
+
+import carousel.totem.internal.NodeSet;
+import carousel.totem.internal.RingContext;
+import carousel.totem.internal.SequenceNumber;
+import carousel.totem.internal.wire.Mcast;
+
+/** Delivers the messages of a ring in sequence order (D-3 of totem-protocol 12). */
+public final class Delivery {
+    private final RingContext context;
+    private final MessageUnpacker unpacker;
+
+    public Delivery(RingContext context) {
+        this.context = context;
+        unpacker = new MessageUnpacker(context);
+    }
+
+    /** Delivers everything up to the first gap. */
+    public void deliverContiguous(MessageWindow window) {
+        while (context.running && context.highDelivered != window.aru()) {
+            int seq = context.highDelivered + 1;
+            Frame frame = window.get(seq);
+            if (frame == null) {
+                throw new IllegalStateException(
+                        "message " + Integer.toUnsignedString(seq) + " to be delivered is gone: " + window);
+            }
+            deliver(seq, frame);
+        }
+    }
+
+    /**
+     * Delivers the remaining messages of the old ring. Skips gaps and messages from nodes that are not in {@code
+     * originators} (I-5).
+     */
+    public void deliverAfterGaps(MessageWindow window, NodeSet originators) {
+        while (context.running && SequenceNumber.precedes(context.highDelivered, window.highSeq())) {
+            int seq = context.highDelivered + 1;
+            Frame frame = window.get(seq);
+            if (frame != null && originators.contains(Mcast.systemFrom(frame.bytes, frame.start))) {
+                deliver(seq, frame);
+            } else {
+                context.highDelivered = seq;
+            }
+        }
+    }
+
+    /** Discards the partly reassembled messages of a node that has left (D-5). */
+    public void forget(int nodeId) {
+        unpacker.forget(nodeId);
+    }
+
+    public void trim() {
+        unpacker.trim();
+    }
+
+    private void deliver(int seq, Frame frame) {
+        context.highDelivered = seq;
+        context.statistics.messagesDelivered++;
+        unpacker.unpack(frame);
+    }
+}

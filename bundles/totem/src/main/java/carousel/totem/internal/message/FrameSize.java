@@ -1,0 +1,61 @@
+package carousel.totem.internal.message;
+
+import carousel.totem.internal.wire.Mcast;
+import carousel.totem.internal.wire.PackedMessages;
+
+/**
+ * The size classes of pooled frames. A frame that is being packed reserves space for all headers before its data,
+ * because the length of the packing header depends on the number of parts, which is only known when the frame is
+ * complete.
+ */
+public enum FrameSize {
+    TINY(512, 16),
+    SMALL(4096, 128),
+    /** Fits a message of 16 KiB with all its headers. */
+    MEDIUM(20_480, 512),
+    LARGE(69_632, 2048);
+
+    private static final FrameSize[] ALL = values();
+
+    private final int capacity;
+    private final int maxParts;
+
+    FrameSize(int capacity, int maxParts) {
+        this.capacity = capacity;
+        this.maxParts = maxParts;
+    }
+
+    int capacity() {
+        return capacity;
+    }
+
+    /** Returns the maximum number of parts in a frame of this size. */
+    int maxParts() {
+        return maxParts;
+    }
+
+    /** Returns the offset of the data in a frame that is being packed. */
+    int headroom() {
+        return Mcast.LENGTH + PackedMessages.headerLength(maxParts);
+    }
+
+    /** Returns the smallest size that fits a datagram of this length. */
+    public static FrameSize forDatagram(int length) {
+        for (FrameSize size : ALL) {
+            if (length <= size.capacity) {
+                return size;
+            }
+        }
+        throw new IllegalStateException("a datagram of " + length + " bytes was accepted");
+    }
+
+    /** Returns the smallest size that fits the given number of parts and their total length. */
+    static FrameSize forPacking(int dataBytes, int parts) {
+        for (FrameSize size : ALL) {
+            if (parts <= size.maxParts && dataBytes <= size.capacity - size.headroom()) {
+                return size;
+            }
+        }
+        throw new IllegalStateException(parts + " parts with " + dataBytes + " bytes were packed");
+    }
+}

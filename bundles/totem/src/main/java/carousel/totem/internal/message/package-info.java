@@ -1,0 +1,4 @@
+@NullMarked
+package carousel.totem.internal.message;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,105 @@
+package carousel.totem.internal.token;
+
+import carousel.api.loop.LoopTimer;
+import carousel.api.totem.RingCounter;
+import carousel.api.totem.RingState;
+import carousel.totem.internal.RingContext;
+import carousel.totem.internal.RingStates;
+import carousel.totem.internal.wire.HoldCancel;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
+/**
+ * Detects an idle ring, in which the representative holds the token for a while instead of forwarding it (T-2, T-3 and
+ * H rules of totem-protocol 11). Each member infers this from the token alone, and must then request the token when it
+ * needs it.
+ */
+public final class TokenHold {
+    private final RingContext context;
+    private final RingStates states;
+    private final TokenTimers timers;
+    private final LoopTimer ownRequest;
+    private final HoldDelay delay = new HoldDelay();
+    private final ByteBuffer holdCancel =
+            ByteBuffer.allocateDirect(HoldCancel.LENGTH).order(ByteOrder.LITTLE_ENDIAN);
+    /** token.seq as received at the previous visit. */
+    private int lastSeq;
+    /** Consecutive tokens with the same seq. */
+    private int seqUnchanged;
+
+    private boolean isHeld;
+
+    /** @param release releases the held token, as a received hold cancel does */
+    TokenHold(RingContext context, RingStates states, TokenTimers timers, Runnable release) {
+        this.context = context;
+        this.states = states;
+        this.timers = timers;
+        ownRequest = context.newTimer(release);
+    }
+
+    /** Resets the state for a new ring. */
+    void reset() {
+        lastSeq = context.start.messageSeq() - 1;
+        seqUnchanged = 0;
+        delay.reset();
+        isHeld = false;
+    }
+
+    /** Determines from the token's message sequence number whether the ring is idle (T-2, T-3). */
+    void tokenReceived(int seq) {
+        if (seq == lastSeq) {
+            timers.startMergeUnlessRunning();
+            seqUnchanged++;
+        } else {
+            timers.cancelMerge();
+            timers.stopHold();
+            seqUnchanged = 0;
+            delay.traffic(context.loop.nanoTime());
+        }
+        lastSeq = seq;
+        int limit = context.settings.seqnoUnchangedConst();
+        boolean isAlone = context.newMembers.size() == 1; // a single member gets the token without delay
+        isHeld = context.isRepresentative()
+                ? seqUnchanged > limit && (isAlone || delay.isOver(context.loop.nanoTime()))
+                : seqUnchanged >= limit;
+    }
+
+    /** Returns whether this node believes that the representative holds the token. */
+    boolean isHeld() {
+        return isHeld;
+    }
+
+    /** Returns whether this node is the representative and holds the token. */
+    boolean isHeldHere() {
+        return isHeld && context.isRepresentative();
+    }
+
+    /** Ends the hold, because there is traffic or no token is circulating. */
+    void end() {
+        isHeld = false;
+    }
+
+    /** Requests the token from the representative if it is being held (H-2). */
+    public void requestToken() {
+        if (!isHeld || states.is(RingState.GATHER) || states.is(RingState.COMMIT)) {
+            return;
+        }
+        isHeld = false;
+        if (context.isRepresentative()) { // H-4: the representative sends no hold cancel to itself
+            delay.reset(); // a hold costs nothing when the holder itself is the sender
+            ownRequest.start(0); // deferred, to batch the messages of this event loop iteration
+            return;
+        }
+        HoldCancel.put(holdCancel, 0, context.nodeId, context.ringId);
+        context.statistics.count(RingCounter.TOKEN_HOLD_CANCEL_TX);
+        context.network.broadcast(holdCancel, true);
+    }
+
+    /** Records a request for the token. The count of idle visits restarts, so the token is not held again soon. */
+    void tokenRequested() {
+        if (isHeldHere()) {
+            delay.requested(context.loop.nanoTime());
+        }
+        seqUnchanged = 0;
+    }
+}

@@ -1,0 +1,338 @@
+package carousel.totem.internal.token;
+
+import carousel.api.loop.LoopTimer;
+import carousel.api.totem.RingCounter;
+import carousel.api.totem.RingState;
+import carousel.totem.internal.RingContext;
+import carousel.totem.internal.RingStates;
+import carousel.totem.internal.SequenceNumber;
+import carousel.totem.internal.membership.Recovery;
+import carousel.totem.internal.message.Delivery;
+import carousel.totem.internal.message.Frame;
+import carousel.totem.internal.message.MessageWindow;
+import carousel.totem.internal.message.SendQueues;
+import carousel.totem.internal.wire.Header;
+import carousel.totem.internal.wire.Mcast;
+import carousel.totem.internal.wire.OrfToken;
+import carousel.totem.internal.wire.RingIdField;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Processes each token visit and forwards the token (T and F rules of totem-protocol 11). */
+public final class TokenPassing {
+    /**
+     * Memory is released after it has been unused for this long. Releasing it whenever the ring is idle would make
+     * every isolated message allocate again.
+     */
+    private static final long TRIM_NANOS = 1_000_000_000;
+
+    /**
+     * This member stops sending when unacknowledged messages use this much memory. Sending less than flow control
+     * allows is always valid (F-1). The limit covers several rotations, so it is only reached when one member receives
+     * nothing while the others keep sending.
+     */
+    public static final long MAX_WINDOW_BYTES = 24L << 20;
+
+    private final RingContext context;
+    private final RingStates states;
+    private final Recovery recovery;
+    private final Delivery delivery;
+    private final SendQueues sendQueues;
+    private final Runnable visitEnded;
+    private final FlowControl flowControl;
+    private final RetransmitList retransmitList;
+    private final TokenTimers timers;
+    private final TokenHeartbeat heartbeat;
+    private final TokenHold hold;
+    private final TokenPacing pace = new TokenPacing();
+    private final LoopTimer delayTimer;
+
+    /** Hop counter of the last accepted token (Corosync's my_token_seq). */
+    private int tokenSeq;
+    /** token.aru as received at the previous visit. */
+    private int lastAru;
+    /** Bytes of the messages sent at this visit. */
+    private int sentBytes;
+    /** Consecutive visits at which a member held back the token's aru without progress (T-11). */
+    private int aruCount;
+    /** Counts this process's messages across all rings. It is sent, but no receiver uses it. */
+    private int thisSeqno;
+    /** When unused memory was last released. */
+    private long trimmedNanos;
+    /**
+     * Whether this node holds the token after a visit that sent nothing, in a ring that all members have installed.
+     * Such a visit can be resumed (H-4).
+     */
+    private boolean isResumable;
+
+    public TokenPassing(
+            RingContext context,
+            RingStates states,
+            Recovery recovery,
+            Delivery delivery,
+            SendQueues sendQueues,
+            Runnable visitEnded) {
+        this.context = context;
+        this.states = states;
+        this.recovery = recovery;
+        this.delivery = delivery;
+        this.sendQueues = sendQueues;
+        this.visitEnded = visitEnded;
+        trimmedNanos = context.loop.nanoTime();
+        delayTimer = context.newTimer(this::sendToken);
+        flowControl = new FlowControl(context);
+        retransmitList = new RetransmitList(context);
+        timers = new TokenTimers(context, states);
+        heartbeat = new TokenHeartbeat(context, states);
+        hold = new TokenHold(context, states, timers, this::holdCancelReceived);
+    }
+
+    public TokenTimers timers() {
+        return timers;
+    }
+
+    public TokenHold hold() {
+        return hold;
+    }
+
+    /** Stops all token timers on entering GATHER, where no token circulates (G-1). */
+    public void expectNoToken() {
+        timers.cancelAll();
+        delayTimer.cancel();
+        pace.reset();
+        heartbeat.cancel();
+        hold.end();
+        isResumable = false;
+    }
+
+    /** Resets flow control and starts the timers for the commit token (K-2.6). */
+    public void committed() {
+        flowControl.reset();
+        timers.tokenSent();
+    }
+
+    /** Resets the sequence numbers and starts the timers for a new ring. */
+    public void recovering() {
+        tokenSeq = context.start.tokenSeq() - 1;
+        aruCount = 0;
+        lastAru = context.start.messageSeq();
+        hold.reset();
+        timers.tokenSent();
+    }
+
+    /** Processes a token visit. Ignores duplicate tokens and tokens from other rings. */
+    public void received(ByteBuffer received, int at) {
+        if (states.is(RingState.GATHER)
+                || states.is(RingState.COMMIT)
+                // T-1, T-5: no token is expected, or it belongs to another ring.
+                || !RingIdField.matches(received, at + OrfToken.RING_OFFSET, context.ringId)) {
+            return;
+        }
+        if (!SequenceNumber.precedes(tokenSeq, OrfToken.tokenSeq(received, at))) { // T-5: a duplicate
+            if (!hold.isHeldHere()) {
+                heartbeat.tokenReceived();
+            }
+            return;
+        }
+        context.statistics.tokensReceived++;
+        int length = OrfToken.length(OrfToken.rtrEntries(received, at));
+        ByteBuffer token = context.lastToken.begin(received, at, length);
+        hold.tokenReceived(OrfToken.seq(token, 0));
+        if (states.is(RingState.OPERATIONAL)) {
+            release(OrfToken.aru(token, 0));
+        }
+        sendQueues.inUse().flush(); // T-6: queue the partly filled packet
+        int previousAru = lastAru;
+        lastAru = OrfToken.aru(token, 0); // T-7: remember the aru as received
+        boolean recovering = states.is(RingState.RECOVERY);
+        MessageWindow window = recovering ? context.recoveryWindow : context.ringWindow;
+        int waiting = recovering ? recovery.queue().size() : sendQueues.inUse().size();
+        long nowNanos = context.loop.nanoTime();
+        context.statistics.tokenTimes.received(nowNanos, waiting);
+        pace.received(nowNanos);
+        int allowed = flowControl.allowed(token, waiting);
+        int retransmitted = retransmitList.serve(token, window, allowed); // T-8: retransmit
+        retransmitList.request(token, window); // T-9: request missing messages
+        int sent = send(token, window, allowed - retransmitted); // T-10: send new messages
+        flowControl.account(token, waiting, sent + retransmitted);
+        updateAru(token, window); // T-11: lower or advance the token's aru
+        boolean isAruUnchanged = OrfToken.aru(token, 0) == previousAru && OrfToken.aruAddr(token, 0) != 0;
+        aruCount = isAruUnchanged ? aruCount + 1 : 0;
+        if (hasFailedToReceive(token)) { // T-12: this node must leave the ring
+            RingContext.LOG.error("FAILED TO RECEIVE");
+            states.gathering().reportFailedToReceive();
+            return;
+        }
+        boolean isRepairing = retransmitted > 0 || OrfToken.rtrEntries(token, 0) > 0;
+        // T-13: optionally, retransmissions also end the hold.
+        if (sent > 0 || (isRepairing && context.settings.cancelTokenHoldOnRetransmit())) {
+            hold.end();
+        }
+        isResumable = hold.isHeldHere() && !recovering && retransmitted == 0;
+        pass(token, recovering, nowNanos);
+    }
+
+    /**
+     * Forwards the token and then delivers messages, so that the next member does not wait for the listener (T-14 to
+     * T-16).
+     */
+    private void pass(ByteBuffer token, boolean recovering, long nowNanos) {
+        tokenSeq = OrfToken.tokenSeq(token, 0);
+        OrfToken.tokenSeq(token, 0, tokenSeq + 1);
+        boolean install = recovering && recovery.visit(token);
+        context.lastToken.finish(
+                OrfToken.length(OrfToken.rtrEntries(token, 0)),
+                context.nodeId,
+                context.newMembers.next(context.nodeId));
+        if (install) {
+            states.install();
+            lastAru = context.start.messageSeq();
+            if (!context.running) {
+                return;
+            }
+        }
+        boolean isHeldHere = hold.isHeldHere();
+        if (!isHeldHere) {
+            long delayNanos = delayNanos(sendQueues.takeAddedCount());
+            if (delayNanos > 0) {
+                delayTimer.start(delayNanos);
+            } else {
+                sendToken();
+            }
+        }
+        if (states.is(RingState.OPERATIONAL)) {
+            delivery.deliverContiguous(context.ringWindow); // T-15: includes this node's own messages
+        }
+        if (!context.running || states.is(RingState.GATHER)) {
+            return;
+        }
+        timers.tokenSent();
+        if (isHeldHere) {
+            timers.startHold();
+            heartbeat.cancel();
+        } else {
+            heartbeat.tokenReceived();
+        }
+        if (nowNanos - trimmedNanos >= TRIM_NANOS) {
+            trimmedNanos = nowNanos;
+            trim();
+        }
+        visitEnded.run();
+    }
+
+    /** Returns how long to delay the token so that more messages share a frame. Usually 0. */
+    private long delayNanos(int addedMessages) {
+        boolean mayDelay = states.is(RingState.OPERATIONAL) && context.newMembers.size() > 1 && !context.isLeaving;
+        return mayDelay ? pace.delayNanos(addedMessages, sentBytes) : 0;
+    }
+
+    private void sendToken() {
+        context.lastToken.send();
+        long nowNanos = context.loop.nanoTime();
+        context.statistics.tokenTimes.passed(nowNanos);
+        pace.passed(nowNanos);
+    }
+
+    /** Releases the messages that all members have had for a full rotation. No member will request them again (T-4). */
+    private void release(int aru) {
+        int receivedByAll = SequenceNumber.min(SequenceNumber.min(aru, lastAru), context.highDelivered);
+        context.ringWindow.releaseThrough(receivedByAll);
+    }
+
+    /** Sends up to {@code allowed} queued messages and returns the number sent (T-10). */
+    private int send(ByteBuffer token, MessageWindow window, int allowed) {
+        sentBytes = 0;
+        int seq = OrfToken.seq(token, 0);
+        int limit = window.lastReleased() + MessageWindow.MAX_MESSAGES - allowed - context.settings.windowSize();
+        if (SequenceNumber.precedes(limit, seq)) {
+            return 0;
+        }
+        boolean isBounded = states.is(RingState.OPERATIONAL); // recovery resends messages already in memory
+        int sent = 0;
+        while (sent < allowed
+                && !(isBounded && window.memoryBytes() >= MAX_WINDOW_BYTES)
+                && window.isInWindow(seq + 1)
+                && !window.contains(seq + 1)) {
+            Frame frame = nextFrame();
+            if (frame == null) {
+                break;
+            }
+            seq++;
+            sent++;
+            sentBytes += frame.length;
+            byte encapsulated = states.is(RingState.RECOVERY) ? Header.ENCAPSULATED : Header.PLAIN;
+            Mcast.put(frame.bytes, frame.start, encapsulated, context.nodeId, seq, thisSeqno++, context.ringId);
+            if (frame.foreignSender != 0) {
+                Header.nodeId(frame.bytes, frame.start, frame.foreignSender);
+            }
+            window.put(seq, frame); // D-2
+            context.network.broadcast(frame.datagram(), false);
+        }
+        OrfToken.seq(token, 0, seq);
+        context.statistics.count(RingCounter.MCAST_TX, sent);
+        return sent;
+    }
+
+    private @Nullable Frame nextFrame() {
+        return states.is(RingState.RECOVERY)
+                ? recovery.queue().poll()
+                : sendQueues.inUse().poll();
+    }
+
+    /** Updates the token's aru, the sequence number up to which all members are known to have all messages (T-11). */
+    private void updateAru(ByteBuffer token, MessageWindow window) {
+        int aruAddr = OrfToken.aruAddr(token, 0);
+        if (SequenceNumber.precedes(window.aru(), OrfToken.aru(token, 0))
+                || aruAddr == context.nodeId
+                || aruAddr == 0) {
+            OrfToken.aru(token, 0, window.aru());
+            OrfToken.aruAddr(token, 0, window.aru() == OrfToken.seq(token, 0) ? 0 : context.nodeId);
+        }
+    }
+
+    /** Returns whether this node has held back the token's aru for more than fail_recv_const visits (T-12). */
+    private boolean hasFailedToReceive(ByteBuffer token) {
+        return aruCount > context.settings.failReceiveConst() && OrfToken.aruAddr(token, 0) == context.nodeId;
+    }
+
+    /** Handles a request for the token. The representative releases the token (totem-protocol 5). */
+    public void holdCancelReceived() {
+        hold.tokenRequested();
+        if (context.isRepresentative() && !states.is(RingState.GATHER)) {
+            timers.stopHold();
+            delayTimer.cancel();
+            if (isResumable && !context.lastToken.isSent()) {
+                resumeVisit();
+            } else {
+                context.lastToken.send();
+            }
+        }
+    }
+
+    /**
+     * Sends the messages queued while this node held the token, then forwards the token. This saves the messages a full
+     * rotation. The other members see one long visit (H-4).
+     */
+    private void resumeVisit() {
+        ByteBuffer token = context.lastToken.bytes();
+        sendQueues.inUse().flush();
+        int waiting = sendQueues.inUse().size();
+        int sent = send(token, context.ringWindow, flowControl.allowed(token, waiting));
+        if (sent > 0) {
+            flowControl.account(token, waiting, sent);
+            updateAru(token, context.ringWindow);
+            hold.end();
+        }
+        context.lastToken.send();
+        delivery.deliverContiguous(context.ringWindow);
+    }
+
+    /** Releases memory that has not been used since the previous call. */
+    private void trim() {
+        context.pool.trim();
+        delivery.trim();
+        if (hold.isHeld()) {
+            context.ringWindow.trim();
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package carousel.totem.internal.token;
+
+import carousel.api.log.Priority;
+import carousel.api.loop.LoopTimer;
+import carousel.api.totem.RingCounter;
+import carousel.api.totem.RingState;
+import carousel.totem.internal.RingContext;
+import carousel.totem.internal.RingStates;
+import carousel.totem.internal.wire.MergeDetect;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.concurrent.TimeUnit;
+
+/** The timers for token loss, token retransmission, the token warning, the token hold and merge detection. */
+public final class TokenTimers {
+    private static final int PERCENT = 100;
+
+    private final RingContext context;
+    private final RingStates states;
+    private final LoopTimer token;
+    private final LoopTimer retransmit;
+    private final LoopTimer warning;
+    private final LoopTimer hold;
+    private final LoopTimer merge;
+    private final ByteBuffer mergeDetect =
+            ByteBuffer.allocateDirect(MergeDetect.LENGTH).order(ByteOrder.LITTLE_ENDIAN);
+    private long tokenSeenNanos;
+
+    TokenTimers(RingContext context, RingStates states) {
+        this.context = context;
+        this.states = states;
+        token = context.newTimer(states::tokenLost);
+        retransmit = context.newTimer(this::retransmit);
+        warning = context.newTimer(this::warn);
+        hold = context.newTimer(context.lastToken::send);
+        merge = context.newTimer(this::detectMerge);
+    }
+
+    /** Restarts the loss, retransmit and warning timers after a token or commit token was sent (T-15). */
+    public void tokenSent() {
+        context.start(token, context.settings.tokenMillis());
+        context.start(retransmit, context.settings.tokenRetransmitMillis());
+        tokenSeenNanos = context.loop.nanoTime();
+        startWarning();
+    }
+
+    /** Starts the loss timer while this node waits for another node's commit token (G-5). */
+    public void awaitToken() {
+        context.start(token, context.settings.tokenMillis());
+    }
+
+    void cancelAll() {
+        token.cancel();
+        retransmit.cancel();
+        warning.cancel();
+        hold.cancel();
+        merge.cancel();
+    }
+
+    /** Starts the hold timer. When it expires, the token of the idle ring makes one rotation (H-1). */
+    void startHold() {
+        context.start(hold, context.settings.holdMillis());
+    }
+
+    void stopHold() {
+        hold.cancel();
+    }
+
+    void startMergeUnlessRunning() {
+        if (!merge.isRunning()) {
+            context.start(merge, context.settings.mergeMillis());
+        }
+    }
+
+    void cancelMerge() {
+        merge.cancel();
+    }
+
+    private void retransmit() {
+        context.lastToken.send();
+        context.start(retransmit, context.settings.tokenRetransmitMillis());
+    }
+
+    private void warn() {
+        long silentMillis = TimeUnit.NANOSECONDS.toMillis(context.loop.nanoTime() - tokenSeenNanos);
+        RingContext.LOG.info(Priority.NOTICE, "Token has not been received in {} ms ", silentMillis);
+        startWarning();
+    }
+
+    private void startWarning() {
+        int percent = context.settings.tokenWarningPercent();
+        if (percent > 0) {
+            context.start(warning, context.settings.tokenMillis() * percent / PERCENT);
+        } else {
+            warning.cancel();
+        }
+    }
+
+    /** Announces this idle ring to other rings. Only the representative does this (M-1). */
+    private void detectMerge() {
+        if (states.is(RingState.OPERATIONAL) && context.isRepresentative()) {
+            MergeDetect.put(mergeDetect, 0, context.nodeId, context.ringId);
+            context.statistics.count(RingCounter.MEMB_MERGE_DETECT_TX);
+            context.network.broadcast(mergeDetect, false);
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package carousel.totem.internal.token;
+
+import org.jspecify.annotations.NullMarked;

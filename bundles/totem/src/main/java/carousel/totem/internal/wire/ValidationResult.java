@@ -1,0 +1,46 @@
+package carousel.totem.internal.wire;
+
+/** The result of validating a datagram (totem-wire 2). */
+public enum ValidationResult {
+    /** Well formed. */
+    ACCEPTED("accepted"),
+    /** Shorter than the common header. */
+    TOO_SHORT("is too short"),
+    /** The sender uses a different byte order (totem-wire 13). */
+    SWAPPED_BYTE_ORDER("is from a node of another byte order"),
+    /** Not a Corosync 3 datagram. */
+    BAD_MAGIC("has bad magic number"),
+    /** Another version of the protocol. */
+    BAD_VERSION("has unsupported version"),
+    /** An unknown datagram type. */
+    BAD_TYPE("has wrong type"),
+    /** Shorter than its type or its lists need. */
+    TRUNCATED("is shorter than its type or lists need"),
+    /** Longer than the receiver's buffer. */
+    TOO_LONG("is too long"),
+    /** A list is longer than allowed. */
+    TOO_MANY_ENTRIES("has too many list entries"),
+    /** Contains a value or list that no correct member would send. */
+    INCONSISTENT("contradicts itself"),
+    /** Addressed to another node (N-2). */
+    NOT_FOR_US("is for another node"),
+    /** Received from a different node than the sender that it names (totem-checklist 64). */
+    WRONG_SENDER("is not from the node that it names"),
+    /** Carries this node's id, although this node did not send it (totem-checklist 7). */
+    OWN_ID("comes from this node's own id, which another node uses too"),
+    /** The packing header does not match the packet's contents (totem-wire 10). */
+    BAD_PACKET("is no packet of messages"),
+    /** A packed message names no group that this node knows (totem-wire 11). */
+    FOREIGN_GROUP("is for no group of this node");
+
+    private final String text;
+
+    ValidationResult(String text) {
+        this.text = text;
+    }
+
+    /** Returns the problem as a phrase that completes a sentence about the datagram, such as "is too short". */
+    public String text() {
+        return text;
+    }
+}

@@ -1,0 +1,69 @@
+package carousel.itest.satellites;
+
+import carousel.api.cpg.CpgSession;
+import carousel.api.cpg.GroupChange;
+import carousel.api.cpg.GroupListener;
+import carousel.api.cpg.GroupMember;
+import carousel.api.cpg.JoinRequest;
+import carousel.api.loop.EventLoop;
+import carousel.itest.support.TestSatellite;
+import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** A satellite's member of the swarm's group. On the loop only. */
+final class SwarmMember implements GroupListener {
+    private final TestSatellite satellite;
+    private final EventLoop loop;
+    private final LongConsumer arrivals;
+    private final Runnable onSendQueueAvailable;
+    private @Nullable CpgSession session;
+    private int members;
+
+    /**
+     * One that is in no group yet.
+     *
+     * @param arrivals told of the number of each message
+     * @param onSendQueueAvailable run when a message may be taken that was not before
+     */
+    SwarmMember(TestSatellite satellite, EventLoop loop, LongConsumer arrivals, Runnable onSendQueueAvailable) {
+        this.satellite = satellite;
+        this.loop = loop;
+        this.arrivals = arrivals;
+        this.onSendQueueAvailable = onSendQueueAvailable;
+    }
+
+    void join(String group) {
+        session = satellite.cpg().join(JoinRequest.of(group).onLoop(loop), this);
+    }
+
+    /** Sends a message that begins with a number; false when it was not taken. */
+    boolean send(long number, int bytes) {
+        CpgSession joined = session;
+        return joined != null
+                && joined.offer(ByteBuffer.allocate(Math.max(bytes, Long.BYTES)).putLong(0, number));
+    }
+
+    int parentId() {
+        return satellite.parent();
+    }
+
+    int members() {
+        return members;
+    }
+
+    @Override
+    public void delivered(GroupMember sender, ByteBuffer message) {
+        arrivals.accept(message.duplicate().getLong());
+    }
+
+    @Override
+    public void sendQueueAvailable() {
+        onSendQueueAvailable.run();
+    }
+
+    @Override
+    public void membershipChanged(GroupChange change) {
+        members = change.members().size();
+    }
+}

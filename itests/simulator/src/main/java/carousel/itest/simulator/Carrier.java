@@ -1,6 +1,0 @@
-package carousel.itest.simulator;
-
-import carousel.itest.simulator.check.Stream;
-
-/** A message that others ride on. */
-record Carrier(Stream stream, int sender, int incarnation, int number) {}

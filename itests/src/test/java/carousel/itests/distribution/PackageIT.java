@@ -1,0 +1,365 @@
+package carousel.itests.distribution;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import carousel.itests.fixture.Await;
+import carousel.itests.fixture.BootedHosts;
+import carousel.itests.fixture.ProbeBundle;
+import carousel.itests.fixture.ProgramRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The Debian package's life on a host with systemd and Debian's Pacemaker, pcs and crmsh, installed and removed with apt as docs/distributions.md says. The
+ * cluster's other host has Corosync's daemon; a quorum device decides when one of the two is away.
+ */
+@Timeout(600)
+class PackageIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final String ALPHA = "alpha";
+    private static final String BETA = "beta";
+
+    /**
+     * The version that is updated and comes back: today's distribution with other names for its own jars, as an older one has. The release before packages
+     * is kept as {@code minimal}, which cannot serve Pacemaker, and its launcher knows no settings outside of its folder.
+     */
+    private static final String OLDER = "0.0.1";
+
+    private static final Path STANDARD = Path.of(System.getProperty("standard.dir"));
+    private static final Path PACKAGING = Path.of(System.getProperty("packaging.dir"));
+    private static final String CONFIGURATION = """
+            totem {
+                version: 2
+                cluster_name: hosts
+                transport: knet
+            }
+            nodelist {
+                node {
+                    ring0_addr: 10.77.0.1
+                    name: alpha
+                    nodeid: 1
+                }
+                node {
+                    ring0_addr: 10.77.0.2
+                    name: beta
+                    nodeid: 2
+                }
+            }
+            quorum {
+                provider: corosync_votequorum
+                device {
+                    model: net
+                    votes: 1
+                    net {
+                        host: 10.77.0.2
+                        tls: off
+                        algorithm: ffsplit
+                    }
+                }
+            }
+            logging {
+                to_logfile: yes
+                logfile: /var/log/corosync/corosync.log
+                to_syslog: yes
+            }
+            """;
+
+    @TempDir
+    Path folder;
+
+    private BootedHosts hosts;
+
+    private static Optional<String> missing() {
+        for (String program : List.of(
+                "usr/bin/systemd-nspawn",
+                "usr/bin/apt-get",
+                "usr/sbin/pcs",
+                "usr/sbin/crm",
+                "usr/sbin/pacemakerd",
+                "usr/sbin/corosync-notifyd",
+                "usr/sbin/corosync-qdevice",
+                "usr/bin/corosync-qnetd",
+                "usr/sbin/qb-blackbox")) {
+            if (!Files.exists(Path.of("/", program))) {
+                return Optional.of("/" + program + " is missing (.ci/run installs it)");
+            }
+        }
+        return Optional.empty();
+    }
+
+    @AfterEach
+    void end() throws Exception {
+        if (hosts != null) {
+            hosts.end();
+        }
+    }
+
+    @Test
+    void aHostsClusterLivesThroughInstallationUpdateKillAndRemoval() throws Exception {
+        Optional<String> missing = missing();
+        assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
+        hosts = new BootedHosts(folder);
+        Optional<String> reason = hosts.boot();
+        assumeTrue(reason.isEmpty(), () -> "skipped: " + reason.orElse(""));
+        for (String host : List.of(ALPHA, BETA)) {
+            hosts.write(host, "etc/corosync/corosync.conf", CONFIGURATION);
+        }
+        hosts.write(BETA, "etc/default/corosync-qnetd", "COROSYNC_QNETD_OPTIONS=\"-s off\"\n");
+        hosts.done(BETA, "systemctl", "start", "corosync-qnetd", "corosync-qdevice", "pacemaker");
+        Path older = pack(renamed(OLDER), OLDER);
+        Path today = pack(STANDARD, versionOf(STANDARD));
+
+        install(older);
+        hosts.done(ALPHA, "systemctl", "start", "pacemaker", "corosync-qdevice", "corosync-notifyd");
+        assertRuns(OLDER);
+        awaitStatus("Online: [ alpha beta ]");
+        // pcs refuses what crosses a change of the cluster's own, which come while nodes join
+        Await.untilHolds(
+                "pcs changes a setting",
+                PATIENCE,
+                () -> hosts.done(ALPHA, "pcs", "property", "set", "stonith-enabled=false"));
+        hosts.done(ALPHA, "pcs", "resource", "create", "dummy", "ocf:pacemaker:Dummy", "--disabled");
+        hosts.done(ALPHA, "pcs", "constraint", "location", "dummy", "prefers", ALPHA);
+        hosts.done(ALPHA, "pcs", "resource", "enable", "dummy");
+        awaitResourceOnAlpha();
+        assertIsReadLikeTheDaemon();
+
+        hosts.write(
+                ALPHA,
+                "etc/carousel/jvm.options",
+                hosts.done(ALPHA, "cat", "/etc/carousel/jvm.options") + "-Dmine=kept\n");
+        Path told = hosts.file(ALPHA, "var/lib/carousel/told");
+        ProbeBundle.drop(
+                hosts.file(ALPHA, "var/lib/carousel/deploy/probe.jar"), "1.0.0", Path.of("/var/lib/carousel/told"));
+        Await.until("the deployed bundle runs", PATIENCE, () -> Files.exists(told));
+
+        install(today);
+        assertRuns(versionOf(STANDARD));
+        awaitResourceOnAlpha();
+        assertLeftInOrderAndItsResourceMoved();
+        assertTrue(commandLine().contains("-Dmine=kept"), "settings stay");
+        Await.until("the deployed bundle runs again", PATIENCE, () -> Files.exists(told));
+
+        List<String> before = processes();
+        hosts.done(ALPHA, "pcs", "cluster", "kill");
+        // new ones may be there at once: Pacemaker's unit asks for them
+        List<String> left = processes().stream().filter(before::contains).toList();
+        assertTrue(before.size() > 1 && left.isEmpty(), () -> before + " were to be killed, left are " + left);
+        hosts.done(ALPHA, "pcs", "cluster", "start");
+        awaitResourceOnAlpha();
+
+        install(older);
+        assertRuns(OLDER);
+        awaitResourceOnAlpha();
+
+        hosts.done(ALPHA, "apt-get", "--yes", "remove", "carousel");
+        assertTheDaemonRuns();
+        assertTrue(Files.exists(hosts.file(ALPHA, "etc/carousel/jvm.options")), "settings stay until they are purged");
+        // Files with secrets that the distribution "full" and its administrator leave.
+        hosts.done(
+                ALPHA,
+                "sh",
+                "-ec",
+                "touch /etc/carousel/administration.key; cd /var/lib/corosync; mkdir -p administration sam/shop;"
+                        + " touch administration/catalogue sam/shop/output.log incident-of-console.zip"
+                        + " maglev_hash_key shell.history");
+        hosts.done(ALPHA, "apt-get", "--yes", "purge", "carousel");
+        assertTheDaemonRuns();
+        awaitResourceOnAlpha();
+        for (String path :
+                List.of("etc/carousel", "var/lib/carousel", "usr/share/carousel", "var/lib/corosync/cache")) {
+            assertFalse(Files.exists(hosts.file(ALPHA, path)), path);
+        }
+        List<String> state =
+                hosts.done(ALPHA, "ls", "-A", "/var/lib/corosync").lines().toList();
+        assertTrue(state.contains("ringid_1"), state::toString);
+        assertEquals(
+                List.of(),
+                state.stream()
+                        .filter(name -> !name.matches("ringid_\\d+|ev_tracking|fdata.*"))
+                        .toList(),
+                "only the daemon's files are left");
+    }
+
+    /** A library that came with an update would else be called our own. */
+    @Test
+    void theCopyrightOfEveryLibraryIsNamed() throws Exception {
+        String copyright = Files.readString(PACKAGING.resolve("copyright"));
+        List<Pattern> named = Pattern.compile("/usr/share/carousel/(\\S+)")
+                .matcher(copyright)
+                .results()
+                .map(match -> Pattern.compile(match.group(1).replace(".", "\\.").replace("*", ".*")))
+                .toList();
+        for (String jars : List.of("bundles", "lib")) {
+            try (Stream<Path> files = Files.list(STANDARD.resolve(jars))) {
+                assertEquals(
+                        List.of(),
+                        files.map(file -> jars + "/" + file.getFileName())
+                                .filter(file -> file.endsWith(".jar") && !file.startsWith(jars + "/carousel."))
+                                .filter(file -> named.stream()
+                                        .noneMatch(
+                                                pattern -> pattern.matcher(file).matches()))
+                                .toList());
+            }
+        }
+    }
+
+    /** Installs a package, which takes the place of what runs. */
+    private void install(Path archive) throws Exception {
+        Files.copy(archive, hosts.file(ALPHA, "root/" + archive.getFileName()));
+        ProgramRun run =
+                hosts.run(ALPHA, "apt-get", "--yes", "--allow-downgrades", "install", "/root/" + archive.getFileName());
+        assertEquals(0, run.status(), run::toString);
+        assertFalse(run.errors().contains("carousel:"), run::toString);
+        Files.delete(hosts.file(ALPHA, "root/" + archive.getFileName()));
+    }
+
+    private Path pack(Path distribution, String version) throws Exception {
+        Path target = folder.resolve("carousel-" + version + ".deb");
+        Path tools = Path.of(System.getProperty("distributor.dir"));
+        ProgramRun made = ProgramRun.of(
+                folder,
+                List.of(
+                        Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                        "-cp",
+                        tools.resolve("classes") + ":" + Files.readString(tools.resolve("class-path")),
+                        "carousel.distributor.DebianPackageCommand",
+                        distribution.toString(),
+                        PACKAGING.toString(),
+                        "standard",
+                        version,
+                        "2025-01-01T00:00:00Z",
+                        target.toString()));
+        assertEquals(0, made.status(), made::toString);
+        return target;
+    }
+
+    private static String versionOf(Path distribution) throws IOException {
+        try (Stream<Path> files = Files.list(distribution.resolve("lib"))) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.startsWith("carousel.launcher-"))
+                    .map(name -> name.replaceAll("^carousel\\.launcher-|\\.jar$", ""))
+                    .findAny()
+                    .orElseThrow();
+        }
+    }
+
+    /** The distribution with its own jars named after a version. */
+    private Path renamed(String version) throws IOException {
+        Path distribution = folder.resolve("distribution-" + version);
+        for (String part : List.of("bin", "bundles", "lib", "defaults", "samples", "etc", "deploy", "doc", "systemd")) {
+            copy(STANDARD.resolve(part), distribution.resolve(part), version);
+        }
+        return distribution;
+    }
+
+    private static void copy(Path from, Path to, String version) throws IOException {
+        Files.createDirectories(to);
+        try (Stream<Path> files = Files.list(from)) {
+            for (Path file : files.toList()) {
+                String name = file.getFileName().toString();
+                if (Files.isDirectory(file)) {
+                    copy(file, to.resolve(name), version);
+                } else if (name.equals("LIST")) {
+                    Files.writeString(
+                            to.resolve(name),
+                            Files.readAllLines(file).stream()
+                                    .map(jar -> renamed(jar, version) + "\n")
+                                    .collect(Collectors.joining()));
+                } else {
+                    Files.copy(file, to.resolve(renamed(name, version)));
+                }
+            }
+        }
+    }
+
+    private static String renamed(String name, String version) {
+        return name.replaceFirst("^(carousel\\..*)-[0-9].*\\.jar$", "$1-" + version + ".jar");
+    }
+
+    /** The process that is the service, found as the daemon is. */
+    private String process() throws Exception {
+        String process = hosts.done(ALPHA, "pidof", "corosync").strip();
+        assertEquals(process, hosts.done(ALPHA, "pgrep", "-x", "corosync").strip());
+        return process;
+    }
+
+    /** All that make a host a member: corosync, its quorum device, Pacemaker's. */
+    private List<String> processes() throws Exception {
+        return hosts.run(ALPHA, "pgrep", "^corosync$|^corosync-qdev|^pacemaker")
+                .output()
+                .lines()
+                .toList();
+    }
+
+    private String commandLine() throws Exception {
+        return hosts.done(ALPHA, "cat", "/proc/" + process() + "/cmdline");
+    }
+
+    private void assertRuns(String version) throws Exception {
+        assertEquals(
+                process(),
+                hosts.done(ALPHA, "systemctl", "show", "-P", "MainPID", "corosync")
+                        .strip());
+        String command = commandLine();
+        assertTrue(command.contains("/usr/share/carousel/lib/carousel.launcher-" + version + ".jar"), command);
+        assertTrue(command.contains("-XX:SharedArchiveFile=/usr/share/carousel/classes.jsa"), command);
+    }
+
+    private void assertTheDaemonRuns() throws Exception {
+        assertEquals("/usr/sbin/corosync\n", hosts.done(ALPHA, "readlink", "/proc/" + process() + "/exe"));
+    }
+
+    private void awaitResourceOnAlpha() throws InterruptedException {
+        awaitStatus("Online: [ alpha beta ]", "Started alpha");
+    }
+
+    private void awaitStatus(String... parts) throws InterruptedException {
+        Await.untilHolds("the cluster has " + List.of(parts), PATIENCE, () -> {
+            String status = hosts.done(BETA, "crm_mon", "-1");
+            assertTrue(Stream.of(parts).allMatch(status::contains), status);
+        });
+    }
+
+    private void assertIsReadLikeTheDaemon() throws Exception {
+        String status = hosts.done(ALPHA, "pcs", "status");
+        assertTrue(status.contains("partition with quorum") && status.contains("corosync: active/"), status);
+        assertTrue(hosts.done(ALPHA, "crm", "status").contains("Online: [ alpha beta ]"));
+        Await.untilHolds("the quorum device votes", PATIENCE, () -> {
+            String quorum = hosts.done(ALPHA, "corosync-quorumtool", "-s");
+            assertTrue(quorum.matches("(?s).*Total votes: +3\\n.*Flags: +Quorate Qdevice.*"), quorum);
+        });
+        assertEquals("active\n", hosts.done(ALPHA, "systemctl", "is-active", "corosync-notifyd"));
+        assertTrue(hosts.done(ALPHA, "carousel", "status").contains("OPERATIONAL"));
+        String flight = hosts.run(ALPHA, "corosync-blackbox").output();
+        assertTrue(flight.contains("starting up") && flight.contains("Carousel"), "the node's own flight data");
+        List<String> starts = hosts.done(ALPHA, "journalctl", "-u", "corosync", "-o", "cat")
+                .lines()
+                .filter(line -> line.contains("starting up") || line.contains("Service engine loaded"))
+                .toList();
+        assertTrue(starts.size() > 1, starts::toString);
+        assertEquals(starts.stream().distinct().toList(), starts, "each line stands there once");
+    }
+
+    private void assertLeftInOrderAndItsResourceMoved() throws Exception {
+        String log = hosts.done(BETA, "cat", "/var/log/corosync/corosync.log");
+        assertTrue(log.contains("Members left: 1"), log);
+        assertFalse(log.contains("Failed to receive the leave message"), log);
+        String actions = hosts.done(BETA, "journalctl", "-u", "pacemaker", "-o", "cat");
+        assertTrue(actions.contains("Result of start operation for dummy on beta: ok"), actions);
+    }
+}

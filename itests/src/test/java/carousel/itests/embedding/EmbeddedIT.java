@@ -1,0 +1,185 @@
+package carousel.itests.embedding;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import carousel.itests.fixture.Await;
+import carousel.itests.fixture.Essential;
+import carousel.itests.fixture.NamespaceRing;
+import carousel.itests.fixture.RealCluster;
+import carousel.itests.fixture.traffic.CpgPeer;
+import carousel.itests.fixture.traffic.EmbeddedPeer;
+import carousel.itests.fixture.traffic.GroupPeer;
+import java.io.File;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes in programs of users: one jar of everything, without a distribution. */
+@Timeout(300)
+class EmbeddedIT {
+    private static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin/java").toString();
+
+    /** Of {@code samples/java}, merged by maven-shade. */
+    private static final Path SAMPLES = Path.of(System.getProperty("samples.jar"));
+
+    private static final int MESSAGES = 300;
+
+    @TempDir
+    Path folder;
+
+    /** They share a machine, and take its addresses in turn. */
+    @Essential
+    @Test
+    void threeProgramsOfOneJarHearTheSameInTheSameOrder() throws Exception {
+        List<String> addresses = List.of("127.41.0.1", "127.41.0.2", "127.41.0.3");
+        List<Process> programs = new ArrayList<>();
+        try {
+            for (int i = 0; i < addresses.size(); i++) {
+                List<String> command = new ArrayList<>(List.of(JAVA, "-jar", SAMPLES.toString()));
+                command.addAll(addresses);
+                programs.add(new ProcessBuilder(command)
+                        .redirectOutput(folder.resolve("output" + i).toFile())
+                        .redirectError(folder.resolve("errors" + i).toFile())
+                        .start());
+            }
+            List<String> first = null;
+            for (int i = 0; i < programs.size(); i++) {
+                assertTrue(programs.get(i).waitFor(90, TimeUnit.SECONDS), "program " + i + " ends: " + errors(i));
+                assertEquals(0, programs.get(i).exitValue(), errors(i));
+                List<String> output = Files.readAllLines(folder.resolve("output" + i));
+                first = first == null ? output : first;
+                assertEquals(first, output);
+            }
+            Set<String> expected = new TreeSet<>();
+            addresses.forEach(address -> expected.add("hello from " + address));
+            assertEquals(expected, new TreeSet<>(first));
+            assertEquals(expected.size(), first.size());
+        } finally {
+            programs.forEach(Process::destroyForcibly);
+        }
+    }
+
+    /** Spring Boot keeps each jar whole inside its own, and reads them with a class loader of its own. */
+    @Test
+    void aJarOfSpringBootGreetsAndLeavesWhenSpringClosesItsBeans() throws Exception {
+        Path log = folder.resolve("boot.log");
+        Process boot = new ProcessBuilder(
+                        JAVA,
+                        "-XX:TieredStopAtLevel=1",
+                        "-jar",
+                        System.getProperty("boot.jar"),
+                        "--cluster.members=127.42.0.1,127.42.0.2")
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        Process plain = new ProcessBuilder(
+                        JAVA, "-XX:TieredStopAtLevel=1", "-jar", SAMPLES.toString(), "127.42.0.1", "127.42.0.2")
+                .redirectError(folder.resolve("errors0").toFile())
+                .start();
+        try {
+            assertTrue(plain.waitFor(90, TimeUnit.SECONDS), Files.readString(log));
+            assertEquals(0, plain.exitValue(), errors(0));
+            List<String> greetings =
+                    plain.inputReader(StandardCharsets.UTF_8).lines().toList();
+            assertEquals(2, greetings.size());
+            Await.untilHolds(
+                    "Spring's log has the same greetings",
+                    NamespaceRing.PATIENCE,
+                    () -> assertEquals(greetings, found("hello from .*", log)));
+            boot.destroy();
+            assertTrue(boot.waitFor(90, TimeUnit.SECONDS));
+            List<String> life = List.of("runs on epoll", "The ring took the goodbye", "exiting normally");
+            assertEquals(life, found(String.join("|", life), log), Files.readString(log));
+        } finally {
+            boot.destroyForcibly();
+            plain.destroyForcibly();
+        }
+    }
+
+    private static List<String> found(String pattern, Path log) throws Exception {
+        return Pattern.compile(pattern)
+                .matcher(Files.readString(log))
+                .results()
+                .map(MatchResult::group)
+                .toList();
+    }
+
+    private String errors(int program) throws Exception {
+        return Files.readString(folder.resolve("errors" + program));
+    }
+
+    /** With encrypted traffic, and a crypto model that is the distributions' alone. A bundle that comes later makes it a member of the group. */
+    @Test
+    void aProgramIsAMemberAmongRealDaemons() throws Exception {
+        Optional<String> missing = NamespaceRing.missing(2);
+        assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
+        RealCluster cluster = new RealCluster(
+                "emb" + ProcessHandle.current().pid() % 10_000,
+                "--nodes",
+                "3",
+                "--slots",
+                "3",
+                "--token",
+                "1000",
+                "--crypto",
+                "aes256/sha256",
+                "--crypto-model",
+                "nss");
+        try {
+            Path program = RealCluster.buildPeer(folder);
+            GroupPeer own = new CpgPeer(cluster, 3, embeddedPeer(), "mixed", folder.resolve("own.log"));
+            cluster.awaitMembers("1,2,3");
+            GroupPeer real = new CpgPeer(cluster, 1, program, "mixed", folder.resolve("real.log"));
+            own.awaitMembers(2, NamespaceRing.PATIENCE);
+            own.send(MESSAGES, 1, "1500,=70000");
+            real.send(MESSAGES, 2, "1500,=70000");
+            own.awaitCount(2 * MESSAGES, NamespaceRing.PATIENCE);
+            real.awaitCount(2 * MESSAGES, NamespaceRing.PATIENCE);
+            own.messages().assertSameAs(real.messages());
+            own.close(); // by a signal: the node leaves in order
+            cluster.awaitMembers("1,2");
+            Await.until("the real member hears of its leave", NamespaceRing.PATIENCE, () -> {
+                String last = Files.readAllLines(real.log()).stream()
+                        .filter(line -> line.startsWith("C 1 "))
+                        .reduce("", (before, line) -> line);
+                return last.contains(" -3:");
+            });
+            real.close();
+        } finally {
+            cluster.close();
+        }
+    }
+
+    /** A program that is started as {@code cpgpeer} is. */
+    private Path embeddedPeer() throws Exception {
+        String classPath = SAMPLES
+                + File.pathSeparator
+                + Path.of(EmbeddedPeer.class
+                        .getProtectionDomain()
+                        .getCodeSource()
+                        .getLocation()
+                        .toURI());
+        Path script = folder.resolve("embeddedpeer");
+        Files.writeString(
+                script,
+                "#!/bin/sh\nexec " + JAVA + " -cp " + classPath + " carousel.itests.fixture.traffic.EmbeddedPeer"
+                        + " /etc/corosync/corosync.conf node3 " + System.getProperty("load.jar") + " \"$@\"\n",
+                StandardCharsets.UTF_8);
+        assertTrue(script.toFile().setExecutable(true));
+        return script;
+    }
+}

@@ -1,0 +1,88 @@
+package carousel.itests.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import carousel.itests.fixture.BackgroundRun;
+import carousel.itests.fixture.NamespaceRing;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A reload brings a host name that /etc/hosts does not have, while the name server is silent. */
+class SilentNameServerIT {
+    private static final Duration TOKEN = Duration.ofSeconds(1);
+
+    /** Hears every question and answers none. */
+    private static final String SERVER = """
+            import socket, sys
+            server = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+            server.bind(("127.0.0.1", 53))
+            print("ready", flush=True)
+            while True:
+                print(server.recv(4096), flush=True)
+            """;
+
+    @TempDir
+    Path folder;
+
+    private NamespaceRing ring;
+
+    @AfterEach
+    void stopAll() throws IOException, InterruptedException {
+        if (ring != null) {
+            ring.close();
+        }
+    }
+
+    private String ringId() throws IOException {
+        return ring.node(2)
+                .shell("carousel:ring")
+                .lines()
+                .filter(line -> line.startsWith("Ring "))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void ringGoesOnAndTheReloadIsAnswered() throws Exception {
+        Optional<String> missing = NamespaceRing.missing(0);
+        assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
+        ring = new NamespaceRing(folder, 0, 2, "--token", Long.toString(TOKEN.toMillis()));
+        Path resolver = Files.writeString(folder.resolve("resolv.conf"), "nameserver 127.0.0.1\n");
+        ring.cluster().run("exec", "2", "mount", "--bind", resolver.toString(), "/etc/resolv.conf");
+        List<String> server = new ArrayList<>(ring.cluster().inside(2));
+        server.addAll(List.of("python3", "-c", SERVER));
+        try (BackgroundRun silent = new BackgroundRun(folder, server)) {
+            silent.awaitText("ready");
+            String before = ringId();
+            Path file = ring.configuration(2);
+            Files.writeString(
+                    file,
+                    Files.readString(file)
+                            .replace(
+                                    "nodelist {",
+                                    "nodelist {\n node {\n  nodeid: 9\n  name: nine\n  ring0_addr: nine.example\n }\n"));
+            long begin = System.nanoTime();
+            Exception refused =
+                    assertThrows(IOException.class, () -> ring.node(2).shell("carousel:reload"));
+            Duration waited = Duration.ofNanos(System.nanoTime() - begin);
+            assertTrue(
+                    String.valueOf(refused.getMessage())
+                            .contains("/etc/hosts does not have 'nine.example', and no name server answers"),
+                    refused::toString);
+            assertTrue(silent.output().contains("nine"), "the server was asked");
+            assertTrue(waited.compareTo(TOKEN.multipliedBy(3)) > 0, () -> "answered after " + waited);
+            assertEquals(before, ringId(), "no token was lost meanwhile");
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package carousel.itests.host;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.itests.fixture.Await;
+import carousel.itests.fixture.LoneNode;
+import carousel.itests.fixture.NamespaceRing;
+import carousel.itests.fixture.NodeProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The watchdog of a whole node. Its device is a file: nothing here can restart a machine. */
+@Timeout(180)
+class WatchdogIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    @TempDir
+    Path folder;
+
+    private Path device;
+    private NodeProcess node;
+
+    @BeforeEach
+    void start() throws IOException, InterruptedException {
+        device = Files.createFile(folder.resolve("watchdog"));
+        node = LoneNode.start(folder, """
+                resources {
+                	watchdog_device: %s
+                	watchdog_timeout: 2
+                	system {
+                		memory_used {
+                			recovery: watchdog
+                		}
+                	}
+                }
+                """.formatted(device));
+    }
+
+    @AfterEach
+    void end() throws InterruptedException {
+        if (node != null) {
+            node.close();
+        }
+    }
+
+    private void awaitRefusals(int count) throws InterruptedException {
+        Await.until(
+                "the node has not tickled its watchdog " + count + " times",
+                PATIENCE,
+                () -> node.log()
+                                .lines()
+                                .filter(line -> line.endsWith("NOT tickling the watchdog!"))
+                                .count()
+                        >= count);
+    }
+
+    @Test
+    void deviceIsTickledUntilAResourceFailsAndClosedByItsLetter() throws Exception {
+        Await.until("the device is tickled", PATIENCE, () -> Files.size(device) >= 3);
+        node.shell("carousel:cmapctl -s resources.system.memory_used.max str 0"); // every machine uses more
+        awaitRefusals(1);
+        int tickled = (int) Files.size(device);
+        awaitRefusals(3);
+        for (String bundle : List.of("carousel.service.cmap", "carousel.service.mon")) {
+            node.shell(
+                    "felix:update " + bundle + " " + NamespaceRing.jar(bundle).toUri());
+        }
+        Await.until(
+                "the watchdog service is loaded again",
+                PATIENCE,
+                () -> node.log().split("engine loaded: corosync watchdog service", -1).length > 2);
+        assertEquals(0, node.stop(), () -> node.log());
+        byte[] written = new byte[tickled + 1];
+        written[tickled] = 'V';
+        assertArrayEquals(written, Files.readAllBytes(device));
+    }
+
+    @Test
+    void killedNodeLeavesTheDeviceArmedAndItsSuccessorWaitsForTheReset() throws Exception {
+        node.awaitMembers(PATIENCE, 1);
+        Await.until("the device is tickled", PATIENCE, () -> Files.size(device) >= 1);
+        try {
+            node.shell("carousel:kill 1");
+        } catch (IOException e) {
+            // The node may exit before it responds. The exit status shows whether the command had its effect.
+        }
+        assertEquals(255, node.awaitExit(), () -> node.log());
+        assertFalse(Files.readString(device).contains("V"), () -> node.log());
+        assertFalse(node.log().contains("RejectedExecutionException"), () -> node.log());
+
+        int firstLogLength = node.log().length();
+        Files.write(device, new byte[0]);
+        node.restart();
+        Await.until("the device is tickled again", PATIENCE, () -> Files.size(device) >= 1);
+        assertEquals(0, node.stop(), () -> node.log());
+        String log = node.log().substring(firstLogLength);
+        assertTrue(log.matches("(?s).*left the watchdog armed.*has not reset this machine.*being tickled.*"), log);
+        assertTrue(Files.readString(device).endsWith("V"), log);
+        try (Stream<Path> files = Files.list(node.state())) {
+            assertEquals(
+                    List.of(),
+                    files.filter(file -> file.getFileName().toString().startsWith("watchdog-armed"))
+                            .toList());
+        }
+    }
+}

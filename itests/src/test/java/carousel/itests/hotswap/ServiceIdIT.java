@@ -1,0 +1,146 @@
+package carousel.itests.hotswap;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.itests.fixture.Await;
+import carousel.itests.fixture.NodeProcess;
+import carousel.itests.fixture.ProgramRun;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Users' services load with the ids that built-in services are known by, and a configured conflict is named. */
+class ServiceIdIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
+    private static final Path FULL = Path.of(System.getProperty("full.dir"));
+    private static final List<Integer> IDS = List.of(8, 33, 34);
+    private static final String CONFIGURATION = """
+            system {
+              sched_rr: no
+            }
+            totem {
+              version: 2
+              cluster_name: ids
+            }
+            nodelist {
+              node {
+                name: one
+                nodeid: 1
+                ring0_addr: 127.0.0.1
+              }
+            }
+            """;
+    private static final String SOURCE = """
+            import carousel.api.service.*;
+            import org.osgi.framework.*;
+
+            public class Own implements BundleActivator, ClusterService {
+                static final long WIDE_CONSTANT = 1L << 40;
+                public void start(BundleContext context) { context.registerService(ClusterService.class, this, null); }
+                public void stop(BundleContext context) {}
+                public int id() { return ID; }
+                public String name() { return "own" + ID; }
+                public void attach(ServiceContext context) {}
+                public void detach() {}
+                public void deliver(int function, int sender, java.nio.ByteBuffer message) {}
+                public void syncInit(java.util.List<Integer> old, java.util.List<Integer> all, carousel.api.totem.RingId ring) {}
+                public boolean syncProcess() { return true; }
+                public void syncActivate() {}
+                public void syncAbort() {}
+                public void synchronised() {}
+                public void sendQueueAvailable() {}
+            }
+            """;
+
+    @TempDir
+    Path folder;
+
+    private void writeBundle(int id, Path deploy) throws Exception {
+        Path source = Files.writeString(
+                folder.resolve("Own.java"), "package own;\n" + SOURCE.replaceAll("\\bID\\b", Integer.toString(id)));
+        int status = ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", source.toString());
+        assertEquals(0, status);
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
+        manifest.getMainAttributes().putValue("Bundle-ManifestVersion", "2");
+        manifest.getMainAttributes().putValue("Bundle-SymbolicName", "own" + id);
+        manifest.getMainAttributes().putValue("Bundle-Activator", "own.Own");
+        manifest.getMainAttributes()
+                .putValue("Import-Package", "org.osgi.framework,carousel.api.service,carousel.api.totem");
+        try (OutputStream file = Files.newOutputStream(deploy.resolve("own" + id + ".jar"));
+                JarOutputStream jar = new JarOutputStream(file, manifest)) {
+            jar.putNextEntry(new JarEntry("own/Own.class"));
+            Files.copy(folder.resolve("Own.class"), jar);
+        }
+    }
+
+    private List<String> conflictsOfCheck(Path configuration, Path deploy) throws Exception {
+        String check = FULL.resolve("bin/carousel-check").toString();
+        ProgramRun run = ProgramRun.of(
+                folder, List.of(check, "--node", "one", "--deploy", deploy.toString(), configuration.toString()));
+        assertEquals(0, run.status(), run::toString);
+        return conflicts(run.errors().lines());
+    }
+
+    private static List<String> conflicts(Stream<String> lines) {
+        return lines.filter(line -> line.contains("Service id conflict")).toList();
+    }
+
+    private static void assertNamesMaglevOnly(List<String> conflicts) {
+        assertEquals(1, conflicts.size(), conflicts::toString);
+        assertTrue(conflicts.get(0).matches(".*own33.* uses the id 33.* service maglev.*"), conflicts::toString);
+    }
+
+    @Test
+    void usersServicesRunNextToBuiltInOnes() throws Exception {
+        Path deploy = Files.createDirectory(folder.resolve("deploy"));
+        for (int id : IDS) {
+            writeBundle(id, deploy);
+        }
+        Path configuration = Files.writeString(folder.resolve("corosync.conf"), CONFIGURATION);
+        NodeProcess node = new NodeProcess(
+                FULL,
+                folder.resolve("node"),
+                List.of(),
+                "--deploy",
+                deploy.toString(),
+                "-c",
+                configuration.toString(),
+                "--node",
+                "one");
+        try {
+            List<String> names = List.of("own8", "own33", "own34", "satellite", "maglev", "nozzle");
+            Await.untilHolds("all services are attached", TIMEOUT, () -> {
+                String services = node.shell("services");
+                for (String name : names) {
+                    assertTrue(
+                            services.lines().anyMatch(row -> row.matches(" *\\d+ +" + name + " .*  attached .*")),
+                            services);
+                }
+            });
+            node.awaitMembers(TIMEOUT, 1);
+            assertEquals(List.of(), conflicts(node.log().lines()));
+            assertEquals(List.of(), conflictsOfCheck(configuration, deploy));
+
+            Files.writeString(configuration, CONFIGURATION + "maglev {\npool {\nweb {\nbackends: 10.77.0.1\n}\n}\n}\n");
+            assertNamesMaglevOnly(conflictsOfCheck(configuration, deploy));
+            node.shell("cfgtool -R");
+            Await.untilHolds(
+                    "the log names the conflict",
+                    TIMEOUT,
+                    () -> assertNamesMaglevOnly(conflicts(node.log().lines())));
+        } finally {
+            node.close();
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package carousel.itests.links;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.transport.TransportEndpoint;
+import carousel.api.transport.TransportLink;
+import carousel.itest.support.PacketRecorder;
+import carousel.itest.support.TransportContract;
+import carousel.transport.sctp.internal.SctpTransportProvider;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Links on a kernel with SCTP. {@link SctpIT} runs it there. */
+@Timeout(120)
+class SctpLinks extends TransportContract {
+    SctpLinks() {
+        super(new SctpTransportProvider());
+    }
+
+    private TransportEndpoint open(String address, PacketRecorder listener) throws Exception {
+        return open(new InetSocketAddress(InetAddress.getAllByName(address)[0], 0), listener);
+    }
+
+    @Test
+    void messagesOfEveryLengthArriveOverIpv6() throws Exception {
+        TransportLink link = connect(open("::1", here), open("::1", there));
+        for (int i = 0; i < 500; i++) {
+            byte[] packet = bytes(i % 50 == 0 ? 65_487 : 1 + i * 6, i);
+            send(link, packet, packet.length);
+            assertEquals(ByteBuffer.wrap(packet), take(there).bytes());
+        }
+        assertEquals(0, run(link::lostPackets));
+    }
+
+    /** What finds no room is lost and counted, sending never waits, and what arrives is whole and in order. */
+    @Test
+    void aPeerThatIsBehindMakesTheSenderLosePackets() throws Exception {
+        TransportLink link = connect(open("127.0.0.1", here), open("127.0.0.2", there));
+        int sent = run(() -> {
+            int count = 0;
+            while (link.lostPackets() < 100) { // the loop that would receive them is busy with this
+                link.send(ByteBuffer.allocateDirect(50_000).putInt(0, count++), 50_000);
+            }
+            return count;
+        });
+        long arriving = sent - run(link::lostPackets);
+        int before = -1;
+        for (int i = 0; i < arriving; i++) {
+            ByteBuffer packet = take(there).bytes();
+            int number = packet.getInt(0);
+            assertTrue(packet.remaining() == 50_000 && number > before, number + " behind " + before);
+            before = number;
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package carousel.itests.maglev;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Datagrams of forty flows that go round by the virtual address of a {@link MaglevLab} and its backends, and are counted, until this is closed. */
+final class Datagrams implements AutoCloseable {
+    private static final String ECHO = """
+            import socket
+
+            server = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+            server.bind(("192.0.2.10", 7))
+            print("echo is ready", flush=True)
+            while True:
+                server.sendto(*server.recvfrom(2048))
+            """;
+
+    /**
+     * Sends some hundred a second, few enough at a time for all queues. At each line that it reads it waits for those under way, and tells how many of
+     * the last ones, five hundred at least, are lost.
+     */
+    private static final String PROGRAM = """
+            import select, socket, sys, time
+
+            clients = []
+            for _ in range(40):
+                client = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+                client.connect(("192.0.2.10", 7))
+                clients.append(client)
+            sent = answered = flow = 0
+            deadline = None
+            while True:
+                if (deadline is None or sent < 500) and sent - answered < 32:
+                    flow = (flow + 1) % len(clients)
+                    clients[flow].send(b"round")
+                    sent += 1
+                time.sleep(0.001)
+                for place in select.select([sys.stdin] + clients, [], [], 0)[0]:
+                    if place is not sys.stdin:
+                        place.recv(2048)
+                        answered += 1
+                    elif sys.stdin.readline():
+                        deadline = time.monotonic() + 30
+                    else:
+                        sys.exit()
+                if deadline is not None and (sent == answered >= 500 or time.monotonic() > deadline):
+                    print("sent", sent, "lost", sent - answered, flush=True)
+                    sent = answered = 0
+                    deadline = None
+            """;
+
+    private final List<Process> processes = new ArrayList<>();
+    private final Writer questions;
+    private final BufferedReader answers;
+
+    /** @param folder for what the backends' programs say */
+    Datagrams(Path folder) throws IOException, InterruptedException {
+        for (int number = 1; number <= 3; number++) {
+            processes.add(MaglevLab.await(
+                    "echo is ready",
+                    MaglevLab.command("b" + number, "python3", "-c", ECHO),
+                    folder.resolve("echo" + number + ".log")));
+        }
+        Process client = new ProcessBuilder(MaglevLab.command("client", "python3", "-c", PROGRAM))
+                .redirectErrorStream(true)
+                .start();
+        processes.add(client);
+        questions = client.outputWriter(StandardCharsets.UTF_8);
+        answers = client.inputReader(StandardCharsets.UTF_8);
+    }
+
+    /** Counts those since the last time. */
+    void assertNoneIsLost(String when) throws IOException {
+        questions.write("\n");
+        questions.flush();
+        String answer = String.valueOf(answers.readLine());
+        assertTrue(answer.matches("sent [0-9]{3,} lost 0"), when + ": " + answer);
+    }
+
+    @Override
+    public void close() {
+        processes.forEach(Process::destroy);
+    }
+}

@@ -1,0 +1,12 @@
+package carousel.itests.maglev;
+
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+
+/** Balancers that forward in user space. */
+class MaglevClusterIT extends BalancerCluster {
+    @BeforeAll
+    static void start() throws Exception {
+        start("", number -> List.of());
+    }
+}

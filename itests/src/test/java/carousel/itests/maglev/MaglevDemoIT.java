@@ -1,0 +1,90 @@
+package carousel.itests.maglev;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import carousel.itests.fixture.Await;
+import carousel.itests.fixture.ProgramRun;
+import carousel.itests.fixture.UnpackedNode;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code ./carousel demo maglev}, without a terminal and with one. */
+class MaglevDemoIT {
+    private static final String DEMO = MaglevLab.COMMANDS.resolve("maglev-demo").toString();
+
+    @TempDir
+    Path folder;
+
+    @TempDir
+    Path terminal;
+
+    @Test
+    void downloadsAreWholeAndNothingIsLeftBehind() throws Exception {
+        Optional<String> missing = MaglevLab.missing();
+        assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
+        UnpackedNode.unpack(Path.of(System.getProperty("full.archive")), folder);
+        ProgramRun demo = ProgramRun.of(folder, List.of(DEMO, folder.toString(), "--seconds", "15"), 120);
+        assertEquals(0, demo.status(), demo::toString);
+        List<String> said = demo.output().lines().toList();
+        String last = said.get(said.size() - 1);
+        assertTrue(
+                last.matches("balancers m1 m2 \\| new connections: b[1-3] .*whole [1-9][0-9]*, broken 0"),
+                demo::toString);
+        ProgramRun places = ProgramRun.of(folder, List.of("ip", "netns", "list"));
+        assertFalse(places.output().contains("demo"), places::toString);
+    }
+
+    /** Presses a key, and waits until what is said from then on has such a part. */
+    private static void press(Process demo, Path output, String key, String part) throws Exception {
+        int before = Files.readString(output).length();
+        demo.getOutputStream().write(key.getBytes(StandardCharsets.US_ASCII));
+        demo.getOutputStream().flush();
+        Await.until("the demo answers to \"" + key + "\"", MaglevLab.PATIENCE, () -> {
+            String said = Files.readString(output).substring(before);
+            if (!Pattern.compile(part).matcher(said).find()) {
+                throw new IllegalStateException(said);
+            }
+            return true;
+        });
+    }
+
+    @Test
+    void keysKillAndHeal() throws Exception {
+        Optional<String> missing = MaglevLab.missing();
+        assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
+        Path script = Path.of("/usr/bin/script");
+        assumeTrue(Files.isExecutable(script), "script(1) is not installed, which gives a program a terminal");
+        UnpackedNode.unpack(Path.of(System.getProperty("full.archive")), folder);
+        Path output = terminal.resolve("output");
+        ProcessBuilder builder = new ProcessBuilder(
+                script.toString(), "-q", "-e", "-f", "-c", "'" + DEMO + "' '" + folder + "'", "/dev/null");
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("SHELL", "/bin/sh");
+        Process demo = builder.redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            press(demo, output, "", "balancers m1 m2 \\| new connections: b1 .*b2 .*b3 ");
+            press(demo, output, "m", "balancers m2 \\| .*whole [1-9][0-9]*, broken 0");
+            press(demo, output, "b", "(balancers m2 \\| new connections: b1 . times  b2 . times  \\| .*\\R){4}");
+            press(demo, output, "h", "balancers m1 m2 \\| new connections: .*b3 ");
+            demo.getOutputStream().write('q');
+            demo.getOutputStream().flush();
+            boolean hasEnded = demo.waitFor(30, TimeUnit.SECONDS);
+            assertTrue(hasEnded, Files.readString(output));
+        } finally {
+            demo.destroy();
+        }
+        assertEquals(0, demo.exitValue(), Files.readString(output));
+    }
+}

@@ -1,0 +1,297 @@
+package carousel.itests.monitoring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.itests.fixture.Await;
+import carousel.itests.fixture.Browser;
+import carousel.itests.fixture.NamespaceRing;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+
+/** The page in a browser, used by the keyboard: node 1 is a daemon, node 2 serves the page. The last tests take the cluster apart. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ConsoleIT {
+    private static final String KEY = "0123456789abcdef".repeat(16);
+    private static final int LATE = Order.DEFAULT + 2;
+
+    @TempDir
+    static Path directory;
+
+    private static ConsoleRing console;
+    private static NamespaceRing ring;
+    private static Browser page;
+
+    @BeforeAll
+    static void start() throws Exception {
+        Path key = Files.writeString(directory.resolve("authkey"), KEY);
+        console = ConsoleRing.start(
+                directory,
+                1,
+                "--token",
+                "3000",
+                "--crypto",
+                "aes256/sha256",
+                "--key",
+                key.toString(),
+                "--set",
+                "totem.key=" + KEY);
+        ring = console.ring();
+        page = console.browser();
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        if (console != null) {
+            console.close();
+        }
+    }
+
+    @BeforeEach
+    void logIn() throws Exception {
+        page.type(Keys.ESCAPE);
+        page.open(ring.node(2).shell("console login admin"));
+        page.awaitText("admin (shell), operator");
+    }
+
+    private static void perform(String control, String preview, String title) throws InterruptedException {
+        page.press(control);
+        page.awaitText(preview);
+        page.press("Do it");
+        page.awaitText("Done: " + title);
+    }
+
+    private static void assertRejected(String control, String message) throws InterruptedException {
+        page.press(control);
+        page.awaitText(message);
+        page.press("Close");
+    }
+
+    private static void awaitLog(int node, String line) throws InterruptedException {
+        Await.until(
+                "node " + node + " logs " + line,
+                NamespaceRing.PATIENCE,
+                () -> ring.log(node).contains(line));
+    }
+
+    @Test
+    void viewerSeesAllNodesButNoActions() throws Exception {
+        List<String> made =
+                ring.node(2).shell("console user guest viewer").lines().toList();
+        Files.writeString(
+                ring.node(2).deploy().resolveSibling("etc/carousel.console.cfg"),
+                made.get(2) + "\nanonymous = false\n");
+        page.awaitText("Not logged in");
+        assertFalse(page.text().contains("node3"));
+        page.press("Log in");
+        page.type("guest", Keys.TAB, "x", Keys.ENTER);
+        page.awaitText("The name or the password is wrong.");
+        page.inspect("login");
+        page.type(Keys.BACK_SPACE, made.get(0).substring("Password: ".length()), Keys.ENTER);
+        page.awaitText("guest, read only");
+        page.awaitText("node1 1 \u2713 member 1 has no console");
+        page.awaitText("node4 4 \u2713 member 1 \u2713 6 of 6 up");
+        assertEquals(0L, page.run("return document.querySelectorAll('main button').length"));
+        page.press("Log out");
+        page.awaitText("Not logged in");
+    }
+
+    @Test
+    @Order(1)
+    void escapesNamesAndIgnoresForeignGroupMembers() throws Exception {
+        ring.node(3).shell("cpg join carousel.console; cpg send carousel.console Rubbish that is long enough");
+        ring.node(3).shell("cpg join '<img src=x>'");
+        page.press("groups");
+        page.awaitText("<img src=x> 1 node3");
+    }
+
+    @Test
+    void setsLogLevelOnAnotherNodeAndLogsTheUser() throws Exception {
+        page.awaitText("6 of 6 up normal debug trace Stop Ring messages");
+        perform("debug", "Quorum is not touched: 4 votes, 3 needed.", "Set the log of node4 to debug");
+        assertEquals("logging.debug (str) = on", ring.node(4).shell("cmapctl -g logging.debug"));
+        awaitLog(4, "Set the log of node4 to debug, by admin (shell) from 127.0.0.1 through node 2");
+    }
+
+    @Test
+    void reloadValidatesTheFileFirst() throws Exception {
+        String good = Files.readString(ring.configuration(2));
+        Files.writeString(ring.configuration(2), good + "}\n");
+        assertRejected("Reload", "The file of node2 cannot be used: parser error");
+        Files.writeString(ring.configuration(2), good.replace("totem {", "totem {\nmax_messages: 20"));
+        perform("Reload", "changes totem.max_messages. \u2713 Quorum is not touched", "Reload");
+        page.press("timeline");
+        page.awaitText("node3 \u2013 corosync.conf reloaded");
+    }
+
+    @Test
+    @Order(LATE - 1)
+    void disablesAndEnablesALinkButNotTheLastOne() throws Exception {
+        page.press("links");
+        Await.until("the link is young no more", NamespaceRing.PATIENCE, () -> {
+            page.type(Keys.ESCAPE);
+            page.press("Take link 0 out at node3");
+            page.awaitText("Cancel");
+            return page.text().contains("Quorum is not touched");
+        });
+        int known = ring.logFile(3).length();
+        page.press("Do it");
+        page.awaitText("node3 0 \u2715 down");
+        assertRejected("Take link 1 out at node3", "Without link 1, node3 would be cut off from node 1.");
+        perform("Put link 0 back at node3", "Quorum is not touched", "Put link 0");
+        page.awaitText("\u2713 Quorate");
+        assertFalse(ring.logFile(3).substring(known).contains("Members left"));
+    }
+
+    @Test
+    void bundleStopsAndStartsButNotTheTransportInUse() throws Exception {
+        page.press("bundles");
+        page.press("node3");
+        assertRejected("Stop carousel.transport.udp", "node3 would be cut off");
+        perform("Stop carousel.compression.lzma", "The node loses: compression lzma.", "Stop");
+        assertTrue(ring.node(3).shell("lb -s lzma").contains("Resolved"));
+        perform("Start carousel.compression.lzma", "Quorum is not touched", "Start");
+        assertTrue(ring.node(3).shell("lb -s lzma").contains("Active"));
+    }
+
+    @Test
+    void pageReconnectsAfterABundleUpdate() throws Exception {
+        ring.node(4).shell("felix:stop carousel.console");
+        page.awaitText("node4 4 \u2713 member 1 has no console");
+        ring.node(2).shell("felix:stop carousel.console");
+        page.awaitText("No connection");
+        String id = ring.node(2).shell("lb -s carousel.console").replaceAll("(?s).*\n *(\\d+)\\|.*", "$1");
+        ring.node(4).shell("felix:start " + id);
+        ring.node(2).shell("felix:update carousel.console; felix:start " + id);
+        page.awaitText("Log in");
+        logIn();
+        page.awaitText("node4 4 \u2713 member 1 \u2713 6 of 6 up");
+    }
+
+    /** An hour's views fed quickly; with {@code -Dcarousel.console.minutes=60} the node's own, in real time. */
+    @Test
+    @Order(2)
+    void pageDoesNotGrowInAnHour() throws Exception {
+        String feed = """
+                return import('./state.js').then(({state, receive}) => {
+                  for (let second = 0; second < arguments[0]; second++) {
+                    const view = structuredClone(state.view);
+                    view.epochMillis += 1000;
+                    view.nodes.filter(node => node.report).forEach(node => node.report.traffic =
+                        [{epochMillis: view.epochMillis, messagesPerSecond: second % 50, bytesPerSecond: second}]);
+                    receive(view);
+                  }
+                })
+                """;
+        page.run(feed, 600); // fills the curves
+        Browser.Memory before = page.memory();
+        int minutes = Integer.getInteger("carousel.console.minutes", 0);
+        if (minutes == 0) {
+            page.run(feed, 3600);
+        } else {
+            TimeUnit.MINUTES.sleep(minutes);
+        }
+        Browser.Memory after = page.memory();
+        System.out.println(before + " became " + after);
+        // That is 70 bytes a view.
+        assertTrue(
+                after.heapBytes() < before.heapBytes() + 250_000
+                        && after.nodes() < before.nodes() + 100
+                        && after.listeners() < before.listeners() + 20,
+                before + " became " + after);
+        page.awaitText("Quorate");
+    }
+
+    @Test
+    @Order(LATE)
+    void stopPreviewsQuorumAndIsRejectedIfThePreviewIsOutdated() throws Exception {
+        page.press("Stop node4");
+        page.awaitText("again. \u2713 Quorum would hold: 3 votes, 3 needed.");
+        ring.kill(1);
+        ring.awaitRing(2, 3, 4);
+        assertRejected("Do it", "The cluster has changed since you were asked");
+        awaitLog(4, "Not done: stop node at node 4, by admin (shell)");
+
+        page.press("Stop node4");
+        page.awaitText("again. \u2715 Quorum would be lost: 2 votes, 3 needed.");
+        page.inspect("question");
+        page.type(Keys.ENTER); // cancels
+        assertEquals("Stop node4", page.run("return document.activeElement.ariaLabel"));
+    }
+
+    @Test
+    @Order(LATE + 1)
+    void incidentHasAllNodesAChartAndNoKey() throws Exception {
+        page.press("incident");
+        page.press("Collect");
+        page.awaitText("of node2, node3, node4 ! node1: Node 1 is not in the ring");
+        page.press("Download");
+        Path downloaded = directory.resolve(
+                page.run("return document.querySelector('[download]').download").toString());
+        Await.until("the archive is there", NamespaceRing.PATIENCE, () -> Files.size(downloaded) > 0);
+        assertEquals(true, page.run("return document.querySelector('.chart img').naturalWidth > 0"));
+        Path written = directory.resolve("command.zip");
+        ring.node(3).shell("carousel:incident " + written);
+
+        for (Path archive : List.of(downloaded, written)) {
+            Map<String, String> files = unzip(archive);
+            files.forEach((name, content) -> assertFalse(content.contains(KEY.substring(0, 32)), name));
+            for (String node : List.of("node2/", "node3/", "node4/")) {
+                assertTrue(files.get(node + "fdata").contains("entering GATHER state"));
+                assertTrue(files.get(node + "carousel.log").contains("Members left: 1"));
+                assertTrue(files.get(node + "counters.txt").contains("stats.srp.memb_join_tx = "));
+                assertTrue(files.get(node + "configuration.txt").contains("totem.token = 3000"));
+            }
+            String chart = files.get("change-1.svg");
+            assertTrue(chart.matches("(?s).*join \\{1 2 3 4} failed \\{1}.*commit ring 2\\..*left: 1.*"), chart);
+        }
+    }
+
+    private static Map<String, String> unzip(Path archive) throws IOException {
+        Map<String, String> files = new HashMap<>();
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(archive))) {
+            for (ZipEntry file = zip.getNextEntry(); file != null; file = zip.getNextEntry()) {
+                files.put(file.getName(), new String(zip.readAllBytes(), StandardCharsets.ISO_8859_1));
+            }
+        }
+        return files;
+    }
+
+    @Test
+    @Order(LATE + 2)
+    void everyPageIsAccessibleOnDesktopAndInDarkModeOnAPhone() throws Exception {
+        for (String name : List.of("overview", "links", "groups", "bundles", "timeline", "incident")) {
+            page.press(name);
+            page.inspect(name);
+            page.resemble(360, "dark");
+            page.inspect(name + "-phone");
+            page.resemble(1280, "light");
+        }
+    }
+
+    @Test
+    @Order(LATE + 3)
+    void stopsANodeCleanly() throws Exception {
+        perform("Stop node4", "Do it anyway", "Stop node4");
+        assertEquals(0, ring.node(4).awaitExit());
+        page.awaitText("No quorum");
+    }
+}

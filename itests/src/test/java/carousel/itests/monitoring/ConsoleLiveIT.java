@@ -1,0 +1,55 @@
+package carousel.itests.monitoring;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.itests.fixture.Alone;
+import carousel.itests.fixture.Await;
+import carousel.itests.fixture.Browser;
+import carousel.itests.fixture.NamespaceRing;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How soon a page shows what happens, counted from the cause: the time that the ring takes to notice is part of it. */
+@Alone
+class ConsoleLiveIT {
+    private static final long PROMISED_MILLIS = 2000;
+
+    @Test
+    void failuresAreSeenWithinTwoSeconds(@TempDir Path folder) throws Exception {
+        ConsoleRing console = ConsoleRing.start(
+                folder, 0, "--set", "interface.1.knet_ping_interval=100", "--set", "interface.1.knet_ping_timeout=400");
+        NamespaceRing ring = console.ring();
+        Browser page = console.browser();
+        try {
+            // A younger link is given up to ten times its timeout. Nodes take a sample each second.
+            Await.until("the links are ten seconds old", NamespaceRing.PATIENCE, () -> (Boolean) page.run("""
+                    return import('./state.js').then(({state}) => [2, 3].every(id => state.details.get(id).traffic.length > 10))
+                    """));
+            page.awaitText("\u2713 Quorate");
+            ring.cluster().run("partition", "2", "3", "--link", "1"); // the page's own node has to be told
+            assertSeenSoon(page, "1 link down between members");
+            ring.kill(3);
+            assertSeenSoon(page, "Quorate 2 of 3 nodes in the ring. Missing: node3.");
+            ring.kill(2);
+            assertSeenSoon(page, "No quorum 1 of 3 nodes");
+            page.inspect("no-quorum");
+            ring.start(2);
+            ring.node(1).awaitMembers(NamespaceRing.PATIENCE, 1, 2);
+            assertSeenSoon(page, "Quorate 2 of 3 nodes");
+            ring.kill(1);
+            assertSeenSoon(page, "No connection");
+        } finally {
+            console.close();
+        }
+    }
+
+    private static void assertSeenSoon(Browser page, String text) throws InterruptedException {
+        long begin = System.nanoTime();
+        page.awaitText(text);
+        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
+        assertTrue(millis < PROMISED_MILLIS, "\"" + text + "\" took " + millis + " ms");
+        System.out.println("\"" + text + "\" took " + millis + " ms");
+    }
+}

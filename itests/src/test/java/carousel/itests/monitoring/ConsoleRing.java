@@ -1,0 +1,49 @@
+package carousel.itests.monitoring;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import carousel.itests.fixture.Await;
+import carousel.itests.fixture.Browser;
+import carousel.itests.fixture.NamespaceRing;
+import carousel.itests.fixture.NodeProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Three nodes of the distribution {@code full} on two links, behind some daemons, and a browser with the page of the first of the three. */
+record ConsoleRing(NamespaceRing ring, Browser browser) {
+    static ConsoleRing start(Path folder, int daemons, String... options) throws Exception {
+        Optional<String> missing = NamespaceRing.missing(daemons).or(Browser::missing);
+        assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
+        String[] all =
+                Stream.concat(Stream.of("--links", "2"), Stream.of(options)).toArray(String[]::new);
+        NamespaceRing ring = NamespaceRing.started(
+                Path.of(System.getProperty("full.dir")), folder, daemons, 3, (unused, id) -> {}, all);
+        Browser browser = null;
+        try {
+            NodeProcess first = ring.node(daemons + 1);
+            browser = new Browser(first, folder);
+            for (int id = daemons + 1; id <= daemons + 3; id++) {
+                NodeProcess node = ring.node(id);
+                Await.untilHolds("the console is served", NamespaceRing.PATIENCE, () -> node.shell("console"));
+            }
+            browser.open(first.shell("console"));
+            browser.awaitText("\u2713 Quorate");
+            return new ConsoleRing(ring, browser);
+        } catch (Exception | AssertionError e) {
+            new ConsoleRing(ring, browser).close();
+            throw e;
+        }
+    }
+
+    void close() throws IOException, InterruptedException {
+        try {
+            if (browser != null) {
+                browser.close();
+            }
+        } finally {
+            ring.close();
+        }
+    }
+}

@@ -1,0 +1,212 @@
+package carousel.itests.sam;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import carousel.itests.fixture.Await;
+import carousel.itests.fixture.BackgroundRun;
+import carousel.itests.fixture.Clients;
+import carousel.itests.fixture.NamespaceRing;
+import carousel.itests.fixture.ProgramRun;
+import carousel.itests.fixture.RealCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The same application on libsam at a daemon and on the Java client at a node: {@code corosync-cmapctl} sees the same keys, the same states, the same order. */
+@Timeout(180)
+class SamParityIT {
+    private static final int DAEMON = 1;
+    private static final int NODE = 2;
+    private static final Pattern EVENT =
+            Pattern.compile("(create|modify|delete)> resources\\.process\\.(\\d+)\\.(\\w+) .*= (.*)");
+
+    @TempDir
+    static Path folder;
+
+    private static NamespaceRing ring;
+    private static Clients clients;
+    private static Path program;
+    private static String configuration;
+
+    @BeforeAll
+    static void start() throws IOException, InterruptedException {
+        Optional<String> missing = NamespaceRing.missing(1).or(RealCluster::missingLibraries);
+        assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
+        ring = new NamespaceRing(folder, 1, 1, "--token", "3000", "--sched-rr", "no");
+        clients = new Clients(ring, folder);
+        program = folder.resolve("sampeer");
+        Path sources = Path.of(System.getProperty("native.dir"));
+        build(
+                "cc",
+                "-O2",
+                "-Wall",
+                "-o",
+                program.toString(),
+                sources.resolve("sampeer.c").toString(),
+                "-lsam");
+        Path client = ring.node(NODE).state().resolve("sam/.carousel-sam-client.jar");
+        String javac = Path.of(System.getProperty("java.home"), "bin/javac").toString();
+        build(
+                javac,
+                "-cp",
+                client.toString(),
+                "-d",
+                folder.toString(),
+                sources.resolve("SamPeer.java").toString());
+        configuration = Files.readString(ring.configuration(NODE));
+    }
+
+    private static void build(String... command) throws IOException, InterruptedException {
+        assertEquals(new ProgramRun(0, "", ""), ProgramRun.of(folder, List.of(command)));
+    }
+
+    @AfterAll
+    static void stop() throws IOException, InterruptedException {
+        if (ring != null) {
+            ring.close();
+        }
+    }
+
+    /** The next one finds no keys. */
+    @AfterEach
+    void removeApplication() throws IOException, InterruptedException {
+        configure("");
+        Await.untilHolds(
+                "the application is gone",
+                NamespaceRing.PATIENCE,
+                () -> assertEquals("There are no applications.", ring.node(NODE).shell("carousel:sam")));
+    }
+
+    /** Changes of the keys of one application, without the times of signs of health. */
+    private static List<String> events(String log) {
+        List<String> events = new ArrayList<>();
+        Matcher matcher = EVENT.matcher(log);
+        String process = "";
+        while (matcher.find()) {
+            String key = matcher.group(3);
+            boolean isTime = key.equals("last_updated");
+            if (isTime && matcher.group(1).equals("modify")) {
+                continue;
+            }
+            process = process.isEmpty() ? matcher.group(2) : process;
+            String which = matcher.group(2).equals(process) ? "" : "another process: ";
+            events.add(which + matcher.group(1) + " " + key + (isTime ? "" : " " + matcher.group(4)));
+        }
+        return events;
+    }
+
+    /** Has an application run. */
+    private interface Scene {
+        void play(BackgroundRun tracker) throws Exception;
+    }
+
+    /** What a stock client sees of the keys from before the scene until the application has ended. */
+    private static List<String> watch(int node, Scene scene) throws Exception {
+        try (BackgroundRun tracker =
+                clients.begin(node, "stdbuf", "-oL", "corosync-cmapctl", "-T", "resources.process.")) {
+            tracker.awaitText("to finish");
+            scene.play(tracker);
+            Await.until("the application has ended", NamespaceRing.PATIENCE, () -> {
+                List<String> events = events(tracker.output());
+                String last = events.isEmpty() ? "" : events.get(events.size() - 1);
+                if (!last.startsWith("delete state") && !last.equals("modify state failed")) {
+                    throw new IllegalStateException(events.toString());
+                }
+                return true;
+            });
+            return events(tracker.output());
+        }
+    }
+
+    private static void configure(String application) throws IOException {
+        Files.writeString(ring.configuration(NODE), configuration + application);
+        ring.node(NODE).shell("carousel:reload");
+    }
+
+    private static void runAtNode(String action, int policy, String recovery, String quorum) throws IOException {
+        configure("""
+                sam {
+                	application {
+                		name: peer-%s-%d
+                		class: SamPeer
+                		arguments: %s
+                		class_path: %s
+                		java_options: -Xshare:auto -XX:TieredStopAtLevel=1
+                		health: heartbeat
+                		interval: 4000
+                		recovery: %s
+                		quorum: %s
+                		cmap: yes
+                	}
+                }
+                """.formatted(action, policy, action, folder, recovery, quorum));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "kill, 18, restart, no",
+        "exit, 18, restart, no",
+        "hang, 18, restart, no",
+        "fail, 18, restart, no",
+        "kill, 26, restart, yes",
+        "exit, 17, quit, no",
+        "kill, 17, quit, no"
+    })
+    void keysAndStatesComeInTheSameOrder(String action, int policy, String recovery, String quorum) throws Exception {
+        List<String> atDaemon =
+                watch(DAEMON, tracker -> clients.run(DAEMON, program.toString(), Integer.toString(policy), action));
+        List<String> atNode = watch(NODE, tracker -> runAtNode(action, policy, recovery, quorum));
+        assertTrue(atDaemon.contains("modify state running"), atDaemon.toString());
+        assertEquals(atDaemon, atNode);
+    }
+
+    @Test
+    void withQuorumTheyGoAndComeBack() throws Exception {
+        List<String> atDaemon = watch(DAEMON, tracker -> {
+            try (BackgroundRun application = clients.begin(DAEMON, program.toString(), "26", "none")) {
+                loseQuorumAndRegainIt(tracker);
+                assertEquals(new ProgramRun(7, "", ""), application.end());
+            }
+        });
+        List<String> atNode = watch(NODE, tracker -> {
+            runAtNode("none", 26, "restart", "yes");
+            loseQuorumAndRegainIt(tracker);
+        });
+        assertEquals(2, Collections.frequency(atDaemon, "modify state running"), atDaemon.toString());
+        assertEquals(atDaemon, atNode);
+    }
+
+    private static void loseQuorumAndRegainIt(BackgroundRun tracker) throws Exception {
+        awaitLast(tracker, "modify state running");
+        try {
+            ring.cluster().run("partition", "1", "2");
+            awaitLast(tracker, "modify state waiting for quorum");
+        } finally {
+            ring.cluster().run("heal");
+        }
+        ring.awaitRing(DAEMON, NODE);
+    }
+
+    private static void awaitLast(BackgroundRun tracker, String event) throws InterruptedException {
+        Await.untilHolds(event, NamespaceRing.PATIENCE, () -> {
+            List<String> events = events(tracker.output());
+            assertEquals(event, events.isEmpty() ? "" : events.get(events.size() - 1));
+        });
+    }
+}

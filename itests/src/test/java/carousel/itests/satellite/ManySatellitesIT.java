@@ -1,0 +1,217 @@
+package carousel.itests.satellite;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.cpg.Cpg;
+import carousel.api.totem.RingId;
+import carousel.itest.support.TestNode;
+import carousel.itest.support.TestSatellite;
+import carousel.itests.fixture.Alone;
+import carousel.itests.fixture.Await;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.osgi.framework.Bundle;
+
+/** 300 satellites around three parents. */
+@Alone
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ManySatellitesIT {
+    private static final int COUNT = 300;
+    private static final int FIRST = 1001;
+    private static final int ALL = COUNT + 3;
+
+    private static SatelliteCrowd crowd;
+
+    @BeforeAll
+    static void start() throws InterruptedException {
+        crowd = new SatelliteCrowd(COUNT);
+        crowd.joinAll();
+    }
+
+    @AfterAll
+    static void stop() {
+        if (crowd != null) {
+            crowd.close();
+        }
+    }
+
+    private static RingId ring() {
+        return crowd.cluster.node(1).status().ring().ring();
+    }
+
+    private static void assertRingOfThree() {
+        for (TestNode node : crowd.cluster.nodes()) {
+            assertEquals(List.of(1, 2, 3), node.status().ring().members());
+            assertEquals(List.of(1, 2, 3), node.quorum().members());
+            assertTrue(node.quorum().quorate());
+        }
+    }
+
+    /** What {@code carousel:satellites} says on each parent, once all say the same. */
+    private static String awaitOneList(int... parents) throws InterruptedException {
+        List<String> lists = new ArrayList<>();
+        Await.untilHolds("all parents have one list", SatelliteCrowd.PATIENCE, () -> {
+            lists.clear();
+            for (int parent : parents) {
+                lists.add(SatelliteCrowd.command(crowd.cluster.node(parent)));
+            }
+            assertEquals(1, lists.stream().distinct().count());
+            for (TestSatellite satellite : crowd.cluster.satellites()) {
+                String line = satellite.id() + " (satellite-" + (satellite.id() - FIRST + 1) + ") parent "
+                        + satellite.parent();
+                assertTrue(lists.get(0).lines().anyMatch(line::equals), line);
+            }
+        });
+        return lists.get(0);
+    }
+
+    @Test
+    @Order(1)
+    void ringStaysAmongItselfAndItsNodesShareTheSatellites() throws Exception {
+        crowd.awaitSpread(1, 2, 3);
+        assertRingOfThree();
+        awaitOneList(1, 2, 3);
+    }
+
+    @Test
+    @Order(2)
+    void allHaveTheSameMessagesInOneOrder() throws Exception {
+        for (int i = 0; i < 20; i++) {
+            crowd.send(FIRST + i, "from outside");
+            crowd.send(1 + i % 3, "from the ring " + i);
+        }
+        crowd.awaitMessages(40);
+        assertEquals(40, crowd.common(40).size());
+        assertTrue(crowd.notes(2).messages().contains("1005 from outside"));
+    }
+
+    /** Who leaves in order, who is cut off, and who comes again: the others are told, the ring stays. */
+    @Test
+    @Order(3)
+    void comingAndGoingHaveTheirReasons() throws Exception {
+        RingId before = ring();
+        TestSatellite tidy = crowd.satellite(FIRST);
+        TestSatellite killed = crowd.satellite(FIRST + 1);
+        tidy.stop();
+        killed.kill();
+        crowd.forget(FIRST);
+        crowd.forget(FIRST + 1);
+        crowd.awaitMembers(ALL - 2);
+        assertEquals(List.of("JOIN", "PROCDOWN"), crowd.notes(1).reasons(FIRST));
+        assertEquals(List.of("JOIN", "NODEDOWN"), crowd.notes(1).reasons(FIRST + 1));
+        long begin = System.nanoTime();
+        tidy.start();
+        killed.start();
+        crowd.cluster.awaitSatellites();
+        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
+        crowd.join(FIRST, tidy.cpg());
+        crowd.join(FIRST + 1, killed.cpg());
+        crowd.awaitMembers(ALL);
+        assertEquals(List.of("JOIN", "PROCDOWN", "JOIN"), crowd.notes(1).reasons(FIRST));
+        assertTrue(millis < 5000, "parents call each second, and it took " + millis + " ms");
+        assertEquals(before, ring());
+        assertRingOfThree();
+    }
+
+    /** One leave and one join for the others; for its own programs nothing but that. */
+    @Test
+    @Order(4)
+    void satelliteIsMovedByCommand() throws Exception {
+        TestSatellite moved = crowd.satellite(FIRST + 10);
+        int next = moved.parent() % 3 + 1;
+        SatelliteCrowd.command(crowd.cluster.node(1), "move", "" + moved.id(), "" + next);
+        Await.until("it is moved", SatelliteCrowd.PATIENCE, () -> moved.parent() == next);
+        crowd.awaitMembers(ALL);
+        assertEquals(List.of("JOIN", "LEAVE", "JOIN"), crowd.notes(1).reasons(moved.id()));
+        crowd.send(moved.id(), "moved");
+        crowd.awaitLast(moved.id() + " moved");
+    }
+
+    @Test
+    @Order(5)
+    void parentIsEmptiedAndFilledAgain() throws Exception {
+        SatelliteCrowd.command(crowd.cluster.node(1), "drain", "2");
+        crowd.awaitSpread(1, 3);
+        crowd.awaitMembers(ALL);
+        SatelliteCrowd.command(crowd.cluster.node(3), "resume", "2");
+        SatelliteCrowd.command(crowd.cluster.node(3), "spread");
+        crowd.awaitSpread(1, 2, 3);
+        crowd.awaitMembers(ALL);
+        awaitOneList(1, 2, 3);
+    }
+
+    @Test
+    @Order(6)
+    void parentsBundleIsReplacedWithoutANewRing() throws Exception {
+        RingId before = ring();
+        for (Bundle bundle : crowd.cluster.node(3).context().getBundles()) {
+            if (bundle.getSymbolicName().equals("carousel.service.satellite")) {
+                bundle.stop();
+                crowd.awaitSpread(1, 2);
+                bundle.start();
+            }
+        }
+        Await.until(
+                "node 3 is a parent again",
+                SatelliteCrowd.PATIENCE,
+                () -> SatelliteCrowd.command(crowd.cluster.node(1), "spread").equals("the parents are told")
+                        && crowd.held().containsKey(3));
+        crowd.awaitSpread(1, 2, 3);
+        crowd.awaitMembers(ALL);
+        assertEquals(before, ring());
+    }
+
+    /** Their ids stay, and all others see each leave once and join once. */
+    @Test
+    @Order(7)
+    void othersTakeTheOrphansOfADeadParent() throws Exception {
+        List<TestSatellite> orphans = crowd.cluster.satellites().stream()
+                .filter(satellite -> satellite.parent() == 3)
+                .toList();
+        RingId before = ring();
+        int changes = crowd.notes(1).reasons(orphans.get(0).id()).size();
+        crowd.cluster.kill(3);
+        crowd.forget(3);
+        crowd.cluster.awaitMembership(1, 2);
+        long begin = System.nanoTime();
+        crowd.awaitSpread(1, 2);
+        crowd.awaitMembers(ALL - 1);
+        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
+        assertNotEquals(before, ring());
+        for (TestSatellite orphan : orphans) {
+            List<String> reasons = crowd.notes(1).reasons(orphan.id());
+            assertEquals("JOIN", reasons.get(reasons.size() - 1));
+        }
+        assertEquals(changes + 2, crowd.notes(1).reasons(orphans.get(0).id()).size());
+        crowd.send(orphans.get(0).id(), "still here");
+        crowd.awaitLast(orphans.get(0).id() + " still here");
+        assertTrue(millis < 20_000, "they were taken after " + millis + " ms");
+    }
+
+    @Test
+    @Order(8)
+    void parentThatComesBackGetsItsShareWhenAsked() throws Exception {
+        crowd.cluster.start(3);
+        crowd.cluster.awaitRing();
+        crowd.join(3, crowd.cluster.node(3).service(Cpg.class));
+        crowd.awaitMembers(ALL);
+        awaitOneList(1, 2, 3);
+        assertNull(crowd.held().get(3), "nobody is moved without being asked");
+        SatelliteCrowd.command(crowd.cluster.node(3), "spread");
+        crowd.awaitSpread(1, 2, 3);
+        crowd.awaitMembers(ALL);
+        crowd.send(3, "all together");
+        crowd.awaitLast("3 all together");
+        assertRingOfThree();
+    }
+}

@@ -1,0 +1,165 @@
+package carousel.itests.satellite;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import carousel.api.cpg.Cpg;
+import carousel.api.cpg.CpgSession;
+import carousel.itest.support.TestCluster;
+import carousel.itest.support.TestNode;
+import carousel.itest.support.TestSatellite;
+import carousel.itests.fixture.Await;
+import carousel.itests.fixture.traffic.GroupEventLog;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.osgi.framework.BundleContext;
+
+/** Three parents and many satellites in this JVM, with a member of one group on each. */
+final class SatelliteCrowd implements AutoCloseable {
+    static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String COMMAND = "carousel.service.satellite.internal.SatellitesCommand";
+
+    final TestCluster cluster;
+    private final Map<Integer, GroupEventLog> notes = new HashMap<>();
+    private final Map<Integer, CpgSession> sessions = new HashMap<>();
+
+    SatelliteCrowd(int satellites) {
+        cluster = TestCluster.of(3)
+                .satellites(satellites)
+                .tokenMillis(5000) // hundreds that begin at once hold up everything in this JVM
+                .distribution(Path.of(System.getProperty("full.dir")))
+                .timeout(PATIENCE)
+                .start();
+        cluster.awaitRing();
+        cluster.awaitSatellites();
+    }
+
+    TestSatellite satellite(int id) {
+        return cluster.satellites().get(id - cluster.satellites().get(0).id());
+    }
+
+    /** A member on a node or satellite, told of everything from now on. */
+    void join(int id, Cpg cpg) {
+        GroupEventLog listener = new GroupEventLog();
+        notes.put(id, listener);
+        sessions.put(id, cpg.join("crowd", listener));
+    }
+
+    /** The ring's nodes first: a member is told of no join that was ordered before its own. */
+    void joinAll() throws InterruptedException {
+        cluster.nodes().forEach(node -> join(node.id(), node.service(Cpg.class)));
+        awaitMembers(notes.size());
+        cluster.satellites().forEach(satellite -> join(satellite.id(), satellite.cpg()));
+        awaitMembers(notes.size());
+    }
+
+    GroupEventLog notes(int id) {
+        return notes.get(id);
+    }
+
+    void send(int id, String text) throws ExecutionException, InterruptedException, TimeoutException {
+        sessions.get(id)
+                .multicast(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)))
+                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /** Waits until all who are left see so many members. */
+    void awaitMembers(int count) throws InterruptedException {
+        Await.untilHolds(count + " members", PATIENCE, () -> {
+            Map<Integer, Integer> seen = new TreeMap<>();
+            notes.values().forEach(listener -> seen.merge(listener.members(), 1, Integer::sum));
+            if (!seen.keySet().equals(Set.of(count))) {
+                throw new AssertionError("members seen, and by how many: " + seen + "; " + held());
+            }
+        });
+    }
+
+    /** Somebody is not there any more. */
+    void forget(int id) {
+        notes.remove(id);
+        sessions.remove(id);
+    }
+
+    /** Waits until each of those who are left had so many messages. */
+    void awaitMessages(int count) throws InterruptedException {
+        Await.until(
+                "all have " + count + " messages",
+                PATIENCE,
+                () -> notes.values().stream()
+                        .allMatch(listener -> listener.messages().size() >= count));
+    }
+
+    /** Waits until this message is the last that each of those who are left had. */
+    void awaitLast(String message) throws InterruptedException {
+        Await.until(
+                "all have " + message,
+                PATIENCE,
+                () -> notes.values().stream().allMatch(listener -> {
+                    List<String> messages = listener.messages();
+                    return !messages.isEmpty()
+                            && messages.get(messages.size() - 1).equals(message);
+                }));
+    }
+
+    /** The last messages that somebody had; all who are left have the same. */
+    List<String> common(int count) {
+        Set<List<String>> seen = new HashSet<>();
+        notes.values().forEach(listener -> {
+            List<String> messages = listener.messages();
+            seen.add(messages.subList(Math.max(0, messages.size() - count), messages.size()));
+        });
+        assertEquals(1, seen.size(), () -> "they had different messages: " + seen);
+        return seen.iterator().next();
+    }
+
+    /** How many satellites each parent has, by their own word. */
+    Map<Integer, Integer> held() {
+        Map<Integer, Integer> counts = new TreeMap<>();
+        cluster.satellites().stream()
+                .filter(TestSatellite::isRunning)
+                .forEach(satellite -> counts.merge(satellite.parent(), 1, Integer::sum));
+        return counts;
+    }
+
+    /** Waits until each of these parents has as many satellites as any other, or one more. */
+    void awaitSpread(Integer... parents) throws InterruptedException {
+        Await.untilHolds("satellites are spread over " + Arrays.toString(parents), PATIENCE, () -> {
+            Map<Integer, Integer> held = held();
+            int most = held.values().stream().mapToInt(count -> count).max().orElse(0);
+            int fewest = held.values().stream().mapToInt(count -> count).min().orElse(0);
+            if (!held.keySet().equals(Set.of(parents)) || most - fewest > 1) {
+                throw new AssertionError(held.toString());
+            }
+        });
+    }
+
+    /** {@code carousel:satellites} on a node. */
+    static String command(TestNode node, String... words) throws ReflectiveOperationException {
+        BundleContext context = node.context();
+        Object command = Arrays.stream(context.getBundles())
+                .filter(bundle -> bundle.getSymbolicName().equals("carousel.service.satellite"))
+                .flatMap(bundle -> Arrays.stream(bundle.getRegisteredServices()))
+                .<Object>map(reference -> context.getService(reference))
+                .filter(service -> service.getClass().getName().equals(COMMAND))
+                .findFirst()
+                .orElseThrow();
+        return (String)
+                command.getClass().getMethod("satellites", String[].class).invoke(command, (Object) words);
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}

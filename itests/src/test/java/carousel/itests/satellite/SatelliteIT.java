@@ -1,0 +1,357 @@
+package carousel.itests.satellite;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import carousel.itests.clients.PacemakerIT;
+import carousel.itests.fixture.Await;
+import carousel.itests.fixture.NamespaceRing;
+import carousel.itests.fixture.NodeMemory;
+import carousel.itests.fixture.NodeProcess;
+import carousel.itests.fixture.ProgramRun;
+import carousel.itests.fixture.RealCluster;
+import carousel.itests.fixture.traffic.CpgPeer;
+import carousel.itests.fixture.traffic.GroupPeer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A real daemon (1) and two parents (2 and 3) in a ring, and a satellite outside of it (1001, in the place of node 4). */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class SatelliteIT {
+    static final int PLACE = 4;
+    static final int ID = 1001;
+
+    @TempDir
+    static Path folder;
+
+    private static NamespaceRing ring;
+    private static NodeProcess satellite;
+    private static GroupPeer inRing;
+    private static GroupPeer outside;
+
+    @BeforeAll
+    static void start() throws IOException, InterruptedException {
+        Optional<String> missing = NamespaceRing.missing(1);
+        assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
+        ring = NamespaceRing.started(
+                Path.of(System.getProperty("full.dir")),
+                folder,
+                1,
+                2,
+                SatelliteIT::prepare,
+                "--slots",
+                "2,3,4",
+                "--crypto",
+                "aes256/sha256");
+        ring.awaitRing(1, 2, 3);
+        satellite = new NodeProcess(
+                Path.of(System.getProperty("satellite.dir")),
+                folder.resolve("satellite"),
+                ring.cluster().inside(PLACE),
+                "-c",
+                "/etc/corosync/corosync.conf");
+        awaitParent("\\d");
+    }
+
+    /** The ring's nodes know the satellite and are none of its place; the satellite knows itself alone. */
+    static void prepare(NamespaceRing made, int id) throws IOException {
+        rewrite(
+                made,
+                id,
+                "\tnode \\{\\s+name: node4.*?\\}\n\\}",
+                "}\nsatellites {\n\tedge {\n\t\tnodeid: " + ID + "\n\t\taddress: 10.77.0.4\n\t}\n}");
+        if (id == 1) {
+            rewrite(
+                    made,
+                    PLACE,
+                    "nodelist \\{.*",
+                    "nodelist {\n\tnode {\n\t\tname: edge\n\t\tnodeid: " + ID
+                            + "\n\t\tring0_addr: 10.77.0.4\n\t}\n}\n");
+        }
+    }
+
+    private static void rewrite(NamespaceRing made, int id, String pattern, String text) throws IOException {
+        Path file = made.configuration(id);
+        String before = Files.readString(file);
+        String after = before.replaceFirst("(?s)" + pattern, text);
+        assertFalse(after.equals(before), before);
+        Files.writeString(file, after);
+    }
+
+    @AfterAll
+    static void stop() throws IOException, InterruptedException {
+        if (outside != null) {
+            outside.close();
+        }
+        if (satellite != null) {
+            satellite.close();
+        }
+        if (ring != null) {
+            ring.close();
+        }
+    }
+
+    private static String tool(int place, String... words) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(ring.cluster().inside(place));
+        command.addAll(List.of(words));
+        ProgramRun run = ProgramRun.of(folder, command);
+        assertEquals(0, run.status(), () -> command + ": " + run);
+        return run.output();
+    }
+
+    private static void awaitParent(String pattern) throws InterruptedException {
+        Await.until("the parent is " + pattern, NamespaceRing.PATIENCE, () -> {
+            String told = tool(PLACE, "corosync-cmapctl", "-g", "runtime.satellite.parent");
+            if (!told.strip().matches("runtime.satellite.parent \\(u32\\) = [1-9]")
+                    || !told.strip().matches(".* " + pattern)) {
+                throw new IllegalStateException(told);
+            }
+            return true;
+        });
+    }
+
+    /** The same program in C on both sides: the same members, messages and order, with the satellite's own id. */
+    @Test
+    @Order(1)
+    void programsInCMeetInAGroup() throws Exception {
+        Path program = RealCluster.buildPeer(folder);
+        inRing = new CpgPeer(ring.cluster(), 1, program, "g", folder.resolve("ring.log"));
+        outside = new CpgPeer(ring.cluster(), PLACE, program, "g", folder.resolve("outside.log"));
+        inRing.awaitMembers(2, NamespaceRing.PATIENCE);
+        outside.send(50, 1, "1500,=70000");
+        inRing.send(50, 2, "1500,=70000");
+        inRing.awaitCount(100, NamespaceRing.PATIENCE);
+        outside.awaitCount(100, NamespaceRing.PATIENCE);
+        assertEquals(messages("ring.log"), messages("outside.log"));
+        assertTrue(messages("ring.log").stream().anyMatch(line -> line.startsWith("M " + ID + " ")));
+        assertTrue(tool(1, "corosync-cpgtool", "-e").matches("(?s).*\\s" + ID + " \\(.*"));
+        String listed = tool(2, "corosync-cpgtool");
+        assertTrue(listed.contains(ID + " (10.77.0.4)"), listed);
+    }
+
+    private static List<String> messages(String log) throws IOException {
+        return Files.readAllLines(folder.resolve(log)).stream()
+                .filter(line -> line.startsWith("M "))
+                .toList();
+    }
+
+    @Test
+    @Order(2)
+    void ringDoesNotCountTheSatellite() throws Exception {
+        assertFalse(tool(1, "corosync-quorumtool", "-l").contains("" + ID));
+        String there = tool(PLACE, "corosync-quorumtool", "-s");
+        assertTrue(there.contains("Quorate:          Yes"), there);
+        assertTrue(there.contains("Node ID:          " + ID), there);
+        assertTrue(there.contains("         3          1 node3"), there);
+    }
+
+    private static int parent() throws IOException, InterruptedException {
+        return Integer.parseInt(tool(PLACE, "corosync-cmapctl", "-g", "runtime.satellite.parent")
+                .replaceAll(".* ", "")
+                .strip());
+    }
+
+    @Test
+    @Order(3)
+    void mapIsTheParents() throws Exception {
+        tool(PLACE, "corosync-cmapctl", "-s", "user.key", "str", "hello");
+        assertEquals("user.key (str) = hello\n", tool(parent(), "corosync-cmapctl", "-g", "user.key"));
+        tool(parent(), "corosync-cmapctl", "-s", "user.answer", "u32", "42");
+        assertEquals("user.answer (u32) = 42\n", tool(PLACE, "corosync-cmapctl", "-g", "user.answer"));
+        assertEquals(
+                "runtime.satellite.nodeid (u32) = " + ID + "\n",
+                tool(PLACE, "corosync-cmapctl", "-g", "runtime.satellite.nodeid"));
+    }
+
+    @Test
+    @Order(3)
+    void quorumtoolAnswersDuringAMove() throws Exception {
+        int next = 5 - parent();
+        List<String> quorumtool = new ArrayList<>(ring.cluster().inside(PLACE));
+        quorumtool.addAll(List.of("corosync-quorumtool", "-s"));
+        List<ProgramRun> runs = new ArrayList<>();
+        ring.node(next).shell("carousel:satellites move " + ID + " " + next);
+        Await.until("the satellite has moved", NamespaceRing.PATIENCE, () -> {
+            runs.add(ProgramRun.of(folder, quorumtool));
+            return parent() == next;
+        });
+        for (ProgramRun run : runs) {
+            assertTrue(run.output().contains("Quorate:"), run::toString);
+        }
+        Await.untilHolds("the satellite sees the ring again", NamespaceRing.PATIENCE, () -> {
+            String links = tool(PLACE, "corosync-cfgtool", "-s", "-b");
+            assertTrue(links.contains("status\t= 333n"), links);
+        });
+        inRing.awaitMembers(2, NamespaceRing.PATIENCE);
+        outside.awaitMembers(2, NamespaceRing.PATIENCE);
+    }
+
+    /** All its connections were made by somebody else: they end at the port where it listens. */
+    @Test
+    @Order(4)
+    void satelliteConnectsToNobody() throws Exception {
+        List<String> connections =
+                tool(PLACE, "ss", "-Htn", "state", "established").lines().toList();
+        assertFalse(connections.isEmpty());
+        for (String connection : connections) {
+            String own = connection.strip().split("\\s+", -1)[2].replaceAll("[\\[\\]]|::ffff:", "");
+            assertEquals("10.77.0.4:5405", own);
+        }
+    }
+
+    /** Whether a buffer that is left to the kernel grows is a matter of chance; its size at rest is not. */
+    @Test
+    @Order(4)
+    void socketsTakeNoMoreThanAMebibyte() throws Exception {
+        long most = Long.parseLong(
+                Files.readAllLines(Path.of("/proc/sys/net/core/rmem_max")).get(0));
+        String sockets = tool(PLACE, "ss", "-Htnm", "state", "established");
+        Set<Long> sizes = Pattern.compile(",rb(\\d+),")
+                .matcher(sockets)
+                .results()
+                .map(size -> Long.parseLong(size.group(1)))
+                .collect(Collectors.toSet());
+        assertEquals(Set.of(2 * Math.min(most, 1 << 20)), sizes, sockets);
+    }
+
+    @Test
+    @Order(5)
+    void satelliteStaysWhenAProgramOfItsOwnObjects() throws Exception {
+        String said = tool(
+                PLACE,
+                RealCluster.buildVotePeer(folder).toString(),
+                "track 1",
+                "ask 1 0",
+                "seen 1 2000",
+                "reply 1 no",
+                "result 1 2000");
+        assertTrue(said.contains("result 1 2000: 10\n"), said);
+        ring.awaitRing(1, 2, 3);
+        awaitParent("\\d");
+    }
+
+    /** Behind all use. */
+    @Test
+    @Order(8)
+    void satelliteIsSmall() throws Exception {
+        long kilobytes = NodeMemory.anonymousKilobytes(satellite.pid());
+        assertTrue(kilobytes < 80_000, "it has " + kilobytes + " kB in memory");
+    }
+
+    /** Pacemaker is told the ring's nodes and their quorum. It does not go on, since the satellite is none of them. */
+    @Test
+    @Order(5)
+    void pacemakerSeesQuorumAndMembers() throws Exception {
+        Optional<String> missing = PacemakerIT.missing();
+        assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
+        tool(PLACE, "sh", "-ec", PacemakerIT.PREPARE);
+        List<String> command = new ArrayList<>(ring.cluster().inside(PLACE));
+        command.add("/usr/sbin/pacemakerd");
+        Process pacemaker = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("pacemakerd").toFile())
+                .start();
+        try {
+            Await.untilHolds("Pacemaker has heard of the ring", NamespaceRing.PATIENCE, () -> {
+                String said = tool(PLACE, "cat", "/var/log/pacemaker/pacemaker.log");
+                assertTrue(said.contains("Quorum acquired"), said);
+                assertTrue(said.matches("(?s).*Quorum retained \\| membership=\\d+ members=3.*"), said);
+            });
+        } finally {
+            PacemakerIT.kill(pacemaker);
+        }
+    }
+
+    /** It takes 20 MB in the meantime to fill all that may wait for it, which the ring does not wait for. */
+    @Test
+    @Order(6)
+    void satelliteThatDoesNotReadIsCutOffAndComesBack() throws Exception {
+        long before = inRing.count();
+        signal("STOP");
+        try {
+            inRing.send(400, 4, "=50000");
+            inRing.awaitCount(before + 400, NamespaceRing.PATIENCE);
+            inRing.awaitMembers(1, NamespaceRing.PATIENCE);
+            assertTrue(
+                    changes().get(changes().size() - 1).matches("C 1 1:\\d+ -" + ID + ":\\d+/3"), changes()::toString);
+            for (String socket : tool(PLACE, "ss", "-Htn").lines().toList()) {
+                long unreadBytes = Long.parseLong(socket.strip().split("\\s+", -1)[1]);
+                assertTrue(unreadBytes <= 2 << 20, socket); // the kernel doubles what it is asked for
+            }
+        } finally {
+            signal("CONT");
+        }
+        inRing.awaitMembers(2, NamespaceRing.PATIENCE);
+        outside.awaitMembers(2, NamespaceRing.PATIENCE);
+        assertTrue(changes().get(changes().size() - 1).matches(".* \\+" + ID + ":\\d+/1"), changes()::toString);
+    }
+
+    private static void signal(String name) throws IOException, InterruptedException {
+        assertEquals(
+                0,
+                new ProcessBuilder("kill", "-" + name, "" + satellite.pid())
+                        .start()
+                        .waitFor());
+    }
+
+    /** What the program beside the real daemon was told of its group's members. */
+    private static List<String> changes() throws IOException {
+        inRing.count();
+        return Files.readAllLines(folder.resolve("ring.log")).stream()
+                .filter(line -> line.startsWith("C "))
+                .toList();
+    }
+
+    /** Its programs hear that the others left and came back, the others that it did, and no id changes. */
+    @Test
+    @Order(7)
+    void anotherParentTakesTheOrphan() throws Exception {
+        int before = changes().size();
+        int parent = parent();
+        Await.untilHolds(
+                "the other parent stands by",
+                NamespaceRing.PATIENCE,
+                () -> assertEquals(
+                        "standing by for 1 of 1 satellites",
+                        ring.node(5 - parent).shell("carousel:satellites standby")));
+        String connections = tool(PLACE, "ss", "-Htn", "state", "established");
+        ring.kill(parent);
+        awaitParent("" + (5 - parent));
+        Await.until(
+                "the satellite left and came back",
+                NamespaceRing.PATIENCE,
+                () -> changes().size() == before + 2 && inRing.members().size() == 2);
+        outside.awaitMembers(2, NamespaceRing.PATIENCE);
+        String caller =
+                tool(PLACE, "ss", "-Htn", "state", "established").strip().replaceAll("(?s).*\\s", "");
+        assertTrue(connections.contains(caller), () -> caller + " is none of " + connections);
+        long messages = inRing.count();
+        outside.send(10, 3, "=100");
+        inRing.awaitCount(messages + 10, NamespaceRing.PATIENCE);
+    }
+
+    @Test
+    @Order(9)
+    void shutdownIsTheSatellitesAlone() throws Exception {
+        tool(PLACE, "corosync-cfgtool", "-H");
+        assertEquals(0, satellite.awaitExit());
+        inRing.awaitMembers(1, NamespaceRing.PATIENCE);
+        assertTrue(tool(1, "corosync-quorumtool", "-s").contains("Nodes:            2"));
+    }
+}

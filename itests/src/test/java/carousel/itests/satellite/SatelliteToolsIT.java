@@ -1,0 +1,294 @@
+package carousel.itests.satellite;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import carousel.itests.fixture.Await;
+import carousel.itests.fixture.NamespaceRing;
+import carousel.itests.fixture.NodeProcess;
+import carousel.itests.fixture.ProgramRun;
+import carousel.itests.fixture.RealCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Corosync's tools on a satellite that has a join secret and no quorum section, from before its first parent to after
+ * that parent's death.
+ */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class SatelliteToolsIT {
+    private static final int PARENT = 1;
+    private static final int SATELLITE = 2;
+    private static final int TOOL_TIMEOUT_SECONDS = 20;
+    private static final int NOT_QUORATE = 2;
+    private static final String VOTEQUORUM = "quorum {\nprovider: corosync_votequorum\n}\n";
+    private static final String CONFIGURATION = """
+            totem {
+                version: 2
+                cluster_name: tools
+                key: %s
+            }
+            nodelist {
+                node {
+                    name: %s
+                    nodeid: %d
+                    ring0_addr: 10.77.0.%d
+                }
+            }
+            logging {
+                to_stderr: yes
+                to_syslog: no
+            }
+            """;
+
+    @TempDir
+    static Path folder;
+
+    private static RealCluster network;
+    private static NodeProcess satellite;
+    private static NodeProcess parent;
+    private static Process monitor;
+
+    @BeforeAll
+    static void startSatellite() throws Exception {
+        Optional<String> missing = RealCluster.missing();
+        assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
+        network = new RealCluster("st" + ProcessHandle.current().pid(), "--nodes", "2", "--slots", "1,2");
+        writeSecret(PARENT, "a");
+        writeSecret(SATELLITE, "a");
+        configureSatellite(secretFile(SATELLITE));
+        satellite = start("satellite", SATELLITE);
+    }
+
+    @AfterAll
+    static void stop() throws IOException, InterruptedException {
+        if (monitor != null) {
+            monitor.descendants().forEach(ProcessHandle::destroyForcibly);
+            monitor.destroyForcibly();
+        }
+        for (NodeProcess node : new NodeProcess[] {parent, satellite}) {
+            if (node != null) {
+                node.close();
+            }
+        }
+        if (network != null) {
+            network.close();
+        }
+    }
+
+    private static void writeSecret(int place, String letter) throws IOException {
+        Files.writeString(folder.resolve(place + ".secret"), letter.repeat(256));
+    }
+
+    private static String secretFile(int place) {
+        return "secretfile: " + folder.resolve(place + ".secret") + "\n";
+    }
+
+    private static void configure(int place, String name, int nodeId, String sections) throws IOException {
+        Files.writeString(
+                folder.resolve(place + ".conf"),
+                CONFIGURATION.formatted("k".repeat(200), name, nodeId, place) + sections);
+    }
+
+    private static void configureSatellite(String credentials) throws IOException {
+        configure(SATELLITE, "edge", 1001, "satellites {\n" + credentials + "}\n");
+    }
+
+    private static void configureParent(String quorum, String credentials, String grants) throws IOException {
+        configure(PARENT, "hub", 1, quorum + """
+                satellites {
+                    %s
+                    edge {
+                        nodeid: 1001
+                        address: 10.77.0.2
+                        %s
+                    }
+                    absent {
+                        nodeid: 1002
+                        address: 127.0.0.9
+                    }
+                }
+                """.formatted(credentials, grants));
+    }
+
+    private static NodeProcess start(String distribution, int place) throws IOException, InterruptedException {
+        return new NodeProcess(
+                Path.of(System.getProperty(distribution + ".dir")),
+                folder.resolve(distribution),
+                network.inside(place),
+                "-c",
+                folder.resolve(place + ".conf").toString());
+    }
+
+    private static List<String> command(int place, String line) {
+        List<String> command = new ArrayList<>(network.inside(place));
+        command.addAll(List.of(line.split(" ", -1)));
+        return command;
+    }
+
+    /** Runs {@code corosync-} followed by the line. */
+    private static ProgramRun run(int place, String line) throws IOException, InterruptedException {
+        return ProgramRun.of(folder, command(place, "corosync-" + line), TOOL_TIMEOUT_SECONDS);
+    }
+
+    private static void assertPrints(int place, String line, int status, String... parts) throws Exception {
+        ProgramRun run = run(place, line);
+        String printed = (run.output() + run.errors()).replaceAll("\\s+", " ");
+        assertEquals(status, run.status(), () -> line + ": " + run);
+        for (String part : parts) {
+            assertTrue(printed.contains(part), () -> line + " does not print \"" + part + "\": " + run);
+        }
+    }
+
+    private static void assertFails(String line, String error) throws Exception {
+        ProgramRun run = run(SATELLITE, line);
+        assertNotEquals(0, run.status(), run::toString);
+        assertTrue((run.output() + run.errors()).contains(error), run::toString);
+    }
+
+    private static void await(String line, int status, String... parts) throws InterruptedException {
+        Await.untilHolds(line, NamespaceRing.PATIENCE, () -> assertPrints(SATELLITE, line, status, parts));
+    }
+
+    private static void awaitParent(int nodeId) throws InterruptedException {
+        await("cmapctl runtime.satellite.", 0, "runtime.satellite.parent (u32) = " + nodeId + " ");
+    }
+
+    private static void awaitLog(NodeProcess node, String text) throws InterruptedException {
+        Await.untilHolds(
+                text, NamespaceRing.PATIENCE, () -> assertTrue(node.log().contains(text), node::log));
+    }
+
+    private static void awaitMonitor(String quorate) throws InterruptedException {
+        Await.untilHolds("the monitor's last report is " + quorate, NamespaceRing.PATIENCE, () -> {
+            String printed = Files.readString(folder.resolve("monitor"));
+            assertEquals(quorate, printed.replaceAll("(?s).*Quorate: +(\\w+).*", "$1"), printed);
+        });
+    }
+
+    private static void assertToolsWorkWithoutAParent() throws Exception {
+        await("quorumtool -s", NOT_QUORATE, "Node ID: 1001", "Quorate: No", "Activity blocked");
+        assertPrints(SATELLITE, "quorumtool -l", 0, "Membership information");
+        assertPrints(SATELLITE, "cpgtool", 0);
+        assertPrints(SATELLITE, "cfgtool -a 1001", 0, "10.77.0.2");
+        assertFails("cfgtool -s", "Could not get nodelist from cmap. error 6");
+        assertFails("cmapctl -g totem.cluster_name", "CS_ERR_TRY_AGAIN");
+        awaitParent(0);
+    }
+
+    @Test
+    @Order(1)
+    void toolsAnswerBeforeTheFirstParent() throws Exception {
+        assertToolsWorkWithoutAParent();
+        monitor = new ProcessBuilder(command(SATELLITE, "stdbuf -oL corosync-quorumtool -m"))
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("monitor").toFile())
+                .start();
+        awaitMonitor("No");
+    }
+
+    @Test
+    @Order(2)
+    void toolsShowTheParentsRing() throws Exception {
+        configureParent(VOTEQUORUM, secretFile(PARENT), "");
+        parent = start("full", PARENT);
+        await("quorumtool -s", 0, "Node ID: 1001", "Quorate: Yes", "Total votes: 1", "1 1 hub");
+        awaitMonitor("Yes");
+        assertPrints(SATELLITE, "cfgtool -s", 0, "addr = 10.77.0.2", "nodeid: 1: connected", "nodeid: 1001: localhost");
+        assertPrints(SATELLITE, "cfgtool -n", 0, "nodeid: 1 reachable", "(10.77.0.2->10.77.0.1) enabled connected");
+        assertPrints(SATELLITE, "cfgtool -a 1002", 0, "127.0.0.9");
+        assertPrints(PARENT, "cfgtool -a 1001", 0, "10.77.0.2");
+        assertFails("cfgtool -a 1003", "Could not get node address");
+        assertFalse(satellite.log().contains("is not let in"), satellite::log);
+    }
+
+    @Test
+    @Order(3)
+    void satelliteCannotSteerItsParent() throws Exception {
+        assertFails("cmapctl -s quorum.expected_votes u32 5", "CS_ERR_ACCESS");
+        assertFails("cmapctl -s logging.logfile str " + folder.resolve("log"), "CS_ERR_ACCESS");
+        assertFails("cmapctl -g logging.to_stderr", "CS_ERR_ACCESS");
+        assertFails("cmapctl -m stats", "CS_ERR_ACCESS");
+        assertFails("cmapctl -t logging.debug", "CS_ERR_ACCESS");
+        assertFails("quorumtool -e 5", "CS_ERR_NOT_SUPPORTED");
+        assertFails("quorumtool -v 5 -n 1", "CS_ERR_NOT_SUPPORTED");
+        assertFails("cfgtool -k 1", "CS_ERR_NOT_SUPPORTED");
+        String all = run(SATELLITE, "cmapctl").output();
+        assertTrue(all.contains("totem.cluster_name") && !all.contains("secretfile"), all);
+        assertPrints(SATELLITE, "cmapctl -s satellite.1001.state str ready", 0);
+        assertPrints(PARENT, "cmapctl satellite.", 0, "satellite.1001.state (str) = ready");
+        assertPrints(PARENT, "quorumtool -s", 0, "Expected votes: 1", "Total votes: 1");
+    }
+
+    @Test
+    @Order(4)
+    void grantTakesEffectAtTheReload() throws Exception {
+        assertFails("cmapctl -s shop.open u8 1", "CS_ERR_ACCESS");
+        configureParent(VOTEQUORUM, secretFile(PARENT), "cmap_write: shop.");
+        assertPrints(PARENT, "cfgtool -R", 0);
+        await("cmapctl -s shop.open u8 1", 0);
+    }
+
+    @Test
+    @Order(5)
+    void newSecretOnTheParentDisconnectsTheSatelliteAndBothLogWhy() throws Exception {
+        writeSecret(PARENT, "b");
+        assertPrints(PARENT, "cfgtool -R", 0);
+        awaitParent(0);
+        awaitLog(parent, "cannot be had: it did not prove that it has this cluster's key");
+        awaitLog(satellite, "10.77.0.1 is not let in: it rejected this node's key");
+        writeSecret(SATELLITE, "b");
+        assertPrints(SATELLITE, "cfgtool -R", 0);
+        awaitParent(1);
+    }
+
+    /** Both then use the cluster key, which is given as {@code totem.key}. */
+    @Test
+    @Order(6)
+    void removedSecretOnTheSatelliteDisconnectsTheParent() throws Exception {
+        configureSatellite("");
+        assertPrints(SATELLITE, "cfgtool -R", 0);
+        awaitParent(0);
+        configureParent(VOTEQUORUM, "", "");
+        assertPrints(PARENT, "cfgtool -R", 0);
+        await("cmapctl -g logging.to_stderr", 0, "yes");
+        assertFails("cmapctl -s logging.logfile str " + folder.resolve("log"), "CS_ERR_ACCESS");
+    }
+
+    @Test
+    @Order(7)
+    void toolsAnswerAfterTheParentDied() throws Exception {
+        awaitMonitor("Yes");
+        parent.kill();
+        assertToolsWorkWithoutAParent();
+        awaitMonitor("No");
+    }
+
+    @Test
+    @Order(8)
+    void toolsAnswerWithAParentThatHasNoQuorumProvider() throws Exception {
+        configureParent("", "", "");
+        parent.restart();
+        await("quorumtool -l", 0, "1 hub");
+        // Without a provider, the tool of Corosync 3.1.7 fails on any node.
+        ProgramRun onParent = run(PARENT, "quorumtool -s");
+        ProgramRun onSatellite = run(SATELLITE, "quorumtool -s");
+        assertEquals(onParent.status(), onSatellite.status(), onSatellite::toString);
+        assertEquals(onParent.errors(), onSatellite.errors());
+        assertPrints(SATELLITE, "cfgtool -s", 0, "nodeid: 1: connected");
+    }
+}

@@ -1,0 +1,158 @@
+package carousel.itests.upgrade;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import carousel.itests.fixture.Await;
+import carousel.itests.fixture.Essential;
+import carousel.itests.fixture.NodeProcess;
+import carousel.itests.fixture.ProgramRun;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * What nodes of earlier versions stored, an instance folder and a state directory: nodes of every later version go on from it. The archives hold
+ * what nodes of commits 963ccc9 and 8196e3fe left; a change of a format gets a further archive, and a migration.
+ */
+@Essential
+class StoredStateIT {
+    private static final Pattern RING = Pattern.compile("Ring +1\\.([0-9a-f]+)");
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
+    private static final long LAST_SEQUENCE = 0x16;
+
+    @TempDir
+    Path folder;
+
+    private void unpack(String resource) throws Exception {
+        Path archive = Path.of(getClass().getResource(resource).toURI());
+        ProgramRun unpacked = ProgramRun.of(folder, List.of("tar", "xzf", archive.toString(), "-C", folder.toString()));
+        assertEquals(0, unpacked.status(), unpacked::toString);
+    }
+
+    private static void assertRingIsAfter(long storedSequence, NodeProcess node) throws Exception {
+        Matcher ring = RING.matcher(node.shell("carousel:ring"));
+        assertTrue(ring.find());
+        assertTrue(Long.parseLong(ring.group(1), 16) > storedSequence, "no ring id comes twice: " + ring.group());
+    }
+
+    @Test
+    void aNodeGoesOnFromWhatAnEarlierVersionStored() throws Exception {
+        unpack("/written-by-963ccc9.tar.gz");
+        Path home = Files.createDirectory(folder.resolve("home"));
+        Files.move(folder.resolve("instance"), home.resolve("state"));
+        Path state = folder.resolve("state");
+        byte[] votes = Files.readAllBytes(state.resolve("ev_tracking"));
+        Path configuration = folder.resolve("corosync.conf");
+        Files.writeString(configuration, Files.readString(configuration).replace("/opt/data/state", state.toString()));
+
+        NodeProcess node = new NodeProcess(
+                Path.of(System.getProperty("standard.dir")),
+                home,
+                List.of(),
+                "-c",
+                configuration.toString(),
+                "--node",
+                "node1");
+        try {
+            node.awaitMembers(TIMEOUT, 1);
+            assertRingIsAfter(LAST_SEQUENCE, node);
+            assertArrayEquals(votes, Files.readAllBytes(state.resolve("ev_tracking")));
+            assertEquals(0, node.stop(), node::log);
+        } finally {
+            node.close();
+        }
+    }
+
+    @Test
+    void administrationSamAndMaglevStateOfRelease02IsKept() throws Exception {
+        unpack("/written-by-8196e3fe.tar.gz");
+        Path home = Files.createDirectory(folder.resolve("home"));
+        Path state = Files.move(folder.resolve("state"), home.resolve("state"));
+        Path etc = folder.resolve("etc");
+        Path key = Files.writeString(etc.resolve("administration.key"), "a key for this test\n".repeat(16));
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("r--------"));
+        String hashKey = Files.readString(state.resolve("maglev_hash_key")).strip();
+        String configuration = folder.resolve("corosync.conf").toString();
+
+        NodeProcess node = new NodeProcess(
+                Path.of(System.getProperty("full.dir")),
+                home,
+                List.of(),
+                "--etc",
+                etc.toString(),
+                "-c",
+                configuration,
+                "--node",
+                "node1");
+        try {
+            node.awaitMembers(TIMEOUT, 1);
+            assertRingIsAfter(5, node);
+            Await.untilHolds("the stored state is in use", TIMEOUT, () -> {
+                assertEquals("orders 1.2.0\n  node1: runs", node.shell("deploy"));
+                assertEquals(
+                        "all orders greeting=good day\nall orders limit=100\nweb orders limit=500",
+                        node.shell("config"));
+                assertEquals(hashKey, node.shell("cmapctl -q -g maglev.hash_key"));
+                assertEquals("started\nstarted\n", Files.readString(state.resolve("sam/greeter/output.log")));
+            });
+            assertEquals(0, node.stop(), node::log);
+        } finally {
+            node.close();
+        }
+    }
+
+    /** The unit of 963ccc9 had its state in /var/lib/carousel; later units have it in /var/lib/corosync. */
+    @Test
+    void stateOfTheFirstUnitIsMigrated() throws Exception {
+        assumeTrue(
+                ProgramRun.of(folder, List.of("unshare", "--mount", "true")).status() == 0,
+                "skipped: a mount namespace needs root");
+        unpack("/written-by-963ccc9.tar.gz");
+        Path lib = Files.createDirectory(folder.resolve("lib"));
+        Path old = Files.move(folder.resolve("state"), lib.resolve("carousel"));
+        Files.write(
+                old.resolve("ev_tracking"),
+                ByteBuffer.allocate(Integer.BYTES)
+                        .order(ByteOrder.nativeOrder())
+                        .putInt(5)
+                        .array());
+        Path home = Files.createDirectory(folder.resolve("home"));
+        Files.createSymbolicLink(home.resolve("state"), Files.createDirectory(lib.resolve("corosync")));
+        Path configuration = folder.resolve("corosync.conf");
+        Files.writeString(configuration, Files.readString(configuration).replaceAll(".*state_dir.*", ""));
+
+        NodeProcess node = new NodeProcess(
+                Path.of(System.getProperty("standard.dir")),
+                home,
+                List.of(
+                        "unshare",
+                        "--mount",
+                        "sh",
+                        "-c",
+                        "mount --bind \"$0\" /var/lib && exec \"$@\"",
+                        lib.toString()),
+                "-c",
+                configuration.toString(),
+                "--node",
+                "node1");
+        try {
+            node.awaitMembers(TIMEOUT, 1);
+            assertRingIsAfter(LAST_SEQUENCE, node);
+            assertEquals("5", node.shell("cmapctl -q -g runtime.votequorum.ev_tracking_barrier"));
+            assertEquals(0, node.stop(), node::log);
+        } finally {
+            node.close();
+        }
+    }
+}

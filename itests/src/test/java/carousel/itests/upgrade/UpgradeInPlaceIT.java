@@ -1,0 +1,147 @@
+package carousel.itests.upgrade;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.itests.fixture.ProbeBundle;
+import carousel.itests.fixture.ProgramRun;
+import carousel.itests.fixture.UnpackedNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A newer distribution that is unpacked over an older one: the new one runs, and what the user has put there stays. */
+@Timeout(180)
+class UpgradeInPlaceIT {
+    private static final Path ARCHIVE = Path.of(System.getProperty("minimal.archive"));
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void aNewerArchiveTakesThePlaceOfTheOlderOneAlone() throws Exception {
+        Path home = Files.createDirectory(folder.resolve("carousel"));
+        UnpackedNode older = UnpackedNode.start(ARCHIVE, home);
+        stop(older);
+        makeOlder(home);
+        Path told = folder.resolve("told");
+        ProbeBundle.drop(home.resolve("deploy/probe.jar"), "1.0.0", told);
+        Files.writeString(
+                home.resolve("etc/jvm.options"), Files.readString(home.resolve("etc/jvm.options")) + "-Dmine=kept\n");
+        Files.writeString(
+                home.resolve("etc/framework.properties"),
+                Files.readString(home.resolve("etc/framework.properties")) + "own.property=kept\n");
+        Files.writeString(home.resolve("state/ringid_1"), "keepthis");
+
+        UnpackedNode.unpack(ARCHIVE, home);
+
+        assertEquals("keepthis", Files.readString(home.resolve("state/ringid_1")));
+        Files.delete(home.resolve("state/ringid_1")); // it is no ring id
+        UnpackedNode newer = older.another();
+        try {
+            newer.await("the node is ready", () -> Files.exists(newer.state().resolve("ready")));
+            newer.await("the deployed bundle runs", () -> Files.exists(told));
+            String bundles = newer.shell("lb -s");
+            assertEquals(1, count(bundles, "carousel.engine"), bundles);
+            assertEquals(1, count(bundles, "carousel.totem"), bundles);
+            String command = Files.readString(Path.of("/proc/" + newer.process().pid() + "/cmdline"));
+            assertTrue(command.contains("-Dmine=kept"), command);
+            assertFalse(command.contains("-0.0.1.jar"), "no program of the older one");
+            assertEquals(
+                    1,
+                    newer.console()
+                            .lines()
+                            .filter(line -> line.contains("jars that are not of this distribution, and not started: ")
+                                    && line.contains(" carousel.engine-0.0.1.jar,"))
+                            .count(),
+                    newer::console);
+            ProgramRun check = ProgramRun.of(
+                    home, List.of(home.resolve("bin/carousel-check").toString(), "state/corosync.conf"));
+            assertEquals(0, check.status(), check::toString);
+        } finally {
+            newer.close();
+        }
+    }
+
+    @Test
+    void settingsAndDeployedBundlesMayLiveElsewhere() throws Exception {
+        Path home = Files.createDirectory(folder.resolve("carousel"));
+        Path etc = Files.createDirectory(folder.resolve("etc"));
+        Path deploy = Files.createDirectory(folder.resolve("deploy"));
+        Path told = folder.resolve("told");
+        ProbeBundle.drop(deploy.resolve("probe.jar"), "1.0.0", told);
+        // as an editor of Windows leaves it
+        Files.writeString(
+                etc.resolve("jvm.options"),
+                "\ufeff# mine\r\n"
+                        + Files.readString(home(home).resolve("defaults/jvm.options"))
+                                .replace("\n", "\r\n") + "  # more\r\n-Dmine=kept\r\n");
+        UnpackedNode first = UnpackedNode.start(ARCHIVE, home);
+        stop(first);
+        UnpackedNode node = first.another("--etc", etc.toString(), "--deploy=" + deploy, "--process-name", "nodeofit");
+        try {
+            node.await("the deployed bundle runs", () -> Files.exists(told));
+            String command = Files.readString(Path.of("/proc/" + node.process().pid() + "/cmdline"));
+            assertTrue(command.startsWith("nodeofit\0"), command);
+            assertTrue(command.contains("\0-Dmine=kept\0"), command);
+            assertEquals(
+                    "nodeofit\n",
+                    Files.readString(Path.of("/proc/" + node.process().pid() + "/comm")));
+        } finally {
+            node.close();
+        }
+    }
+
+    private static Path home(Path home) throws IOException, InterruptedException {
+        UnpackedNode.unpack(ARCHIVE, home);
+        return home;
+    }
+
+    private static void stop(UnpackedNode node) throws InterruptedException {
+        try {
+            node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
+            node.process().destroy();
+            assertEquals(0, node.awaitEnd(), node::console);
+        } finally {
+            node.close();
+        }
+    }
+
+    /** Gives the folder the form of distributions that had their settings in {@code etc} and no lists, with jars of another version. */
+    private static void makeOlder(Path home) throws IOException {
+        for (String jars : List.of("bundles", "lib")) {
+            Files.delete(home.resolve(jars).resolve("LIST"));
+            for (Path jar : list(home.resolve(jars))) {
+                String name = jar.getFileName().toString();
+                Files.move(jar, jar.resolveSibling(name.replaceFirst("-[0-9].*?(?=(-linux-\\w+)?\\.jar$)", "-0.0.1")));
+            }
+        }
+        for (Path settings : list(home.resolve("defaults/earlier"))) {
+            if (!settings.endsWith("README")) {
+                Files.move(settings, home.resolve("etc").resolve(settings.getFileName()));
+            }
+        }
+        try (Stream<Path> all = Files.walk(home.resolve("defaults"))) {
+            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
+        }
+    }
+
+    private static List<Path> list(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.toList();
+        }
+    }
+
+    private static long count(String bundles, String name) {
+        return bundles.lines().filter(line -> line.contains("|" + name + " ")).count();
+    }
+}

@@ -1,0 +1,263 @@
+package carousel.launcher;
+
+import carousel.launcher.resident.ResidentCode;
+import carousel.logging.NodeLog;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleException;
+import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkEvent;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
+import org.osgi.framework.launch.Framework;
+import org.osgi.framework.launch.FrameworkFactory;
+import org.osgi.framework.startlevel.FrameworkStartLevel;
+import org.osgi.framework.wiring.BundleWiring;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The OSGi framework of one node, from its start to the status it ends with. */
+final class StandaloneFramework {
+    private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
+
+    /** The process is then told to end, which has a limit of its own. */
+    private static final long EXIT_TIMEOUT_MILLIS = 2_000;
+
+    /** Between two looks at the own time. */
+    private static final long POLL_MILLIS = 500;
+
+    private final Framework framework;
+    private final LongSupplier loadAwareNanos;
+    private final Readiness readiness;
+    private final AtomicInteger exitStatus = new AtomicInteger();
+
+    private StandaloneFramework(StateDirectory stateDirectory, Framework framework, LongSupplier loadAwareNanos) {
+        this.framework = framework;
+        this.loadAwareNanos = loadAwareNanos;
+        this.readiness = new Readiness(stateDirectory);
+    }
+
+    /**
+     * Starts the framework with every bundle of the distribution.
+     *
+     * @param loadAwareNanos the process's own time, by which its bundles wait, too
+     * @throws NodeFailure when it cannot come up; a single bundle that does not start is only logged
+     */
+    static StandaloneFramework start(NodeSettings settings, StateDirectory stateDirectory, LongSupplier loadAwareNanos)
+            throws NodeFailure {
+        long beginNanos = System.nanoTime();
+        FrameworkFactory factory = ServiceLoader.load(FrameworkFactory.class)
+                .findFirst()
+                .orElseThrow(
+                        () -> new NodeFailure(NodeFailure.OTHER, "no OSGi framework is in the distribution's lib"));
+        Path work = stateDirectory.workDirectory();
+        Map<String, String> properties = settings.frameworkProperties(work);
+        Path prepared = settings.preparedCache();
+        if (prepared == null || !PreparedCache.restore(prepared, NodeSettings.cache(work))) {
+            properties.put(Constants.FRAMEWORK_STORAGE_CLEAN, Constants.FRAMEWORK_STORAGE_CLEAN_ONFIRSTINIT);
+        }
+        Signatures signatures = Signatures.of(properties);
+        StandaloneFramework node =
+                new StandaloneFramework(stateDirectory, factory.newFramework(properties), loadAwareNanos);
+        try {
+            node.framework.init(node::frameworkEvent);
+            BundleContext context = node.framework.getBundleContext();
+            context.addFrameworkListener(node::frameworkEvent);
+            node.readiness.watch(context);
+            ResidentCode.install(context, NodeLog.class, Logger.class, Framework.class, StandaloneFramework.class);
+            ServiceReference<IntConsumer> exit = node.registerExit(context);
+            context.registerService(
+                    LongSupplier.class, loadAwareNanos, FrameworkUtil.asDictionary(Map.of("carousel.time", "own")));
+            // The watchdog stays armed if the status is not 0.
+            context.registerService(
+                    IntSupplier.class,
+                    node.exitStatus::get,
+                    FrameworkUtil.asDictionary(Map.of("carousel.exit.status", true)));
+            registerCheck(context, signatures);
+            BundleInstaller bundles = new BundleInstaller(
+                    context,
+                    settings.startLevels(),
+                    signatures != null && signatures.all() ? signatures : null,
+                    stateDirectory);
+            int top = bundles.install(settings.home().resolve("bundles"));
+            node.framework.start();
+            node.framework.adapt(FrameworkStartLevel.class).setStartLevel(top, event -> {
+                LOGGER.info(
+                        "framework up with {} bundles in {} ms",
+                        context.getBundles().length,
+                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos));
+                node.exitIfNoEngine(exit, bundles);
+            });
+        } catch (BundleException e) {
+            String writeProblem = stateDirectory.writeProblem();
+            if (writeProblem != null) {
+                throw StateDirectory.unusable(stateDirectory.path(), writeProblem);
+            }
+            throw new NodeFailure(
+                    NodeFailure.OTHER, "the OSGi framework cannot be started: " + BundleInstaller.reason(e));
+        }
+        return node;
+    }
+
+    /**
+     * Returns when the framework has stopped.
+     *
+     * @return what the process shall end with
+     */
+    int awaitExit() throws InterruptedException {
+        FrameworkEvent stopEvent = framework.waitForStop(0);
+        if (stopEvent.getType() != FrameworkEvent.STOPPED && exitStatus.compareAndSet(0, NodeFailure.OTHER)) {
+            LOGGER.error(
+                    "the framework ended for a reason that needs a new start of the node (event {})",
+                    stopEvent.getType());
+        }
+        return exitStatus.get();
+    }
+
+    /**
+     * Stops every bundle in order.
+     *
+     * @param timeoutMillis how long bundles may take, by the process's own time
+     * @return what the process shall end with; {@link NodeFailure#OTHER} when the bundles did not stop in time
+     */
+    int stop(long timeoutMillis) throws InterruptedException {
+        String loaded = System.getProperty("carousel.loaded-classes");
+        if (loaded != null) {
+            LoadedClasses.link(framework.getBundleContext(), Path.of(loaded));
+        }
+        try {
+            framework.stop();
+        } catch (BundleException e) {
+            LOGGER.error("the framework does not stop: {}", BundleInstaller.reason(e));
+        }
+        if (!awaitStop(timeoutMillis)) {
+            LOGGER.error("bundles did not stop within {} ms, ending without them", timeoutMillis);
+            exitStatus.compareAndSet(0, NodeFailure.OTHER);
+        }
+        return exitStatus.get();
+    }
+
+    private boolean awaitStop(long timeoutMillis) throws InterruptedException {
+        long beginNanos = loadAwareNanos.getAsLong();
+        while (framework.waitForStop(POLL_MILLIS).getType() == FrameworkEvent.WAIT_TIMEDOUT) {
+            if (loadAwareNanos.getAsLong() - beginNanos >= TimeUnit.MILLISECONDS.toNanos(timeoutMillis)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Lets every bundle that has something to tell of the node's state tell it to the log. */
+    void dump() {
+        BundleContext context = framework.getBundleContext();
+        if (context == null) {
+            return; // it has stopped
+        }
+        try {
+            for (ServiceReference<Runnable> reference :
+                    context.getServiceReferences(Runnable.class, "(carousel.dump=true)")) {
+                Runnable dump = context.getService(reference);
+                if (dump != null) {
+                    dump.run();
+                    context.ungetService(reference);
+                }
+            }
+        } catch (InvalidSyntaxException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** A bundle ends the process by this service: the engine does, with the status a Corosync daemon would end with. */
+    private ServiceReference<IntConsumer> registerExit(BundleContext context) {
+        return context.registerService(
+                        IntConsumer.class, this::exit, FrameworkUtil.asDictionary(Map.of("carousel.exit", true)))
+                .getReference();
+    }
+
+    /**
+     * Ends a process that will never be a node, because a bundle is missing or broken. Called when every bundle has had its start, those of the folder
+     * deploy included.
+     */
+    private void exitIfNoEngine(ServiceReference<IntConsumer> exit, BundleInstaller bundles) {
+        if (exitStatus.get() != 0 || framework.getState() != Bundle.ACTIVE || isUsedByEngine(exit)) {
+            return;
+        }
+        NodeFailure failure = new NodeFailure(
+                NodeFailure.STATE_DIRECTORY,
+                "No node can run: none of its bundles is an engine, or the engine lacks others.");
+        if (bundles.isComplete()) {
+            LOGGER.error("{}", failure.getMessage());
+        }
+        failure.logExitStatus(LOGGER);
+        exit(failure.exitStatus());
+    }
+
+    /** The engine takes this service when it has all that a node is made of. */
+    private static boolean isUsedByEngine(ServiceReference<IntConsumer> exit) {
+        Bundle[] users = exit.getUsingBundles();
+        return users != null
+                && Arrays.stream(users)
+                        .map(user -> user.adapt(BundleWiring.class))
+                        .anyMatch(wiring -> wiring != null
+                                && !wiring.getCapabilities("carousel.engine").isEmpty());
+    }
+
+    /** Hot deployment asks whether it may take a jar: the answer is why not, and empty when it may. */
+    private static void registerCheck(BundleContext context, @Nullable Signatures signatures) {
+        UnaryOperator<String> check = file -> {
+            String problem = signatures == null ? null : signatures.problem(Path.of(file));
+            return problem == null ? "" : problem;
+        };
+        context.registerService(
+                UnaryOperator.class, check, FrameworkUtil.asDictionary(Map.of("carousel.check", "signature")));
+    }
+
+    private void exit(int status) {
+        exitStatus.compareAndSet(0, status);
+        try {
+            framework.stop(); // returns at once, the framework stops on a thread of its own
+        } catch (BundleException e) {
+            LOGGER.error("the framework does not stop: {}", BundleInstaller.reason(e));
+        }
+        Thread exitThread = new Thread(this::exitIfStopTimesOut, "carousel-exit");
+        exitThread.setDaemon(true);
+        exitThread.start();
+    }
+
+    /** What made the node end may keep a bundle from stopping, too; at the process's end nobody waits for it any longer than after a signal. */
+    private void exitIfStopTimesOut() {
+        try {
+            if (!awaitStop(EXIT_TIMEOUT_MILLIS)) {
+                System.exit(exitStatus.get());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void frameworkEvent(FrameworkEvent event) {
+        Throwable cause = event.getThrowable();
+        if (cause == null) {
+            return;
+        }
+        String bundle = event.getBundle().getSymbolicName();
+        switch (event.getType()) {
+            case FrameworkEvent.ERROR -> LOGGER.error("bundle {}: {}", bundle, BundleInstaller.reason(cause));
+            case FrameworkEvent.WARNING -> LOGGER.warn("bundle {}: {}", bundle, BundleInstaller.reason(cause));
+            default -> LOGGER.debug("bundle {}: framework event {}", bundle, event.getType(), cause);
+        }
+        LOGGER.debug("bundle {}", bundle, cause);
+    }
+}

@@ -1,0 +1,203 @@
+package carousel.launcher;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state folder of one running node. It belongs to one process at a time: the lock on the file {@code lock} is held until
+ * the process ends, however it ends. The lock file itself stays, because deleting it would let two processes each lock a file
+ * of that name.
+ */
+final class StateDirectory implements AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
+
+    /** The framework's cache needs a few MiB, including deployed bundles, and competes with the log and flight data. */
+    private static final long MIN_FREE_BYTES = 16 << 20;
+
+    /** More than a bundle takes in the framework's cache. */
+    private static final int PROBE_BYTES = 64 * 1024;
+
+    private final Path path;
+    private final FileChannel channel;
+    private final @Nullable PidFile pidFile;
+    private final OverflowDirectory overflow;
+
+    private StateDirectory(Path path, FileChannel channel, @Nullable PidFile pidFile) {
+        this.path = path;
+        this.channel = channel;
+        this.pidFile = pidFile;
+        this.overflow = new OverflowDirectory(path, OverflowDirectory.defaultParents());
+    }
+
+    /** Takes a folder without a file for the process id elsewhere. */
+    static StateDirectory acquire(Path path) throws NodeFailure {
+        return acquire(path, null);
+    }
+
+    /**
+     * Makes the folder when it is missing, closes it to other users, and takes it.
+     *
+     * @param pidFile taken, too, and given back with the folder
+     * @throws NodeFailure when one of them cannot be used or another process has it
+     */
+    static StateDirectory acquire(Path path, @Nullable Path pidFile) throws NodeFailure {
+        FileChannel channel = null;
+        boolean done = false;
+        try {
+            Files.createDirectories(path);
+            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
+            channel = FileChannel.open(path.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            if (!lock(channel)) {
+                throw new NodeFailure(
+                        NodeFailure.BUSY,
+                        "Another Corosync instance is already running: the state folder " + path
+                                + " is in use by process " + otherProcess(path));
+            }
+            StateDirectory acquired =
+                    new StateDirectory(path, channel, pidFile == null ? null : PidFile.acquire(pidFile));
+            acquired.clear();
+            acquired.writePid();
+            done = true;
+            return acquired;
+        } catch (IOException e) {
+            throw unusable(path, NodeFailure.reason(e));
+        } finally {
+            if (!done) {
+                close(channel);
+            }
+        }
+    }
+
+    static NodeFailure unusable(Path path, String reason) {
+        return new NodeFailure(NodeFailure.STATE_DIRECTORY, "the state folder " + path + " cannot be used: " + reason);
+    }
+
+    private static boolean lock(FileChannel channel) throws IOException {
+        try {
+            FileLock lock = channel.tryLock();
+            return lock != null;
+        } catch (OverlappingFileLockException e) {
+            return false; // held by this very process
+        }
+    }
+
+    private static String otherProcess(Path path) {
+        try {
+            return Files.readString(path.resolve("pid")).strip();
+        } catch (IOException e) {
+            return "unknown"; // it has the lock but has not written its number yet
+        }
+    }
+
+    Path path() {
+        return path;
+    }
+
+    /** The lock is what excludes a second node, so the node can run without this file. */
+    private void writePid() {
+        try {
+            write("pid", ProcessHandle.current().pid() + "\n");
+        } catch (IOException e) {
+            LOGGER.warn("The file pid in {} cannot be written: {}", path, NodeFailure.reason(e));
+        }
+    }
+
+    /**
+     * Writes a small file so that a reader sees all of it or nothing. On a full disk, the file becomes a symbolic link
+     * into the overflow directory.
+     */
+    void write(String name, String content) throws IOException {
+        Path next = path.resolve("." + name);
+        Files.deleteIfExists(next);
+        try {
+            Files.writeString(next, content);
+        } catch (IOException e) {
+            LOGGER.debug("{} goes to the overflow directory", name, e);
+            Files.deleteIfExists(next);
+            Files.createSymbolicLink(next, Files.writeString(overflow.path().resolve(name), content));
+        }
+        Files.move(next, path.resolve(name), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /**
+     * Returns the directory for the files that are written again at each start, such as the framework's cache. This is
+     * the state directory unless it is full or almost full.
+     */
+    Path workDirectory() {
+        String writeProblem = writeProblem();
+        if (writeProblem == null && TemporaryDirectory.hasFreeSpace(path, MIN_FREE_BYTES)) {
+            return path;
+        }
+        try {
+            Path directory = overflow.path();
+            if (writeProblem == null) {
+                LOGGER.info("The state directory {} is almost full. The bundle cache is in {}.", path, directory);
+            } else {
+                LOGGER.warn(
+                        "The state directory {} cannot take new files: {}. The node uses {} until it stops.",
+                        path,
+                        writeProblem,
+                        directory);
+            }
+            return directory;
+        } catch (IOException e) {
+            LOGGER.warn("The state directory {} is full or almost full: {}", path, NodeFailure.reason(e));
+            return path;
+        }
+    }
+
+    /** Why no more can be written here, as on a full disk; null when it can. */
+    @Nullable
+    String writeProblem() {
+        Path probe = path.resolve(".probe");
+        try {
+            Files.write(probe, new byte[PROBE_BYTES]);
+            return null;
+        } catch (IOException e) {
+            return NodeFailure.reason(e);
+        } finally {
+            var unused = probe.toFile().delete();
+        }
+    }
+
+    void delete(String name) throws IOException {
+        Files.deleteIfExists(path.resolve(name));
+    }
+
+    /** Takes away what tells others of a running node; a node that was killed leaves it behind. */
+    private void clear() throws IOException {
+        delete("ready");
+        delete("pid");
+        delete("shell.address");
+        overflow.remove();
+    }
+
+    /** Gives the folder back. */
+    @Override
+    public void close() throws IOException {
+        try (channel;
+                pidFile) {
+            clear();
+        }
+    }
+
+    static void close(@Nullable FileChannel channel) {
+        if (channel != null) {
+            try {
+                channel.close();
+            } catch (IOException e) {
+                throw new AssertionError("closing a file that nothing was written to", e);
+            }
+        }
+    }
+}

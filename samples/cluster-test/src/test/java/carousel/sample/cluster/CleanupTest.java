@@ -1,0 +1,49 @@
+package carousel.sample.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import carousel.itest.support.TestCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A closed cluster leaves neither threads nor files. */
+@Timeout(180)
+class CleanupTest {
+    /** Threads that wait a while for more work: JNA's cleaner 30 s; the JVM's own for child processes (JNA starts one) a minute. */
+    private static final Set<String> LINGERING_THREADS = Set.of("JNA Cleaner", "process reaper");
+
+    private static final long TIMEOUT_MILLIS = 30_000;
+
+    @Test
+    void closeLeavesNoThreadsOrFiles() throws InterruptedException {
+        Set<Thread> before = new HashSet<>(Thread.getAllStackTraces().keySet());
+        Path configuration;
+        try (TestCluster cluster = TestCluster.of(3).start()) {
+            cluster.awaitRing();
+            cluster.kill(3);
+            cluster.awaitMembership(1, 2);
+            configuration = cluster.node(1).configuration();
+        }
+        assertFalse(Files.exists(configuration));
+        long deadlineNanos = System.nanoTime() + TIMEOUT_MILLIS * 1_000_000;
+        while (!leftovers(before).isEmpty() && System.nanoTime() - deadlineNanos < 0) {
+            Thread.sleep(20);
+        }
+        assertEquals(List.of(), leftovers(before));
+    }
+
+    private static List<String> leftovers(Set<Thread> before) {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> !before.contains(thread))
+                .map(Thread::getName)
+                .filter(name -> !LINGERING_THREADS.contains(name) && !name.startsWith("ForkJoinPool.commonPool"))
+                .sorted()
+                .toList();
+    }
+}

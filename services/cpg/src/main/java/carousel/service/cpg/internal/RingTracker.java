@@ -1,0 +1,33 @@
+package carousel.service.cpg.internal;
+
+import carousel.api.cpg.RingListener;
+import carousel.api.totem.RingId;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A listener that watches ring changes without joining a group. */
+final class RingTracker {
+    private static final Logger LOG = LoggerFactory.getLogger("CPG");
+
+    private final Executor executor;
+    private final RingListener listener;
+
+    RingTracker(Executor executor, RingListener listener) {
+        this.executor = executor;
+        this.listener = listener;
+    }
+
+    @SuppressWarnings("CatchingUnchecked") // a listener that throws must not affect the others
+    void notifyListener(RingId ring, List<Integer> members) {
+        try {
+            executor.execute(() -> listener.ringChanged(ring, members));
+        } catch (RejectedExecutionException e) {
+            LOG.warn("The executor of somebody who follows the ring refuses work", e);
+        } catch (Exception | LinkageError e) {
+            LOG.error("A listener to the ring failed", e);
+        }
+    }
+}

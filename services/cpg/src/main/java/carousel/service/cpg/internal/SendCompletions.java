@@ -1,0 +1,40 @@
+package carousel.service.cpg.internal;
+
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Completes the send results of many messages in one task. A callback of one result may block on another result, so a
+ * further task stays submitted while any result is incomplete.
+ */
+final class SendCompletions implements Runnable {
+    private final List<? extends Runnable> results;
+    private final Executor executor;
+    private final AtomicInteger next = new AtomicInteger();
+
+    /** The thread that is submitting the further task. */
+    private volatile @Nullable Thread submitter;
+
+    SendCompletions(List<? extends Runnable> results, Executor executor) {
+        this.results = results;
+        this.executor = executor;
+    }
+
+    @Override
+    public void run() {
+        if (Thread.currentThread().equals(submitter)) {
+            return; // the executor runs tasks inline, so there is no other thread
+        }
+        int index = next.getAndIncrement();
+        if (index + 1 < results.size()) {
+            submitter = Thread.currentThread();
+            executor.execute(this);
+            submitter = null;
+        }
+        for (; index < results.size(); index = next.getAndIncrement()) {
+            results.get(index).run();
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package carousel.service.maglev.xdp.internal;
+
+import carousel.api.os.SystemCallException;
+import com.sun.jna.Memory;
+import com.sun.jna.Pointer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.ref.Reference;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The compiled program with its maps, loaded into the kernel. */
+final class XdpProgram implements AutoCloseable {
+    private static final String CONNECTIONS = "connections";
+
+    /** The maps that outlive a program and are reused by the next one. */
+    private static final List<String> PERSISTENT_MAPS =
+            List.of("backends", "ways", CONNECTIONS, "service_counters", "counter_owners", "outcomes");
+
+    private static final String OBJECT = "/maglev.bpf.o";
+    private static final int SLOTS_PER_ROW = 4;
+    private static final int ARRAY = 2;
+
+    /** The length of the part of struct bpf_map_info that is requested. */
+    private static final int INFO_BYTES = 24;
+
+    private static final int ENTRIES_IN_INFO = 16;
+    private static final int MMAPABLE = 1 << 10;
+
+    private final Pointer object;
+    private final int buckets;
+    private final List<Mapping> mappings = new ArrayList<>();
+
+    /**
+     * Loads the program.
+     *
+     * @param buckets the number of buckets in the connection table
+     * @param slots the capacity for the lookup tables of all pools
+     * @param pins the directory in which the persistent maps are pinned; null if they end with this process
+     * @param before an earlier program of this process, whose persistent maps are reused if {@code pins} is null
+     */
+    XdpProgram(int buckets, int slots, @Nullable Path pins, @Nullable XdpProgram before) throws SystemCallException {
+        this.buckets = buckets;
+        byte[] elf = read();
+        Memory bytes = Structs.of(elf);
+        Memory name = Structs.of("maglev");
+        Memory options = Structs.options(16);
+        options.setPointer(8, name);
+        object = LibBpf.check(LibBpf.bpf_object__open_mem(bytes, elf.length, options));
+        try {
+            LibBpf.check(LibBpf.bpf_map__set_max_entries(find(CONNECTIONS), buckets));
+            LibBpf.check(LibBpf.bpf_map__set_max_entries(find("all_shown_flows"), buckets));
+            LibBpf.check(LibBpf.bpf_map__set_max_entries(find("slots"), slots / SLOTS_PER_ROW));
+            for (String map : PERSISTENT_MAPS) {
+                if (pins != null) {
+                    LibBpf.check(LibBpf.bpf_map__set_pin_path(
+                            find(map), pins.resolve(map).toString()));
+                } else if (before != null && (buckets == before.buckets || !map.equals(CONNECTIONS))) {
+                    LibBpf.check(LibBpf.bpf_map__reuse_fd(find(map), before.map(map)));
+                }
+            }
+            LibBpf.check(LibBpf.bpf_object__load(object));
+        } catch (SystemCallException e) {
+            LibBpf.bpf_object__close(object);
+            throw e;
+        } finally {
+            Reference.reachabilityFence(name);
+            Reference.reachabilityFence(bytes);
+        }
+    }
+
+    /**
+     * Removes a pinned connection table of a different size, which the program cannot reuse. The Maglev tables still
+     * send nearly all flows to their previous backends.
+     */
+    static void unpinIfResized(Path pins, int buckets) throws IOException {
+        Path pin = pins.resolve(CONNECTIONS);
+        int map = LibBpf.bpf_obj_get(pin.toString());
+        if (map < 0) {
+            return;
+        }
+        Memory info = Structs.zeroed(INFO_BYTES);
+        int result = LibBpf.bpf_obj_get_info_by_fd(map, info, Structs.of(INFO_BYTES));
+        LibC.close(map);
+        if (result < 0 || info.getInt(ENTRIES_IN_INFO) != buckets) {
+            Files.delete(pin);
+        }
+    }
+
+    private static byte[] read() {
+        try (InputStream stream = XdpProgram.class.getResourceAsStream(OBJECT)) {
+            if (stream == null) {
+                throw new IllegalStateException("The bundle has no " + OBJECT + ".");
+            }
+            return stream.readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Pointer find(String map) throws SystemCallException {
+        return LibBpf.check(LibBpf.bpf_object__find_map_by_name(object, map));
+    }
+
+    /** Returns the descriptor of a map. */
+    int map(String name) throws SystemCallException {
+        return LibBpf.check(LibBpf.bpf_map__fd(find(name)));
+    }
+
+    /** Returns the memory of a map, shared with the kernel. It must not be accessed after {@link #close}. */
+    ByteBuffer memory(String map, long bytes) throws SystemCallException {
+        Mapping mapping = new Mapping(map(map), bytes);
+        mappings.add(mapping);
+        return mapping.bytes();
+    }
+
+    /** Returns the descriptor of the program {@code maglev} or {@code trace}. */
+    int entry(String name) throws SystemCallException {
+        return LibBpf.check(
+                LibBpf.bpf_program__fd(LibBpf.check(LibBpf.bpf_object__find_program_by_name(object, name))));
+    }
+
+    /** Writes an epoch that packets do not see yet, and returns its descriptor for {@link #exchangeEpoch}. */
+    static int prepareEpoch(Epoch next) throws IOException {
+        Memory options = Structs.options(32);
+        options.setInt(28, MMAPABLE);
+        int map = LibBpf.check(LibBpf.bpf_map_create(ARRAY, "epoch", Integer.BYTES, EpochImage.BYTES, 1, options));
+        try (Mapping memory = new Mapping(map, EpochImage.BYTES)) {
+            next.write(new EpochImage(memory.bytes()));
+            return map;
+        } catch (IOException e) {
+            LibC.close(map);
+            throw e;
+        }
+    }
+
+    /** Replaces the epoch. When this returns, no packet uses the previous one. */
+    void exchangeEpoch(int next) throws SystemCallException {
+        try {
+            put("epochs", 0, Structs.of(next));
+        } finally {
+            LibC.close(next); // the outer map holds a reference
+        }
+    }
+
+    /** Writes an epoch. */
+    interface Epoch {
+        void write(EpochImage image) throws IOException;
+    }
+
+    void put(String map, int key, Memory value) throws SystemCallException {
+        LibBpf.check(LibBpf.bpf_map_update_elem(map(map), Structs.of(key), value, 0));
+    }
+
+    Memory get(String map, int key, int bytes) throws SystemCallException {
+        Memory value = Structs.zeroed(bytes);
+        LibBpf.check(LibBpf.bpf_map_lookup_elem(map(map), Structs.of(key), value));
+        return value;
+    }
+
+    /** Returns the 64-bit counters at the start of a per-CPU row, summed over all CPUs. */
+    long[] sums(String map, int key, int rowBytes, int counters) throws SystemCallException {
+        int processors = LibBpf.libbpf_num_possible_cpus();
+        Memory values = get(map, key, processors * rowBytes);
+        long[] sums = new long[counters];
+        for (int i = 0; i < counters; i++) {
+            for (int processor = 0; processor < processors; processor++) {
+                sums[i] += values.getLong((long) processor * rowBytes + (long) i * Long.BYTES);
+            }
+        }
+        return sums;
+    }
+
+    /** Zeroes a per-CPU row on all CPUs. */
+    void clear(String map, int key, int rowBytes) throws SystemCallException {
+        put(map, key, Structs.zeroed((long) LibBpf.libbpf_num_possible_cpus() * rowBytes));
+    }
+
+    /** Releases the program. If it is attached, it continues to run. */
+    @Override
+    public void close() {
+        mappings.forEach(Mapping::close);
+        LibBpf.bpf_object__close(object);
+    }
+}

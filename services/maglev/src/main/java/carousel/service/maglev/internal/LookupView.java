@@ -1,0 +1,68 @@
+package carousel.service.maglev.internal;
+
+import carousel.api.maglev.ForwardingState;
+import carousel.api.maglev.Pool;
+import carousel.api.maglev.Verdict;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Formats the result of a flow lookup: where a packet would go, and why.
+ *
+ * @param plane the name of the data plane that decided
+ */
+record LookupView(Verdict verdict, String plane, ForwardingState state) {
+    String text() {
+        if (verdict instanceof Verdict.Forwarded forwarded) {
+            String why = forwarded.known()
+                    ? "its flow is known"
+                    : "its flow is new: slot %s of the table".formatted(slot(forwarded));
+            return "%s: to %s of pool %s, for %s (hash %016x, decided by %s)"
+                    .formatted(
+                            forwarded.address(),
+                            forwarded.backend(),
+                            forwarded.pool(),
+                            why,
+                            forwarded.flowHash(),
+                            plane);
+        }
+        if (verdict instanceof Verdict.Dropped dropped) {
+            return "dropped: " + dropped.reason().text() + " (decided by " + plane + ")";
+        }
+        if (verdict instanceof Verdict.Answered) {
+            return "answered in the name of the address (decided by " + plane + ")";
+        }
+        return state.addresses().isEmpty()
+                ? "nowhere: this node forwards nothing"
+                : "nowhere: no data plane decides about it";
+    }
+
+    private String slot(Verdict.Forwarded forwarded) {
+        Pool pool = state.pools().get(forwarded.pool());
+        return pool == null || pool.table().size() == 0
+                ? "?"
+                : Long.toUnsignedString(Long.remainderUnsigned(
+                        forwarded.flowHash(), pool.table().size()));
+    }
+
+    Map<String, Object> json() {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("plane", plane);
+        if (verdict instanceof Verdict.Forwarded forwarded) {
+            json.put("outcome", "forward");
+            json.put("vip", forwarded.address());
+            json.put("pool", forwarded.pool());
+            json.put("backend", forwarded.backend());
+            json.put("hash", "%016x".formatted(forwarded.flowHash()));
+            json.put("known", forwarded.known());
+        } else if (verdict instanceof Verdict.Dropped dropped) {
+            json.put("outcome", "drop");
+            json.put("reason", dropped.reason().text());
+        } else if (verdict instanceof Verdict.Answered) {
+            json.put("outcome", "answer");
+        } else {
+            json.put("outcome", "none");
+        }
+        return json;
+    }
+}

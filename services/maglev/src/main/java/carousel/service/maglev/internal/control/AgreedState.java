@@ -1,0 +1,59 @@
+package carousel.service.maglev.internal.control;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The state that the balancers in one partition have agreed on.
+ *
+ * @param epoch increases with each event applied
+ * @param version the epoch of the last change of the keys; 1 if they were adopted from a file; 0 if there has been no
+ *     quorum to adopt them
+ * @param keys the configuration keys, without the prefix {@code maglev.}
+ * @param steps the current step of each backend that is in slow start
+ * @param dead the probes that a majority of the members finds dead, by {@link Probe#name}
+ * @param nodes the nodes that run the service
+ */
+record AgreedState(
+        long epoch,
+        long version,
+        SortedMap<String, String> keys,
+        SortedMap<String, Integer> steps,
+        Set<String> dead,
+        Set<Integer> nodes) {
+    AgreedState {
+        keys = Collections.unmodifiableSortedMap(new TreeMap<>(keys));
+        steps = Collections.unmodifiableSortedMap(new TreeMap<>(steps));
+        dead = Set.copyOf(dead);
+        nodes = Set.copyOf(nodes);
+    }
+
+    AgreedState withEpoch(long newEpoch) {
+        return new AgreedState(newEpoch, version, keys, steps, dead, nodes);
+    }
+
+    /** Returns the state in which the keys from a node's file have become the cluster's keys. */
+    AgreedState adopted() {
+        return new AgreedState(epoch + 1, 1, keys, steps, dead, nodes);
+    }
+
+    AgreedState withKeys(SortedMap<String, String> newKeys) {
+        return new AgreedState(epoch + 1, epoch + 1, newKeys, steps, dead, nodes);
+    }
+
+    /** Replaces the steps without advancing the epoch, as part of the same event. */
+    AgreedState withStepsInSameEpoch(SortedMap<String, Integer> newSteps) {
+        return new AgreedState(epoch, version, keys, newSteps, dead, nodes);
+    }
+
+    AgreedState withSteps(Map<String, Integer> newSteps) {
+        return new AgreedState(epoch + 1, version, keys, new TreeMap<>(newSteps), dead, nodes);
+    }
+
+    AgreedState withMembers(Set<String> newDead, Set<Integer> newNodes) {
+        return new AgreedState(epoch + 1, version, keys, steps, newDead, newNodes);
+    }
+}

@@ -1,0 +1,242 @@
+package carousel.service.maglev.internal.control;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * What members of the group tell each other. Big endian; a text is its length in four bytes and UTF-8, a list its count in four bytes and its
+ * parts.
+ *
+ * <pre>
+ * version 1, kind 1 (state)    view i32, epoch i64, version i64, age i64, keys (text, text), steps (text, i32), findings
+ *            kind 2 (change)   view i32, keys (text, present u8, text if present)
+ *            kind 3 (health)   findings
+ *            kind 4 (steps)    backends (text, i32)
+ *            kind 5 (settle)   view i32
+ *            findings          dead (text), complete u8
+ * </pre>
+ */
+final class BalancerMessages {
+    private static final int VERSION = 1;
+    private static final int STATE = 1;
+    private static final int CHANGE = 2;
+    private static final int HEALTH = 3;
+    private static final int STEPS = 4;
+    private static final int SETTLE = 5;
+    private static final int MAX_TEXT_BYTES = 65_536;
+
+    private BalancerMessages() {}
+
+    /** A message of the group. */
+    sealed interface Message {}
+
+    /**
+     * All that a member has, when the group has grown.
+     *
+     * @param view the members it was sent to
+     * @param ageMillis how long the keys have served
+     * @param results the sender's own
+     */
+    record State(
+            int view,
+            long epoch,
+            long version,
+            long ageMillis,
+            SortedMap<String, String> keys,
+            SortedMap<String, Integer> steps,
+            HealthResults results)
+            implements Message {}
+
+    /**
+     * Keys that are to have other values, or none.
+     *
+     * @param view the members that it was proposed to
+     */
+    record Change(int view, SortedMap<String, Optional<String>> keys) implements Message {}
+
+    /** The sender has found out something else than before. */
+    record Health(HealthResults results) implements Message {}
+
+    /** Backends that have come get a larger share. */
+    record Steps(SortedMap<String, Integer> steps) implements Message {}
+
+    /**
+     * Members that have not told their state by now do not balance.
+     *
+     * @param view the members whose states were awaited
+     */
+    record Settle(int view) implements Message {}
+
+    /** Writes one part of a message. */
+    private interface Writer {
+        void write(DataOutputStream output) throws IOException;
+    }
+
+    static ByteBuffer encode(Message message) {
+        if (message instanceof State state) {
+            return encode(STATE, output -> {
+                output.writeInt(state.view());
+                output.writeLong(state.epoch());
+                output.writeLong(state.version());
+                output.writeLong(state.ageMillis());
+                output.writeInt(state.keys().size());
+                for (Map.Entry<String, String> entry : state.keys().entrySet()) {
+                    write(output, entry.getKey());
+                    write(output, entry.getValue());
+                }
+                write(output, state.steps());
+                write(output, state.results());
+            });
+        }
+        if (message instanceof Change change) {
+            return encode(CHANGE, output -> {
+                output.writeInt(change.view());
+                output.writeInt(change.keys().size());
+                for (Map.Entry<String, Optional<String>> entry : change.keys().entrySet()) {
+                    write(output, entry.getKey());
+                    output.writeBoolean(entry.getValue().isPresent());
+                    if (entry.getValue().isPresent()) {
+                        write(output, entry.getValue().get());
+                    }
+                }
+            });
+        }
+        if (message instanceof Health health) {
+            return encode(HEALTH, output -> write(output, health.results()));
+        }
+        if (message instanceof Settle settle) {
+            return encode(SETTLE, output -> output.writeInt(settle.view()));
+        }
+        return encode(STEPS, output -> write(output, ((Steps) message).steps()));
+    }
+
+    private static ByteBuffer encode(int kind, Writer body) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream output = new DataOutputStream(bytes)) {
+            output.writeByte(VERSION);
+            output.writeByte(kind);
+            body.write(output);
+        } catch (IOException e) {
+            throw new UncheckedIOException("memory does not fail", e);
+        }
+        return ByteBuffer.wrap(bytes.toByteArray());
+    }
+
+    private static void write(DataOutputStream output, String text) throws IOException {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        output.writeInt(bytes.length);
+        output.write(bytes);
+    }
+
+    private static void write(DataOutputStream output, SortedMap<String, Integer> steps) throws IOException {
+        output.writeInt(steps.size());
+        for (Map.Entry<String, Integer> entry : steps.entrySet()) {
+            write(output, entry.getKey());
+            output.writeInt(entry.getValue());
+        }
+    }
+
+    private static void write(DataOutputStream output, HealthResults results) throws IOException {
+        output.writeInt(results.dead().size());
+        for (String name : new TreeSet<>(results.dead())) {
+            write(output, name);
+        }
+        output.writeBoolean(results.isComplete());
+    }
+
+    /** Returns an empty result for a malformed message. Omits the keys that {@link MapKeys#isShareable} rejects. */
+    static Optional<Message> decode(ByteBuffer message) {
+        byte[] bytes = new byte[message.remaining()];
+        message.get(message.position(), bytes);
+        try (DataInputStream input = new DataInputStream(new ByteArrayInputStream(bytes))) {
+            if (input.readByte() != VERSION) {
+                return Optional.empty();
+            }
+            Message decoded = switch (input.readByte()) {
+                case STATE ->
+                    new State(
+                            input.readInt(),
+                            input.readLong(),
+                            input.readLong(),
+                            input.readLong(),
+                            strings(input),
+                            steps(input),
+                            results(input));
+                case CHANGE -> new Change(input.readInt(), changes(input));
+                case HEALTH -> new Health(results(input));
+                case STEPS -> new Steps(steps(input));
+                case SETTLE -> new Settle(input.readInt());
+                default -> throw new IOException("an unknown kind");
+            };
+            return input.available() == 0 ? Optional.of(decoded) : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static String text(DataInputStream input) throws IOException {
+        int length = input.readInt();
+        if (length < 0 || length > Math.min(input.available(), MAX_TEXT_BYTES)) {
+            throw new IOException("a text of " + length + " bytes");
+        }
+        return new String(input.readNBytes(length), StandardCharsets.UTF_8);
+    }
+
+    private static SortedMap<String, String> strings(DataInputStream input) throws IOException {
+        SortedMap<String, String> strings = new TreeMap<>();
+        for (int left = input.readInt(); left > 0; left--) {
+            String key = text(input);
+            String value = text(input);
+            if (MapKeys.isShareable(key, value)) {
+                strings.put(key, value);
+            }
+        }
+        return strings;
+    }
+
+    /** Of backends by pool and name. */
+    private static SortedMap<String, Integer> steps(DataInputStream input) throws IOException {
+        SortedMap<String, Integer> steps = new TreeMap<>();
+        for (int left = input.readInt(); left > 0; left--) {
+            String backend = text(input);
+            int step = input.readInt();
+            if (backend.indexOf('/') < 0 || step < 1 || step > Agreement.STEPS) {
+                throw new IOException("step " + step + " of " + backend);
+            }
+            steps.put(backend, step);
+        }
+        return steps;
+    }
+
+    private static SortedMap<String, Optional<String>> changes(DataInputStream input) throws IOException {
+        SortedMap<String, Optional<String>> changes = new TreeMap<>();
+        for (int left = input.readInt(); left > 0; left--) {
+            String key = text(input);
+            Optional<String> value = input.readBoolean() ? Optional.of(text(input)) : Optional.empty();
+            if (MapKeys.isShareable(key, value.orElse(""))) {
+                changes.put(key, value);
+            }
+        }
+        return changes;
+    }
+
+    private static HealthResults results(DataInputStream input) throws IOException {
+        Set<String> dead = new TreeSet<>();
+        for (int left = input.readInt(); left > 0; left--) {
+            dead.add(text(input));
+        }
+        return new HealthResults(dead, input.readBoolean());
+    }
+}

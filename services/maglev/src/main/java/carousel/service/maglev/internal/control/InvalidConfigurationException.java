@@ -1,0 +1,17 @@
+package carousel.service.maglev.internal.control;
+
+/** Thrown if the {@code maglev.*} keys are invalid. The message names the key and the reason. */
+final class InvalidConfigurationException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    private final String reason;
+
+    InvalidConfigurationException(String reason) {
+        super(reason);
+        this.reason = reason;
+    }
+
+    String reason() {
+        return reason;
+    }
+}

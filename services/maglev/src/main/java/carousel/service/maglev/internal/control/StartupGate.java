@@ -1,0 +1,68 @@
+package carousel.service.maglev.internal.control;
+
+import carousel.api.loop.EventLoop;
+import carousel.api.loop.LoopTimer;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the agreed state to the data planes. Persistent planes keep forwarding while the node is down, possibly with a
+ * newer state than the node's file. They are therefore left unchanged until there is quorum or a timeout expires. Use
+ * only on the loop.
+ */
+final class StartupGate {
+    /** The problem reported while the planes are left unchanged. */
+    static final String WAITING =
+            "There is no quorum yet, so data planes go on with what they had before this node started, for ten seconds at most.";
+
+    private static final long QUORUM_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private record State(AgreedState agreed, Configuration configuration) {}
+
+    private final int nodeId;
+    private final Installer installer;
+    private final LoopTimer timeout;
+    private boolean isOpen;
+
+    /** The state that is held back, or null. */
+    private @Nullable State waiting;
+
+    StartupGate(int nodeId, EventLoop loop, Installer installer) {
+        this.nodeId = nodeId;
+        this.installer = installer;
+        timeout = loop.newTimer(this::expired);
+    }
+
+    void apply(AgreedState agreed, Configuration configuration) {
+        if (isOpen || agreed.version() > 0 || !configuration.persistent()) {
+            open(agreed, configuration);
+            return;
+        }
+        waiting = new State(agreed, configuration);
+        if (!timeout.isRunning()) {
+            timeout.start(QUORUM_TIMEOUT_NANOS);
+        }
+    }
+
+    private void open(AgreedState agreed, Configuration configuration) {
+        isOpen = true;
+        waiting = null;
+        timeout.cancel();
+        installer.install(nodeId, agreed, configuration);
+    }
+
+    private void expired() {
+        State last = waiting;
+        if (last != null) {
+            open(last.agreed(), last.configuration());
+        }
+    }
+
+    boolean isWaiting() {
+        return waiting != null;
+    }
+
+    void stop() {
+        timeout.cancel();
+    }
+}

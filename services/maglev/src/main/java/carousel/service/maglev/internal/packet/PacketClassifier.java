@@ -1,0 +1,39 @@
+package carousel.service.maglev.internal.packet;
+
+import carousel.api.maglev.DropReason;
+import carousel.service.maglev.internal.packet.PacketContext.Kind;
+import carousel.service.maglev.internal.packet.ip.Protocol;
+import carousel.service.maglev.internal.packet.selection.ForwardingTables;
+
+/**
+ * Classifies a packet by its headers and the tables. It modifies only the packet context, so it may run before earlier
+ * packets are finished.
+ */
+final class PacketClassifier {
+    private PacketClassifier() {}
+
+    static Kind classify(PacketContext packet, ForwardingTables tables) {
+        DropReason reason = HeaderParser.read(packet);
+        if (reason != null) {
+            return reject(packet, reason);
+        }
+        if (tables.isForTunnelAddress(packet.flow)) {
+            if (Protocol.isIcmp(packet.flow.protocol)) {
+                return packet.isFragment ? reject(packet, DropReason.OUTER_FRAGMENT) : Kind.ICMP_TO_SELF;
+            }
+            reason = TunnelInput.decapsulate(packet, tables.settings().guePort());
+            if (reason != null || tables.isForTunnelAddress(packet.flow)) {
+                return reject(packet, reason == null ? DropReason.LOOP : reason);
+            }
+        }
+        if (packet.isFragment) {
+            return Kind.FRAGMENT;
+        }
+        return Protocol.isIcmp(packet.flow.protocol) ? Kind.ICMP_TO_SERVICE : Kind.FLOW;
+    }
+
+    private static Kind reject(PacketContext packet, DropReason reason) {
+        packet.reason = reason;
+        return Kind.REFUSED;
+    }
+}

@@ -1,0 +1,8 @@
+package carousel.service.maglev.internal.packet.counter;
+
+/** The event counters of a backend. {@link TrafficCounters} counts its packets and bytes. */
+public enum TargetCounter {
+    NEW_FLOWS,
+    /** ICMP messages that reported the backend unreachable. */
+    PASSIVE_SIGNALS
+}

@@ -1,0 +1,25 @@
+package carousel.service.maglev.internal.packet.counter;
+
+import java.util.Map;
+
+/**
+ * Packet and byte counters, separate from {@link EnumCounters} because every packet updates them. One thread writes, and
+ * releasing its lock publishes the values. Any thread may read.
+ */
+public final class TrafficCounters {
+    private long packets;
+    private long bytes;
+
+    public void add(int packetBytes) {
+        packets++;
+        bytes += packetBytes;
+    }
+
+    /** Adds the counters to the map, unless no packet has been counted. */
+    void report(String prefix, Map<String, Long> to) {
+        if (packets != 0) {
+            to.put(prefix + "packets", packets);
+            to.put(prefix + "bytes", bytes);
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package carousel.service.maglev.internal.packet.ip;
+
+import org.jspecify.annotations.NullMarked;

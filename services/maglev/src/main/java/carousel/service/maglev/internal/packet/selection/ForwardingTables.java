@@ -1,0 +1,117 @@
+package carousel.service.maglev.internal.packet.selection;
+
+import carousel.api.maglev.ForwardingSettings;
+import carousel.api.maglev.ForwardingState;
+import carousel.api.maglev.Pool;
+import carousel.api.maglev.VirtualAddress;
+import carousel.api.maglev.VirtualAddress.FlowKey;
+import carousel.service.maglev.internal.packet.counter.CounterRegistry;
+import carousel.service.maglev.internal.packet.ip.Flow;
+import carousel.service.maglev.internal.packet.ip.FlowHash;
+import carousel.service.maglev.internal.packet.ip.PackedAddress;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A forwarding state, compiled for packet processing.
+ *
+ * @param byAddress the backends by their tunnel endpoint address
+ * @param balancers the pool of balancers, for redirecting fragments
+ * @param tunnel4 the local IPv4 tunnel address; null if IPv4 tunnel packets are not accepted
+ * @param tunnel6 the same for IPv6
+ * @param tracer a client that receives reports of where its packets go; null for none
+ */
+public record ForwardingTables(
+        ForwardingSettings settings,
+        FlowHash flowHash,
+        ServiceTable services,
+        Map<PackedAddress, List<Target>> byAddress,
+        TargetPool balancers,
+        @Nullable PackedAddress tunnel4,
+        @Nullable PackedAddress tunnel6,
+        @Nullable PackedAddress tracer) {
+
+    /** Compiles a state. Throws {@link IllegalArgumentException} if the settings make a backend unreachable. */
+    public static ForwardingTables of(ForwardingState state, TargetRegistry.Update targets, CounterRegistry counters) {
+        Map<String, TargetPool> pools = new HashMap<>();
+        state.pools().forEach((name, pool) -> pools.put(name, pool(pool, targets)));
+        List<VirtualService> services = new ArrayList<>();
+        for (VirtualAddress address : state.addresses()) {
+            TargetPool pool = pools.get(address.pool());
+            if (pool == null) {
+                throw new IllegalArgumentException("There is no pool " + address.pool() + ".");
+            }
+            services.add(new VirtualService(
+                    address,
+                    pool,
+                    fallback(state, address, pools),
+                    address.flowKey() == FlowKey.FIVE_TUPLE ? 0 : salt(address),
+                    counters.serviceTraffic(address.name()),
+                    counters.service(address.name()),
+                    counters.serviceDrops(address.name())));
+        }
+        ForwardingSettings settings = state.settings();
+        Map<PackedAddress, List<Target>> byAddress = pools.values().stream()
+                .flatMap(pool -> pool.targets().stream())
+                .collect(Collectors.groupingBy(target -> PackedAddress.of(target.backend.address())));
+        return new ForwardingTables(
+                settings,
+                new FlowHash(settings.hashKey()),
+                new ServiceTable(services),
+                byAddress,
+                pool(state.balancers(), targets),
+                packed(settings.tunnel4()),
+                packed(settings.tunnel6()),
+                settings.tracer() == null ? null : packed(settings.tracer().getAddress()));
+    }
+
+    private static @Nullable TargetPool fallback(
+            ForwardingState state, VirtualAddress address, Map<String, TargetPool> pools) {
+        Pool pool = state.pools().get(address.pool());
+        return pool == null || pool.fallback() == null ? null : pools.get(pool.fallback());
+    }
+
+    private static TargetPool pool(Pool pool, TargetRegistry.Update targets) {
+        List<Target> members = pool.backends().stream()
+                .map(backend -> targets.get(pool.name(), backend))
+                .toList();
+        return new TargetPool(pool.name(), members, pool.table());
+    }
+
+    private static long salt(VirtualAddress address) {
+        PackedAddress packed = PackedAddress.of(address.address());
+        long kind = (long) address.protocol() << Short.SIZE | address.port();
+        return (packed.high() * 31 + packed.low() + kind) * 0x9E37_79B9_7F4A_7C15L;
+    }
+
+    private static @Nullable PackedAddress packed(@Nullable InetAddress address) {
+        return address == null ? null : PackedAddress.of(address);
+    }
+
+    /** Returns whether the packet is addressed to this balancer's tunnel address. */
+    public boolean isForTunnelAddress(Flow flow) {
+        PackedAddress own = flow.isV6 ? tunnel6 : tunnel4;
+        return own != null && own.isDestinationOf(flow);
+    }
+
+    public boolean isTraced(Flow flow) {
+        return tracer != null && tracer.isSourceOf(flow);
+    }
+
+    /** Returns the backends at the packet's destination address. */
+    public List<Target> targetsAt(Flow flow) {
+        return byAddress.getOrDefault(
+                new PackedAddress(flow.isV6, flow.destinationHigh, flow.destinationLow), List.of());
+    }
+
+    /** Returns whether the balancer is this node. */
+    public boolean isSelf(Target balancer) {
+        InetAddress address = balancer.backend.address();
+        return address.equals(settings.tunnel4()) || address.equals(settings.tunnel6());
+    }
+}

@@ -1,0 +1,112 @@
+package carousel.service.maglev.internal.packet.selection;
+
+import carousel.api.maglev.Backend;
+import carousel.api.maglev.ForwardingSettings;
+import carousel.service.maglev.internal.packet.Encapsulator;
+import carousel.service.maglev.internal.packet.counter.CounterRegistry;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Assigns the ids by which connection entries refer to backends. */
+public final class TargetRegistry {
+    private static final int GENERATIONS = 256;
+
+    /** An id with its generation. */
+    private record Slot(int id, int generation) {}
+
+    private record Key(String pool, String name, InetAddress address, Backend.Encapsulation encapsulation) {}
+
+    private final CounterRegistry counters;
+    private @Nullable Target[] byId = new Target[0];
+    private Map<Key, Target> byKey = new HashMap<>();
+
+    /** Released ids, oldest first, because connections to their previous owners are the most likely to have expired. */
+    private final Deque<Slot> free = new ArrayDeque<>();
+
+    private int used;
+
+    public TargetRegistry(CounterRegistry counters) {
+        this.counters = counters;
+    }
+
+    /** Returns the backend that a connection entry refers to, or null if it was removed. */
+    public @Nullable Target get(int id, int generation) {
+        Target target = id < byId.length ? byId[id] : null;
+        return target != null && target.generation == generation ? target : null;
+    }
+
+    /** Begins a new state. Backends that are not requested before {@link Update#commit} are removed. */
+    public Update update(ForwardingSettings settings) {
+        return new Update(settings);
+    }
+
+    /** The backends of a state that is being built. */
+    public final class Update {
+        private final ForwardingSettings settings;
+        private final Map<Key, Target> next = new HashMap<>();
+        private @Nullable Target[] nextById = byId;
+
+        private Update(ForwardingSettings settings) {
+            this.settings = settings;
+        }
+
+        /**
+         * Returns the backend's target. Throws {@link IllegalArgumentException} without a tunnel address of its family.
+         */
+        Target get(String pool, Backend backend) {
+            Key key = new Key(pool, backend.name(), backend.address(), backend.encapsulation());
+            InetAddress source = backend.address() instanceof Inet4Address ? settings.tunnel4() : settings.tunnel6();
+            if (source == null) {
+                throw new IllegalArgumentException("Backend " + backend.name() + " of pool " + pool
+                        + " has an address of a family without a tunnel address; set one.");
+            }
+            Encapsulator encapsulation =
+                    new Encapsulator(backend.encapsulation(), source, backend.address(), settings.guePort());
+            Target before = byKey.get(key);
+            Slot slot = before == null ? slot() : new Slot(before.id, before.generation);
+            Target target = new Target(pool, backend, slot.id(), slot.generation(), counters, encapsulation);
+            if (before != null) {
+                target.inheritPathMtu(before);
+            }
+            next.put(key, target);
+            return target;
+        }
+
+        /** Releases the ids of backends that were not requested. Packets are not affected until {@link #publish}. */
+        public void commit() {
+            byKey.forEach((key, target) -> {
+                if (!next.containsKey(key)) {
+                    free.add(new Slot(target.id, (target.generation + 1) % GENERATIONS));
+                }
+            });
+            nextById = new Target[used];
+            next.values().forEach(target -> nextById[target.id] = target);
+            byKey = next;
+        }
+
+        /** Makes the new targets visible. Must be fast, because packets are blocked meanwhile. */
+        public void publish() {
+            byId = nextById;
+        }
+
+        private Slot slot() {
+            Slot slot = free.poll();
+            return slot != null ? slot : new Slot(used++, 0);
+        }
+    }
+
+    public void forEach(Consumer<Target> action) {
+        byKey.values().forEach(action);
+    }
+
+    /** Returns an exclusive upper bound of the ids in use. */
+    public int capacity() {
+        return byId.length;
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package carousel.service.maglev.internal.packet.selection;
+
+import org.jspecify.annotations.NullMarked;

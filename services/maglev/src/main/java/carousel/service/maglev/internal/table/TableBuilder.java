@@ -1,0 +1,73 @@
+package carousel.service.maglev.internal.table;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** The state of a lookup table while the backends take turns to fill it. */
+final class TableBuilder {
+    /** Small, so that the JIT compiler, which counts calls, compiles the loop early in the first table of a process. */
+    private static final int TURNS_PER_CALL = 16;
+
+    private final int[] weights;
+    private final int maxWeight;
+
+    /** Each backend's current position in its permutation. */
+    private final int[] next;
+
+    /** Each backend's step size. */
+    private final int[] skip;
+
+    /** The value that round times weight must reach before the backend claims another slot. */
+    private final long[] due;
+
+    private final int[] slots;
+    private final FreeSlots free;
+    private long round = 1;
+    private int backend;
+
+    /** Prepares an empty table. {@code heaviest} is the largest weight and must be positive. */
+    TableBuilder(List<String> names, int[] weights, int maxWeight, int size) {
+        this.weights = weights;
+        this.maxWeight = maxWeight;
+        next = new int[names.size()];
+        skip = new int[names.size()];
+        due = new long[names.size()];
+        slots = new int[size];
+        free = new FreeSlots(size);
+        for (int i = 0; i < next.length; i++) {
+            initPermutation(i, names.get(i).getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    private void initPermutation(int index, byte[] name) {
+        next[index] = (int) Long.remainderUnsigned(XxHash64.hash(name, 0), slots.length);
+        skip[index] = (int) Long.remainderUnsigned(XxHash64.hash(name, 1), slots.length - 1L) + 1;
+    }
+
+    /** Fills all slots and returns the backend index of each. */
+    int[] finish() {
+        while (free.count() > 0) {
+            fillNextSlots();
+        }
+        return slots;
+    }
+
+    private void fillNextSlots() {
+        int i = backend;
+        int left = Math.min(free.count(), TURNS_PER_CALL);
+        while (left > 0) {
+            if (weights[i] != 0 && round * weights[i] >= due[i]) {
+                due[i] += maxWeight;
+                int slot = free.take(next[i], skip[i]);
+                next[i] = slot;
+                slots[slot] = i;
+                left--;
+            }
+            if (++i == next.length) {
+                i = 0;
+                round++;
+            }
+        }
+        backend = i;
+    }
+}

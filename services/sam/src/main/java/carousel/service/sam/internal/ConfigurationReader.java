@@ -1,0 +1,52 @@
+package carousel.service.sam.internal;
+
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.node.Node;
+import carousel.service.sam.internal.application.SupervisorContext;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rereads the node's configuration after a change, once for each burst of changes. Use only on the supervisor's loop.
+ */
+final class ConfigurationReader {
+    private static final Logger LOG = LoggerFactory.getLogger("SAM");
+
+    private final Node node;
+    private final SupervisorContext context;
+    private final Consumer<ClusterConfiguration> reader;
+    private boolean isReading;
+    private boolean isOutdated;
+
+    ConfigurationReader(Node node, SupervisorContext context, Consumer<ClusterConfiguration> reader) {
+        this.node = node;
+        this.context = context;
+        this.reader = reader;
+    }
+
+    boolean belongsTo(Node other) {
+        return node.equals(other);
+    }
+
+    void read() {
+        isOutdated = isReading;
+        if (!isReading) {
+            isReading = true;
+            var unused = node.configuration()
+                    .whenComplete((configuration, failure) -> context.onLoop(() -> completed(configuration, failure)));
+        }
+    }
+
+    private void completed(@Nullable ClusterConfiguration configuration, @Nullable Throwable failure) {
+        isReading = false;
+        if (isOutdated) {
+            read();
+        } else if (configuration != null) {
+            reader.accept(configuration);
+        } else {
+            LOG.debug("The node has no configuration any more", failure);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package carousel.service.sam.internal.application;
+
+import carousel.service.sam.internal.host.Guard;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps a guard process running for as long as an application needs one. Use only on the supervisor's loop. */
+final class GuardManager {
+    /** How long an application keeps running without a supervisor. */
+    private static final int HANDOVER_TIMEOUT_SECONDS = 30;
+
+    private final String name;
+    private final SupervisorContext context;
+    private final Runnable lost;
+    private @Nullable Guard guard;
+    private @Nullable CompletableFuture<Process> exitFuture;
+
+    /**
+     * Creates a post without starting a guard.
+     *
+     * @param name the application's name
+     * @param lost called if the guard exits unexpectedly; without a guard the application could outlive the node
+     */
+    GuardManager(String name, SupervisorContext context, Runnable lost) {
+        this.name = name;
+        this.context = context;
+        this.lost = lost;
+    }
+
+    /** Returns the guard's pid, or 0 if there is no guard. */
+    long pid() {
+        Guard present = guard;
+        return present == null ? 0 : present.pid();
+    }
+
+    /** Returns the guard, starting one if necessary. */
+    Guard getOrStart() throws IOException {
+        Guard present = guard;
+        return present == null ? watch(context.host().startGuard(name)) : present;
+    }
+
+    /** Takes over the guard of the previous supervisor. */
+    Guard resume(Process process) {
+        Guard present = watch(process);
+        present.confirmHandover();
+        return present;
+    }
+
+    private Guard watch(Process process) {
+        Guard watched = new Guard(process);
+        guard = watched;
+        CompletableFuture<Process> exit = process.onExit();
+        exitFuture = exit;
+        var unused = exit.thenAccept(ended -> context.onLoop(() -> ended(watched)));
+        return watched;
+    }
+
+    private void ended(Guard ended) {
+        if (ended.equals(guard)) {
+            guard = null;
+            lost.run();
+        }
+    }
+
+    /** Notifies the guard that an instance has exited. */
+    void instanceExited(Process instance) {
+        Guard present = guard;
+        if (present != null) {
+            present.instanceExited(instance);
+        }
+    }
+
+    /** Stops the guard after all processes of the application have exited. */
+    void stop() {
+        Guard present = guard;
+        if (present != null) {
+            detach();
+            present.exit();
+        }
+    }
+
+    /** Releases the guard for the next supervisor. Returns its process, or null if there is no guard. */
+    @Nullable
+    Process handOver() {
+        Guard present = guard;
+        if (present == null) {
+            return null;
+        }
+        detach();
+        present.awaitHandover(HANDOVER_TIMEOUT_SECONDS);
+        return present.process();
+    }
+
+    /** Drops the exit callback, so that the process holds no reference to this bundle. */
+    private void detach() {
+        guard = null;
+        CompletableFuture<Process> exit = exitFuture;
+        exitFuture = null;
+        if (exit != null) {
+            exit.cancel(false);
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package carousel.service.sam.internal.application;
+
+import carousel.api.sam.Application;
+import carousel.sam.protocol.Frame;
+import carousel.sam.protocol.Frame.Kind;
+import carousel.service.sam.internal.io.Child;
+import carousel.service.sam.internal.io.ChildListener;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What an instance says and is told, over one connection after another. To be used on the supervisor's loop. */
+public final class InstanceSession implements ChildListener {
+    private static final Logger LOG = LoggerFactory.getLogger("SAM");
+
+    private final Application settings;
+    private final SupervisorContext context;
+    private final Instance instance;
+    private final Instance.Owner owner;
+
+    /** Who spoke last: the program itself, or another that it has started. */
+    private @Nullable Child child;
+
+    /** Who waits for quorum to start. */
+    private @Nullable Child waiting;
+
+    InstanceSession(Application settings, SupervisorContext context, Instance instance, Instance.Owner owner) {
+        this.settings = settings;
+        this.context = context;
+        this.instance = instance;
+        this.owner = owner;
+    }
+
+    public void connected(Child newChild) {
+        child = newChild;
+        ByteBuffer data = owner.data();
+        newChild.send(new Frame(
+                Kind.WELCOME,
+                ByteBuffer.allocate(Long.BYTES + 2 + data.remaining())
+                        .putLong(settings.intervalMillis())
+                        .put((byte) (settings.publishesKeys() ? 1 : 0))
+                        .put((byte) (context.isQuorate().getAsBoolean() ? 1 : 0))
+                        .put(data.duplicate())
+                        .flip()));
+    }
+
+    @Override
+    public void received(Child sender, Frame frame) {
+        owner.statusPublisher().recordActivity();
+        switch (frame.kind()) {
+            case BEAT -> instance.beat();
+            case START -> {
+                if (!instance.isStopping()) {
+                    start(sender);
+                }
+            }
+            case STOP -> {
+                waiting = null;
+                instance.stopMonitoring();
+                sender.send(Frame.done(Kind.STOP));
+            }
+            case STORE -> store(sender, frame.content());
+            case FAIL -> owner.failureRequested();
+            case HELLO, WELCOME, DONE, QUORUM -> reject(sender, "a " + frame.kind() + " at this place");
+        }
+    }
+
+    private void store(Child sender, ByteBuffer data) {
+        if (data.remaining() > Frame.MAX_DATA_BYTES) {
+            reject(sender, data.remaining() + " bytes to store, expected at most " + Frame.MAX_DATA_BYTES);
+        } else {
+            owner.store(data);
+            sender.send(Frame.done(Kind.STORE));
+        }
+    }
+
+    private void reject(Child sender, String what) {
+        LOG.warn("{} has sent {}; its connection is closed.", settings.name(), what);
+        sender.close();
+    }
+
+    private void start(Child sender) {
+        if (settings.needsQuorum()) {
+            instance.awaitQuorum();
+            if (!context.isQuorate().getAsBoolean()) {
+                waiting = sender;
+                return;
+            }
+        }
+        instance.startMonitoring();
+        sender.send(Frame.done(Kind.START));
+    }
+
+    void quorumChanged(boolean isQuorate) {
+        Child sender = child;
+        if (sender != null) {
+            sender.send(Frame.of(Kind.QUORUM, new byte[] {(byte) (isQuorate ? 1 : 0)}));
+        }
+        Child starter = waiting;
+        if (isQuorate && starter != null) {
+            waiting = null;
+            owner.statusPublisher().recordActivity(); // The time in the keys is as old as the wait.
+            instance.startMonitoring();
+            starter.send(Frame.done(Kind.START));
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package carousel.service.sam.internal.application;
+
+import carousel.api.sam.RestartRules;
+
+/** Counts consecutive instance failures and computes the restart delay. */
+final class RestartBackoff {
+    private final RestartRules rules;
+    private int count;
+
+    /** Starts from the {@code count} of the previous supervisor. */
+    RestartBackoff(RestartRules rules, int count) {
+        this.rules = rules;
+        this.count = count;
+    }
+
+    int count() {
+        return count;
+    }
+
+    /** Records a failure. The count restarts at 1 if the instance ran for at least the settling time. */
+    void add(long ranMillis) {
+        count = ranMillis >= rules.settlingMillis() ? 1 : count + 1;
+    }
+
+    void clear() {
+        count = 0;
+    }
+
+    /** Returns whether the restart limit is exceeded. */
+    boolean isOverLimit() {
+        return rules.limit() > 0 && count > rules.limit();
+    }
+
+    /** Returns the restart delay: 0 after the first failure, then the configured delay, doubling up to the maximum. */
+    long delayMillis() {
+        if (count < 2) {
+            return 0;
+        }
+        long delayMillis = rules.delayMillis();
+        for (int i = 2; i < count && delayMillis > 0 && delayMillis < rules.maxDelayMillis(); i++) {
+            delayMillis *= 2;
+        }
+        return Math.min(rules.maxDelayMillis(), delayMillis);
+    }
+}

@@ -1,0 +1,42 @@
+package carousel.service.sam.internal.application;
+
+import carousel.api.sam.Application;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Keeps the environment and the passwords of an application out of the node's log. */
+final class Secrets {
+    /** Shorter values, such as {@code 1} or {@code yes}, are too short for secrets and occur in unrelated text. */
+    private static final int MIN_SECRET_LENGTH = 4;
+
+    private static final Pattern URL_PASSWORD = Pattern.compile("://[^/:@]*+:([^/@]++)@");
+
+    /** Matches {@code --password=VALUE} and {@code --api-key VALUE}, for example. */
+    private static final Pattern SECRET_OPTION =
+            Pattern.compile("(?i)(?:pass|pwd|secret|token|key)[\\w.-]{0,32}+[= ]['\"]?+([^\\s'\"]++)");
+
+    private Secrets() {}
+
+    /** Replaces the values of the application's {@code environment}, and its passwords, in a line of its output. */
+    static String mask(String line, Application application) {
+        String command = String.join(" ", application.command());
+        Stream<String> passwords = Stream.concat(application.environment().values().stream(), Stream.of(command))
+                .flatMap(text -> Stream.concat(
+                        URL_PASSWORD.matcher(text).results(),
+                        SECRET_OPTION.matcher(text).results()))
+                .map(match -> match.group(1));
+        // The longest value goes first, because it may contain a shorter one.
+        List<String> values = Stream.concat(application.environment().values().stream(), passwords)
+                .flatMap(String::lines)
+                .filter(value -> value.length() >= MIN_SECRET_LENGTH)
+                .sorted(Comparator.comparingInt(String::length).reversed())
+                .toList();
+        String masked = line;
+        for (String value : values) {
+            masked = masked.replace(value, "***");
+        }
+        return masked;
+    }
+}

@@ -1,0 +1,78 @@
+package carousel.service.sam.internal.application;
+
+import carousel.api.sam.Application;
+import carousel.service.sam.internal.host.Host;
+import java.io.IOException;
+import java.io.OutputStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Provides the process for an application's next instance. With a spare, the process is started in advance and begins
+ * its work when it reads a line from standard input. Use only on the supervisor's loop.
+ */
+final class SpareProcess {
+    private static final Logger LOG = LoggerFactory.getLogger("SAM");
+
+    private final Application settings;
+    private final Host host;
+    private @Nullable Process waiting;
+
+    SpareProcess(Application settings, Host host) {
+        this.settings = settings;
+        this.host = host;
+    }
+
+    /** Returns the pid of the waiting spare, or 0. */
+    long pid() {
+        Process process = waiting;
+        return process == null ? 0 : process.pid();
+    }
+
+    /** Starts the spare process unless it is running. */
+    void prepare(int number, long guardId) {
+        Process process = waiting;
+        if (process != null && process.isAlive()) {
+            return;
+        }
+        try {
+            waiting = host.start(settings, number, guardId);
+        } catch (IOException e) {
+            waiting = null;
+            LOG.warn("{} has no spare: it cannot be started: {}.", settings.name(), e.getMessage());
+        }
+    }
+
+    /** Begins an instance, using the waiting spare or else a new process. */
+    Process startInstance(int number, long guardId) throws IOException {
+        Process process = waiting;
+        waiting = null;
+        host.beginOutput(settings.name());
+        if (process == null || !process.isAlive()) {
+            process = host.start(settings, number, guardId);
+        }
+        if (settings.hasSpare()) {
+            sendStartSignal(process);
+        }
+        return process;
+    }
+
+    private static void sendStartSignal(Process process) {
+        try (OutputStream input = process.getOutputStream()) {
+            input.write('\n');
+            input.flush();
+        } catch (IOException e) {
+            LOG.debug("A process has ended before it began", e); // the exit is detected separately
+        }
+    }
+
+    /** Kills the waiting spare, if any. */
+    void kill() {
+        Process process = waiting;
+        waiting = null;
+        if (process != null) {
+            process.destroyForcibly();
+        }
+    }
+}

@@ -1,0 +1,334 @@
+package carousel.service.sam.internal.application;
+
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
+import carousel.api.loop.LoopTimer;
+import carousel.api.sam.Application;
+import carousel.api.sam.ApplicationStatus;
+import carousel.api.sam.ApplicationStatus.State;
+import carousel.api.sam.Health;
+import carousel.api.sam.Recovery;
+import carousel.api.sam.RestartRules;
+import carousel.service.sam.internal.host.Guard;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One application: its instances come one after another, as its settings tell. To be used on the supervisor's loop. */
+public final class SupervisedApplication implements Instance.Owner {
+    private static final Logger LOG = LoggerFactory.getLogger("SAM");
+
+    private final Application settings;
+    private final SupervisorContext context;
+    private final StatusPublisher statusPublisher;
+    private final GuardManager guards;
+    private final SpareProcess spare;
+    private final RestartBackoff failures;
+    private final LoopTimer restartTimer;
+    private final List<CompletableFuture<Void>> pendingStops = new ArrayList<>();
+
+    private ByteBuffer data;
+    private int lastNumber;
+    private long restarts;
+    private String lastFailure;
+    private @Nullable Instance instance;
+
+    /** What becomes of it when its present instance, which was told to end, is gone. */
+    private @Nullable State stateAfter;
+
+    /** Whether it is to start again behind that. */
+    private boolean restartRequested;
+
+    public SupervisedApplication(Application settings, SupervisorContext context, ApplicationSnapshot snapshot) {
+        this.settings = settings;
+        this.context = context;
+        this.statusPublisher = new StatusPublisher(settings, context);
+        this.guards = new GuardManager(settings.name(), context, this::guardLost);
+        this.spare = new SpareProcess(settings, context.host());
+        this.failures = new RestartBackoff(settings.restarts(), snapshot.failures());
+        this.restartTimer = context.loop().newTimer(this::relaunch);
+        this.data = snapshot.data();
+        this.lastNumber = snapshot.number();
+        this.restarts = snapshot.restarts();
+        this.lastFailure = snapshot.lastFailure();
+    }
+
+    public Application settings() {
+        return settings;
+    }
+
+    public ApplicationStatus status() {
+        Instance present = instance;
+        return new ApplicationStatus(
+                settings.name(),
+                statusPublisher.state(),
+                lastNumber,
+                present == null ? 0 : present.process().pid(),
+                guards.pid(),
+                restarts,
+                lastFailure);
+    }
+
+    // ---- from outside
+
+    /** Has no effect while it runs; one that is ending comes back behind its end. */
+    public void start() {
+        if (stateAfter != null) {
+            restartRequested = true;
+        } else if (instance == null) {
+            restartTimer.cancel();
+            failures.clear();
+            launch();
+        }
+    }
+
+    /** Ends it; done when no process is left. */
+    public CompletableFuture<Void> stop() {
+        return terminate(State.STOPPED, settings.stopTimeoutMillis());
+    }
+
+    /** Ends it within so long, or as its settings tell when that is shorter. */
+    public CompletableFuture<Void> stopWithin(long millis) {
+        return terminate(State.STOPPED, Math.min(millis, settings.stopTimeoutMillis()));
+    }
+
+    /** Kills it; done when no process is left. */
+    public CompletableFuture<Void> markFailed() {
+        LOG.warn("{} is marked as failed.", settings.name());
+        lastFailure = "was marked as failed";
+        return terminate(State.FAILED, 0);
+    }
+
+    private CompletableFuture<Void> terminate(State next, long timeoutMillis) {
+        restartTimer.cancel();
+        restartRequested = false;
+        Instance present = instance;
+        if (present == null) {
+            becomeIdle(next);
+            return CompletableFuture.completedFuture(null);
+        }
+        stateAfter = next;
+        if (timeoutMillis == 0) {
+            present.kill();
+        } else {
+            statusPublisher.setState(State.STOPPING);
+            present.stop(timeoutMillis);
+        }
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        pendingStops.add(end);
+        return end;
+    }
+
+    public void quorumChanged(boolean isQuorate) {
+        Instance present = instance;
+        if (present != null) {
+            present.quorumChanged(isQuorate);
+        } else if (isQuorate && statusPublisher.state() == State.WAITING_FOR_QUORUM) {
+            launch();
+        }
+    }
+
+    public void mapChanged() {
+        statusPublisher.mapChanged();
+    }
+
+    /** Its current instance, when that has this number. */
+    public @Nullable Instance instance(int number) {
+        Instance present = instance;
+        return present != null && present.number() == number ? present : null;
+    }
+
+    // ---- from one supervisor to the next
+
+    /** Leaves everything as it is; this object does nothing any more. */
+    public ApplicationSnapshot handOver() {
+        restartTimer.cancel();
+        restartRequested = false;
+        spare.kill();
+        Instance present = instance;
+        instance = null;
+        if (present != null) {
+            present.detach();
+        }
+        CorosyncException reason =
+                new CorosyncException(CorosyncStatus.LIBRARY, "The supervisor of " + settings.name() + " has ended.");
+        pendingStops.forEach(end -> end.completeExceptionally(reason));
+        pendingStops.clear();
+        statusPublisher.unmonitored();
+        return new ApplicationSnapshot(
+                statusPublisher.state(),
+                stateAfter,
+                statusPublisher.publishedPid(),
+                lastNumber,
+                data,
+                present == null ? null : present.process(),
+                guards.handOver(),
+                present != null && present.isMonitored(),
+                failures.count(),
+                restarts,
+                lastFailure);
+    }
+
+    /** Takes over what the supervisor before has left. */
+    public void resume(ApplicationSnapshot snapshot) {
+        statusPublisher.resumed(snapshot.state(), snapshot.publishedPid());
+        Process process = snapshot.process();
+        Process guard = snapshot.guard();
+        State after = snapshot.stateAfter();
+        Guard resumedGuard = guard == null ? null : guards.resume(guard);
+        if (process != null && resumedGuard != null) {
+            Instance running = new Instance(settings, context, process, lastNumber, resumedGuard, this);
+            instance = running;
+            running.resume(snapshot.isMonitored());
+            if (after != null) {
+                var unused = terminate(after, settings.stopTimeoutMillis());
+            }
+        } else if (process != null) { // its guard was killed meanwhile
+            context.host().killLeftovers(settings.name(), 0);
+            if (after == null) {
+                relaunch();
+            } else {
+                becomeIdle(after);
+            }
+        } else if (snapshot.state() == State.PAUSING) {
+            restartTimer.start(TimeUnit.MILLISECONDS.toNanos(failures.delayMillis()));
+        }
+    }
+
+    // ---- instances
+
+    private void relaunch() {
+        restarts++;
+        launch();
+    }
+
+    private void launch() {
+        try {
+            Guard guard = guards.getOrStart();
+            statusPublisher.registered(guard.pid());
+            if (settings.needsQuorum()
+                    && !(settings.health() instanceof Health.Heartbeat)
+                    && !context.isQuorate().getAsBoolean()) {
+                statusPublisher.setState(State.WAITING_FOR_QUORUM);
+                return;
+            }
+            Process process = spare.startInstance(lastNumber + 1, guard.pid());
+            lastNumber++;
+            statusPublisher.setState(State.STARTING);
+            Instance next = new Instance(settings, context, process, lastNumber, guard, this);
+            instance = next;
+            next.started();
+        } catch (IOException e) {
+            String reason = "cannot be started: " + e.getMessage();
+            LOG.warn("{} {}.", settings.name(), reason);
+            // what is not there now is not there a moment later, either
+            failed(reason, 0, false, RestartRules.DEFAULT.delayMillis());
+        }
+    }
+
+    private void guardLost() {
+        spare.kill(); // the next guard would not know it
+        Instance present = instance;
+        if (present != null) {
+            LOG.warn("The guard of {} was ended by somebody; the application is started again.", settings.name());
+            present.process().destroyForcibly();
+        }
+    }
+
+    @Override
+    public void exited(Instance ended) {
+        if (!ended.equals(instance)) {
+            return;
+        }
+        instance = null;
+        ended.detach();
+        guards.instanceExited(ended.process());
+        int leftovers = context.host().killLeftovers(settings.name(), spare.pid());
+        if (leftovers > 0) {
+            LOG.info("{} has left {} processes behind; they were ended.", settings.name(), leftovers);
+        }
+        State next = stateAfter;
+        stateAfter = null;
+        if (next != null) {
+            becomeIdle(next);
+        } else if (ended.hasExitedCleanly()) {
+            LOG.info("{} has ended.", settings.name());
+            becomeIdle(State.STOPPED);
+        } else {
+            LOG.warn("{} (instance {}) {}.", settings.name(), lastNumber, ended.failure());
+            context.host()
+                    .lastLines(settings.name())
+                    .forEach(line -> LOG.warn("{} has written: {}", settings.name(), Secrets.mask(line, settings)));
+            if (settings.recovery() == Recovery.QUIT && ended.hasStoppedCleanlyWhenWarned()) {
+                statusPublisher.unregister();
+            }
+            failed(ended.failure(), ended.ranMillis(), ended.hasFinalStatus(), 0);
+        }
+        List<CompletableFuture<Void>> awaiting = List.copyOf(pendingStops);
+        pendingStops.clear();
+        awaiting.forEach(end -> end.complete(null));
+        if (restartRequested) {
+            restartRequested = false;
+            start();
+        }
+    }
+
+    private void failed(String reason, long ranMillis, boolean isFinal, long minDelayMillis) {
+        lastFailure = reason;
+        failures.add(ranMillis);
+        if (settings.recovery() == Recovery.QUIT || isFinal || failures.isOverLimit()) {
+            becomeIdle(State.FAILED);
+            return;
+        }
+        statusPublisher.setState(State.PAUSING);
+        long delayMillis = Math.max(minDelayMillis, failures.delayMillis());
+        if (delayMillis == 0) {
+            relaunch();
+        } else {
+            restartTimer.start(TimeUnit.MILLISECONDS.toNanos(delayMillis));
+        }
+    }
+
+    /** Nothing of it runs, and nothing will without a word from outside. */
+    private void becomeIdle(State next) {
+        statusPublisher.setState(next);
+        spare.kill();
+        guards.stop();
+    }
+
+    // ---- what an instance says
+
+    @Override
+    public StatusPublisher statusPublisher() {
+        return statusPublisher;
+    }
+
+    @Override
+    public void instanceReady() {
+        statusPublisher.setState(State.RUNNING);
+        if (settings.hasSpare() && stateAfter == null) {
+            spare.prepare(lastNumber + 1, guards.pid());
+        }
+    }
+
+    @Override
+    public void failureRequested() {
+        var unused = markFailed();
+    }
+
+    @Override
+    public void store(ByteBuffer newData) {
+        data = newData;
+    }
+
+    @Override
+    public ByteBuffer data() {
+        return data;
+    }
+}

@@ -1,0 +1,24 @@
+package carousel.service.sam.internal.application;
+
+import carousel.api.cmap.Icmap;
+import carousel.api.loop.EventLoop;
+import carousel.service.sam.internal.host.Host;
+import carousel.service.sam.internal.host.Probes;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The context that all supervised applications share.
+ *
+ * @param loop the supervisor's loop
+ * @param map supplies the configuration map, or null while it is unavailable
+ * @param isQuorate supplies whether the node is quorate
+ */
+public record SupervisorContext(
+        EventLoop loop, Host host, Probes probes, Supplier<@Nullable Icmap> map, BooleanSupplier isQuorate) {
+    /** Passes a task from another thread to the loop. Drops it if the loop has stopped. */
+    public void onLoop(Runnable task) {
+        var unused = loop.tryExecute(task);
+    }
+}

@@ -1,0 +1,63 @@
+package carousel.service.sam.internal.config;
+
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.QuorumConfiguration;
+import carousel.api.sam.Application;
+import carousel.service.sam.internal.config.ApplicationKeys.JavaCommand;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Parses the {@code sam} section. Its applications are numbered in file order, like nodes. */
+public final class ConfigurationSection {
+    private static final String PREFIX = "sam.application.";
+
+    private ConfigurationSection() {}
+
+    public static SamConfiguration read(ClusterConfiguration configuration, JavaCommand java) {
+        boolean hasQuorum = configuration.quorum().provider() != QuorumConfiguration.Provider.NONE;
+        return read(configuration.keys(), hasQuorum, java);
+    }
+
+    /** Parses the keys. {@code hasQuorum} is whether a quorum provider is configured. */
+    static SamConfiguration read(SortedMap<String, String> all, boolean hasQuorum, JavaCommand java) {
+        List<Application> applications = new ArrayList<>();
+        SortedMap<String, String> rejected = new TreeMap<>();
+        Set<String> names = new HashSet<>();
+        sections(all).forEach((number, keys) -> {
+            String name = keys.getOrDefault("name", "number " + (number + 1));
+            try {
+                Application application = ApplicationKeys.parse(keys, java);
+                if (!names.add(name)) {
+                    throw new IllegalArgumentException("there are two of this name");
+                }
+                if (application.needsQuorum() && !hasQuorum) {
+                    throw new IllegalArgumentException(
+                            "it needs quorum, and nobody decides on that; set quorum.provider to corosync_votequorum");
+                }
+                applications.add(application);
+            } catch (IllegalArgumentException e) {
+                rejected.putIfAbsent(name, String.valueOf(e.getMessage()));
+            }
+        });
+        applications.removeIf(application -> rejected.containsKey(application.name()));
+        return new SamConfiguration(applications, rejected);
+    }
+
+    private static SortedMap<Integer, Map<String, String>> sections(SortedMap<String, String> keys) {
+        SortedMap<Integer, Map<String, String>> sections = new TreeMap<>();
+        keys.subMap(PREFIX, PREFIX + Character.MAX_VALUE).forEach((key, value) -> {
+            String[] parts = key.substring(PREFIX.length()).split("\\.", 2);
+            if (parts.length == 2 && parts[0].matches("[0-9]{1,6}")) {
+                sections.computeIfAbsent(Integer.valueOf(parts[0]), number -> new HashMap<>())
+                        .put(parts[1], value);
+            }
+        });
+        return sections;
+    }
+}

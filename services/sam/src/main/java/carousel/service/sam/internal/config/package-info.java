@@ -1,0 +1,4 @@
+@NullMarked
+package carousel.service.sam.internal.config;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,275 @@
+package carousel.service.sam.internal.host;
+
+import carousel.api.process.ChildProcesses;
+import carousel.api.sam.Application;
+import carousel.api.sam.Health;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** This machine. Each application has a folder with its output, below the node's state. */
+public final class LocalHost implements Host {
+    private static final Logger LOG = LoggerFactory.getLogger("SAM");
+    private static final String DIRECTORY_VARIABLE = "CAROUSEL_SAM";
+    private static final String INSTANCE_VARIABLE = "CAROUSEL_SAM_INSTANCE";
+
+    /** By its value whatever an application has started is known, wherever it has gone. */
+    private static final String GUARD_VARIABLE = "CAROUSEL_SAM_GUARD";
+
+    private static final String OUTPUT = "output.log";
+
+    /** Names that no application can have. */
+    private static final String GUARD_PROGRAM = ".guard.sh";
+
+    private static final String CLIENT = ".carousel-sam-client.jar";
+
+    /** The variables that select a program's encoding, in order of precedence. */
+    private static final List<String> LOCALE_VARIABLES = List.of("LC_ALL", "LC_CTYPE", "LANG");
+
+    /** The encoding in which this JVM passes arguments and environment. The locale at its start decides it. */
+    private static final Charset PROCESS_ENCODING = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
+
+    private final Path directory;
+
+    /** Tells this folder from those of containers, whose processes are seen here and may have the same paths and numbers. */
+    private final String directoryId;
+
+    private final Path java;
+
+    /** Where in its file the output of the last instance begins. */
+    private final Map<String, Long> outputOffsets = new ConcurrentHashMap<>();
+
+    /** Applications whose output file is being trimmed. */
+    private final Set<String> trimming = ConcurrentHashMap.newKeySet();
+
+    /** A stalled disk must not block the thread that reads heartbeats. This thread exits when it is idle. */
+    private final Executor trimmer =
+            new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+                Thread thread = new Thread(task, "carousel-sam-output");
+                thread.setDaemon(true);
+                return thread;
+            });
+
+    /** @param directory made, and closed to others */
+    public LocalHost(Path directory) throws IOException {
+        this.directory = directory.toAbsolutePath();
+        this.java = Path.of(System.getProperty("java.home"), "bin", "java");
+        Files.createDirectories(this.directory);
+        Files.setPosixFilePermissions(this.directory, PosixFilePermissions.fromString("rwx------"));
+        this.directoryId =
+                Files.readAttributes(this.directory, BasicFileAttributes.class).fileKey() + "/";
+        unpack("/guard.sh", GUARD_PROGRAM);
+        unpack("/carousel-sam-client.jar", CLIENT);
+    }
+
+    private void unpack(String resource, String name) throws IOException {
+        try (InputStream content = LocalHost.class.getResourceAsStream(resource)) {
+            if (content == null) {
+                throw new IOException("the bundle has no " + resource);
+            }
+            StateFiles.update(directory.resolve(name), content.readAllBytes());
+        }
+    }
+
+    public Path directory() {
+        return directory;
+    }
+
+    /** The node's own JVM with a main class, and with what it needs to speak with its supervisor. */
+    public List<String> javaCommand(String mainClass, String classPath, List<String> options) {
+        String client = directory.resolve(CLIENT).toString();
+        List<String> arguments = new ArrayList<>(List.of(java.toString()));
+        arguments.addAll(options);
+        arguments.addAll(
+                List.of("-cp", classPath.isEmpty() ? client : classPath + File.pathSeparator + client, mainClass));
+        return arguments;
+    }
+
+    /** Begins the value of {@link #GUARD_VARIABLE} in all that an application has started; the guard's process id ends it. */
+    private String mark(String name) {
+        return directoryId + name + "/";
+    }
+
+    private Path workingDirectory(Application application) {
+        Path given = application.workingDirectory();
+        return given == null ? directory.resolve(application.name()) : given;
+    }
+
+    @Override
+    public @Nullable String problem(Application application) {
+        if (!isEncodable(application, PROCESS_ENCODING)) {
+            return "its settings have characters that the node's encoding " + PROCESS_ENCODING
+                    + " lacks; start the node with LC_ALL=C.UTF-8";
+        }
+        Path workingDirectory = application.workingDirectory();
+        if (workingDirectory != null && !Files.isDirectory(workingDirectory)) {
+            return "its folder " + workingDirectory + (Files.exists(workingDirectory) ? " is a file" : " is not there");
+        }
+        if (workingDirectory != null && !Files.isExecutable(workingDirectory)) {
+            return "its folder " + workingDirectory + " may not be entered";
+        }
+        String problem = problem(application, application.command().get(0));
+        return problem == null && application.health() instanceof Health.Command command
+                ? problem(application, command.commandLine().get(0))
+                : problem;
+    }
+
+    /** Returns whether arguments and environment arrive intact. Java would silently replace characters by "?". */
+    public static boolean isEncodable(Application application, Charset encoding) {
+        List<String> strings = new ArrayList<>(application.command());
+        strings.addAll(application.environment().keySet());
+        strings.addAll(application.environment().values());
+        if (application.health() instanceof Health.Command command) {
+            strings.addAll(command.commandLine());
+        }
+        return strings.stream().allMatch(encoding.newEncoder()::canEncode);
+    }
+
+    private @Nullable String problem(Application application, String program) {
+        if (program.contains("/")) {
+            Path file = workingDirectory(application).resolve(program);
+            if (!Files.isRegularFile(file)) {
+                return "there is no program " + file;
+            }
+            return Files.isExecutable(file) ? null : "the file " + file + " may not be executed";
+        }
+        String path =
+                application.environment().getOrDefault("PATH", System.getenv().getOrDefault("PATH", ""));
+        for (String pathEntry : path.split(File.pathSeparator, -1)) {
+            Path file = workingDirectory(application).resolve(pathEntry).resolve(program);
+            if (Files.isRegularFile(file) && Files.isExecutable(file)) {
+                return null;
+            }
+        }
+        return "there is no program " + program + " in "
+                + (application.environment().containsKey("PATH") ? "the PATH of its environment" : path);
+    }
+
+    @Override
+    public Process start(Application application, int instance, long guardId) throws IOException {
+        String problem = problem(application); // what was there may be gone
+        if (problem != null) {
+            throw new IOException(problem);
+        }
+        String name = application.name();
+        Files.createDirectories(directory.resolve(name));
+        if (application.warningSignal().equals("QUIT") && !ChildProcesses.canResetSignals()) {
+            LOG.warn(
+                    "{} may start with its warn_signal QUIT blocked, because /usr/bin/env lacks --default-signal."
+                            + " Install GNU coreutils 8.31 or newer, or choose another signal.",
+                    name);
+        }
+        ProcessBuilder builder = command(application, application.command(), guardId)
+                .redirectErrorStream(true)
+                .redirectOutput(
+                        ProcessBuilder.Redirect.appendTo(output(name).path().toFile()));
+        if (application.hasSpare()) {
+            builder.redirectInput(ProcessBuilder.Redirect.PIPE);
+        }
+        builder.environment().put(INSTANCE_VARIABLE, Integer.toString(instance));
+        return builder.start();
+    }
+
+    @Override
+    public void beginOutput(String name) {
+        outputOffsets.put(name, output(name).sizeBytes());
+    }
+
+    /** A command in the application's folder, which ends with the application. May be called from any thread. */
+    ProcessBuilder command(Application application, List<String> arguments, long guardId) {
+        List<String> command = new ArrayList<>(List.of("setsid")); // a process group of its own, under the same id
+        command.addAll(arguments);
+        ProcessBuilder builder = ChildProcesses.builder(command)
+                .directory(workingDirectory(application).toFile())
+                .redirectInput(new File("/dev/null"));
+        Map<String, String> environment = builder.environment();
+        if (arguments.get(0).equals(java.toString())
+                && LOCALE_VARIABLES.stream().noneMatch(application.environment()::containsKey)) {
+            useLocaleOfNode(environment);
+        }
+        environment.putAll(application.environment());
+        environment.put(
+                DIRECTORY_VARIABLE, directory.resolve(application.name()).toString());
+        environment.put(GUARD_VARIABLE, mark(application.name()) + guardId);
+        return builder;
+    }
+
+    /** A JVM decodes its arguments by its locale, so a {@code class} needs the locale in which they were encoded. */
+    private static void useLocaleOfNode(Map<String, String> environment) {
+        for (String name : LOCALE_VARIABLES) {
+            String value = System.getenv(name);
+            if (value != null) {
+                environment.put(name, value);
+            }
+        }
+    }
+
+    private OutputFile output(String name) {
+        return new OutputFile(directory.resolve(name).resolve(OUTPUT));
+    }
+
+    @Override
+    public Process startGuard(String name) throws IOException {
+        // in a session of its own: Ctrl-C at the node's terminal is not for it
+        ProcessBuilder builder = ChildProcesses.builder(
+                        List.of("setsid", "sh", directory.resolve(GUARD_PROGRAM).toString(), mark(name)))
+                .directory(directory.toFile())
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.DISCARD);
+        builder.environment()
+                .keySet()
+                .removeAll(Set.of(DIRECTORY_VARIABLE, GUARD_VARIABLE)); // of a node that is an application itself
+        return builder.start();
+    }
+
+    @Override
+    public int killLeftovers(String name, long spareId) {
+        return LeftoverProcesses.kill(GUARD_VARIABLE, spareId, value -> value.startsWith(mark(name)));
+    }
+
+    @Override
+    public void killOrphans(Set<String> names) {
+        LeftoverProcesses.kill(
+                GUARD_VARIABLE,
+                0,
+                value -> value.startsWith(directoryId)
+                        && names.stream().noneMatch(name -> value.startsWith(mark(name))));
+    }
+
+    @Override
+    public List<String> lastLines(String name) {
+        return output(name).lastLines(outputOffsets.getOrDefault(name, 0L));
+    }
+
+    @Override
+    public void trimOutput(String name) {
+        if (trimming.add(name)) {
+            trimmer.execute(() -> {
+                try {
+                    if (output(name).trim()) {
+                        outputOffsets.put(name, 0L);
+                    }
+                } finally {
+                    trimming.remove(name);
+                }
+            });
+        }
+    }
+}

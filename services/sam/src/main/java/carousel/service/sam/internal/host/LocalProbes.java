@@ -1,0 +1,90 @@
+package carousel.service.sam.internal.host;
+
+import carousel.api.sam.Application;
+import carousel.api.sam.Health;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks by commands and web addresses, each on a thread that waits for the answer. */
+public final class LocalProbes implements Probes, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("SAM");
+    private static final int MIN_SUCCESS_STATUS = 200;
+    private static final int MIN_FAILURE_STATUS = 300;
+
+    private final LocalHost host;
+    private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "carousel-sam-probe");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    public LocalProbes(LocalHost host) {
+        this.host = host;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> check(Application application, long guardId) {
+        try {
+            return CompletableFuture.supplyAsync(() -> isHealthy(application, guardId), threads);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.completedFuture(false); // its supervisor ends
+        }
+    }
+
+    private boolean isHealthy(Application application, long guardId) {
+        int timeoutMillis = (int) application.intervalMillis();
+        try {
+            return application.health() instanceof Health.Command command
+                    ? succeeds(host.command(application, command.commandLine(), guardId), timeoutMillis)
+                    : application.health() instanceof Health.Address address
+                            && respondsWithSuccess(address, timeoutMillis);
+        } catch (IOException e) {
+            // The message may contain the URL, and with it a password.
+            LOG.debug("{} does not answer: {}", application.name(), e.getClass().getName());
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private static boolean succeeds(ProcessBuilder command, int timeoutMillis)
+            throws IOException, InterruptedException {
+        Process process = command.redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        try {
+            return process.waitFor(timeoutMillis, TimeUnit.MILLISECONDS) && process.exitValue() == 0;
+        } finally {
+            if (process.isAlive()) {
+                process.descendants().forEach(ProcessHandle::destroyForcibly);
+                process.destroyForcibly();
+            }
+        }
+    }
+
+    private static boolean respondsWithSuccess(Health.Address address, int timeoutMillis) throws IOException {
+        HttpURLConnection connection = (HttpURLConnection) address.uri().toURL().openConnection();
+        connection.setConnectTimeout(timeoutMillis);
+        connection.setReadTimeout(timeoutMillis);
+        connection.setInstanceFollowRedirects(false);
+        try {
+            int status = connection.getResponseCode();
+            return status >= MIN_SUCCESS_STATUS && status < MIN_FAILURE_STATUS;
+        } finally {
+            connection.disconnect();
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

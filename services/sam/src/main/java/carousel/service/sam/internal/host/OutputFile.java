@@ -1,0 +1,77 @@
+package carousel.service.sam.internal.host;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The file that receives an application's standard output and error. Unlike a pipe, it needs no reader for the
+ * application to keep running. When it exceeds the size limit, its tail is copied to {@code .1} and it is truncated.
+ */
+public record OutputFile(Path path) {
+    private static final Logger LOG = LoggerFactory.getLogger("SAM");
+    private static final long MAX_BYTES = 1 << 20;
+    private static final int LAST_BYTES = 4096;
+    private static final int LAST_LINES = 10;
+
+    /** Returns 0 if the file does not exist. */
+    long sizeBytes() {
+        return path.toFile().length();
+    }
+
+    /** Returns the last few lines after the given offset, for the log. */
+    public List<String> lastLines(long beginBytes) {
+        try {
+            // A truncated first line could begin within a secret, which would then not be recognised and masked.
+            boolean isTruncated = sizeBytes() - beginBytes > LAST_BYTES;
+            List<String> lines = new String(tail(beginBytes, LAST_BYTES), StandardCharsets.UTF_8)
+                    .stripTrailing()
+                    .lines()
+                    .skip(isTruncated ? 1 : 0)
+                    .toList();
+            return lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size());
+        } catch (IOException e) {
+            return List.of();
+        }
+    }
+
+    private byte[] tail(long beginBytes, long maxBytes) throws IOException {
+        try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
+            long sizeBytes = file.size();
+            long from = Math.max(sizeBytes - maxBytes, Math.min(beginBytes, sizeBytes));
+            ByteBuffer bytes = ByteBuffer.allocate((int) (sizeBytes - from));
+            file.read(bytes, from);
+            byte[] read = new byte[bytes.flip().remaining()];
+            bytes.get(read);
+            return read;
+        }
+    }
+
+    /**
+     * Rotates the file if it is too large. The application writes in append mode, so it continues at the start.
+     *
+     * @return whether the file was truncated
+     */
+    boolean trim() {
+        try {
+            if (sizeBytes() <= MAX_BYTES) {
+                return false;
+            }
+            Files.write(path.resolveSibling(path.getFileName() + ".1"), tail(0, MAX_BYTES));
+            try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
+                file.truncate(0);
+            }
+            return true;
+        } catch (IOException e) {
+            LOG.warn("{} grows: {}", path, e.getMessage());
+            return false;
+        }
+    }
+}

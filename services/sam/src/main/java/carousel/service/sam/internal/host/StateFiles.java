@@ -1,0 +1,25 @@
+package carousel.service.sam.internal.host;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
+
+/** Writes the files that applications and guards read. */
+public final class StateFiles {
+    private StateFiles() {}
+
+    /**
+     * Replaces a file atomically, because an application may have it open. A file that already has this content is not
+     * written, so the supervisor also starts on a full disk.
+     */
+    public static void update(Path file, byte[] content) throws IOException {
+        if (Files.isRegularFile(file) && Arrays.equals(Files.readAllBytes(file), content)) {
+            return;
+        }
+        Path next = file.resolveSibling(file.getFileName() + ".new");
+        Files.write(next, content);
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+}

@@ -1,0 +1,13 @@
+package carousel.service.sam.internal.io;
+
+import java.io.IOException;
+
+/** Matches incoming connections to supervised applications. */
+public interface ChildAcceptor {
+    /**
+     * Returns the listener for an instance that has identified itself.
+     *
+     * @throws IOException if there is no such instance
+     */
+    ChildListener connected(String name, int instance, Child child) throws IOException;
+}

@@ -1,0 +1,254 @@
+package carousel.service.sam.internal.io;
+
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
+import carousel.api.loop.EventLoop;
+import carousel.api.loop.LoopTimer;
+import java.io.IOException;
+import java.nio.channels.SelectableChannel;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.util.ArrayDeque;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The thread of the supervisor, with sockets and timers. Not the node's own: what starts processes takes milliseconds, and applications are watched also while
+ * the engine is replaced.
+ */
+public final class SupervisorLoop implements EventLoop {
+    private static final Logger LOG = LoggerFactory.getLogger("SAM");
+
+    /** Does what a ready channel asks for. */
+    interface ReadyHandler {
+        void run() throws IOException;
+    }
+
+    private final Selector selector;
+    private final Thread thread = new Thread(this::run, "carousel-sam");
+
+    /** Guarded by itself, as is {@link #closed}. */
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+
+    private boolean closed;
+
+    /** Those that run, the next one first; on the thread only. */
+    private final PriorityQueue<Timer> timers =
+            new PriorityQueue<>((one, other) -> Long.signum(one.dueNanos - other.dueNanos));
+
+    private final class Timer implements LoopTimer {
+        private final Runnable task;
+        private long dueNanos;
+        private boolean running;
+
+        Timer(Runnable task) {
+            this.task = task;
+        }
+
+        @Override
+        public void start(long delayNanos) {
+            cancel();
+            dueNanos = nanoTime() + delayNanos;
+            running = true;
+            timers.add(this);
+        }
+
+        @Override
+        public void cancel() {
+            if (running) {
+                running = false;
+                timers.remove(this);
+            }
+        }
+
+        @Override
+        public boolean isRunning() {
+            return running;
+        }
+    }
+
+    public SupervisorLoop() throws IOException {
+        selector = Selector.open();
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public boolean inEventLoop() {
+        return Thread.currentThread().equals(thread);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        if (!tryExecute(task)) {
+            throw new RejectedExecutionException("the supervisor has ended");
+        }
+    }
+
+    /** Rejects a task without an exception: events that arrive while the node stops are normal. */
+    @Override
+    public boolean tryExecute(Runnable task) {
+        synchronized (tasks) {
+            if (closed) {
+                return false;
+            }
+            tasks.add(task);
+        }
+        selector.wakeup(); // also on the thread itself: it is about to wait
+        return true;
+    }
+
+    /** Asks something on the loop. The answer, or what is thrown there, comes on another thread: who waits for it may do there what he likes. */
+    public <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> operation) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        boolean isSubmitted = tryExecute(() -> {
+            try {
+                var unused = operation.get().whenComplete((value, failure) -> {
+                    if (failure == null) {
+                        result.complete(value);
+                    } else {
+                        result.completeExceptionally(failure);
+                    }
+                });
+            } catch (RuntimeException e) {
+                result.completeExceptionally(e);
+            }
+        });
+        if (!isSubmitted) {
+            result.completeExceptionally(new CorosyncException(CorosyncStatus.LIBRARY, "The supervisor has ended."));
+        }
+        return result.thenApplyAsync(Function.identity());
+    }
+
+    @Override
+    public LoopTimer newTimer(Runnable task) {
+        return new Timer(task);
+    }
+
+    /** Has a channel watched; the key is for changing what for. */
+    SelectionKey watch(SelectableChannel channel, int operations, ReadyHandler ready) throws IOException {
+        channel.configureBlocking(false);
+        SelectionKey key = channel.register(selector, operations, ready);
+        selector.wakeup(); // it may wait already
+        return key;
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                for (Runnable task = nextTask(); task != null; task = nextTask()) {
+                    run(task);
+                }
+                if (!selector.isOpen()) {
+                    return;
+                }
+                select();
+                for (Timer next = timers.peek(); next != null && isDue(next); next = timers.peek()) {
+                    next.cancel();
+                    run(next.task);
+                    if (selector.isOpen()) {
+                        // If the task was slow, heartbeats that arrived meanwhile count before the next deadline.
+                        selector.selectNow(this::ready);
+                    }
+                }
+            }
+        } catch (IOException e) {
+            LOG.error("Applications are not watched any more: {}", e.getMessage(), e);
+        }
+    }
+
+    private @Nullable Runnable nextTask() {
+        synchronized (tasks) {
+            return tasks.poll();
+        }
+    }
+
+    private boolean isDue(Timer timer) {
+        return timer.dueNanos - nanoTime() <= 0;
+    }
+
+    /** Until a channel is ready, the next timer is due or somebody hands in a task, who wakes the selector. */
+    private void select() throws IOException {
+        Timer next = timers.peek();
+        long leftNanos = next == null ? 0 : next.dueNanos - nanoTime();
+        if (next == null) {
+            selector.select(this::ready);
+        } else if (leftNanos <= 0) {
+            selector.selectNow(this::ready);
+        } else {
+            selector.select(this::ready, TimeUnit.NANOSECONDS.toMillis(leftNanos) + 1);
+        }
+    }
+
+    private void ready(SelectionKey key) {
+        if (!key.isValid()) {
+            return; // closed by what another one has said
+        }
+        try {
+            ((ReadyHandler) key.attachment()).run();
+        } catch (IOException e) {
+            LOG.debug("A connection has ended: {}", e.getMessage());
+            close(key);
+        } catch (RuntimeException e) {
+            LOG.error("A message of an application was dropped with its connection", e);
+            close(key);
+        }
+    }
+
+    private static void close(SelectionKey key) {
+        try {
+            key.channel().close();
+        } catch (IOException e) {
+            LOG.debug("A connection cannot be closed", e);
+        }
+    }
+
+    private static void run(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | LinkageError e) {
+            LOG.error("The supervisor goes on after an error", e);
+        }
+    }
+
+    /**
+     * Ends the thread behind all tasks that were handed in. Not to be called on the thread itself.
+     *
+     * @param last done before the connections are closed; nothing is read from them any more
+     */
+    public void close(Runnable last) {
+        synchronized (tasks) {
+            tasks.add(last);
+            tasks.add(this::closeSelector);
+            closed = true;
+        }
+        selector.wakeup();
+        try {
+            thread.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void closeSelector() {
+        selector.keys().forEach(SupervisorLoop::close);
+        try {
+            selector.close();
+        } catch (IOException e) {
+            LOG.debug("The selector cannot be closed", e);
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package carousel.service.sam.internal.io;
+
+import org.jspecify.annotations.NullMarked;

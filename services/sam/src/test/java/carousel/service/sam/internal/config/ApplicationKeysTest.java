@@ -1,0 +1,130 @@
+package carousel.service.sam.internal.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import carousel.api.sam.Application;
+import carousel.api.sam.Health;
+import carousel.api.sam.Recovery;
+import java.net.URI;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What the keys of an application mean, and what is said of those that mean nothing. */
+class ApplicationKeysTest {
+    private static Application parse(String... keysAndValues) {
+        Map<String, String> keys = new HashMap<>(Map.of("name", "app", "command", "program"));
+        for (int i = 0; i < keysAndValues.length; i += 2) {
+            keys.put(keysAndValues[i], keysAndValues[i + 1]);
+        }
+        return ApplicationKeys.parse(keys, (mainClass, classPath, options) -> List.of("java", classPath, mainClass));
+    }
+
+    @Test
+    void requiresOnlyNameAndCommand() {
+        assertEquals(Application.of("app", List.of("program")), parse());
+    }
+
+    @Test
+    void roundTripsAllKeys() {
+        Application application = parse(
+                "command", "program 'two words' a\\ b \"it's\" ''",
+                "folder", "/tmp",
+                "environment.COLOUR", "red",
+                "health", "https://localhost:8443/ready?now",
+                "interval", "100",
+                "start_timeout", "5000",
+                "recovery", "quit",
+                "quorum", "yes",
+                "cmap", "yes",
+                "warn_signal", "USR1",
+                "stop_timeout", "1",
+                "restart_pause", "1",
+                "restart_longest_pause", "2",
+                "restart_settling", "3",
+                "restart_limit", "4",
+                "final_statuses", "0, 78");
+        assertEquals(List.of("program", "two words", "a b", "it's", ""), application.command());
+        assertEquals(new Health.Address(URI.create("https://localhost:8443/ready?now")), application.health());
+        assertEquals(Recovery.QUIT, application.recovery());
+        assertEquals(Set.of(0, 78), application.restarts().finalStatuses());
+        assertEquals(application, ApplicationKeys.parse(ApplicationKeys.of(application), (a, b, c) -> List.of()));
+        Application probed = parse("health", "command test -e 'a b'", "spare", "yes");
+        assertTrue(probed.hasSpare());
+        assertEquals(new Health.Command(List.of("test", "-e", "a b")), probed.health());
+        assertEquals(2000, probed.intervalMillis());
+        assertEquals(probed, ApplicationKeys.parse(ApplicationKeys.of(probed), (a, b, c) -> List.of()));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "name | a b | its name is \"a b\", expected 1 to 64 letters, digits, dots, dashes and underscores, a letter or digit first",
+                "command | '' | its command is empty",
+                "command | a 'b | a quote (') has no end",
+                "class | Main | it needs either a command or a class",
+                "arguments | a | it has arguments without a class",
+                "folder | here | its folder is here, expected a path that begins with /",
+                "health | fine | its health is \"fine\", expected alive, heartbeat, command with a command behind it, or an address with http or https",
+                "health | command | its health is \"command\", expected alive, heartbeat, command with a command behind it, or an address with http or https",
+                "health | http://:80/ | its health is invalid, expected alive, heartbeat, command with a command behind it, or an address with http or https",
+                "environment.A=B | C | its environment has the name \"A=...\", expected one character or more without =",
+                "interval | 100 | an interval makes no sense where a process has only to be alive; set health, too",
+                "recovery | never | its recovery is never, expected restart or quit",
+                "quorum | 1 | its quorum is 1, expected yes or no",
+                "warn_signal | SIGTERM | its warn_signal is SIGTERM, expected one of ABRT, ALRM, HUP, INT, KILL, PWR, QUIT, TERM, USR1, USR2, WINCH",
+                "restart_limit | -1 | its restart_limit is -1, expected a number from 0 to 2147483647",
+                "final_statuses | 256 | its final_statuses is 256, expected a number from 0 to 255",
+            })
+    void reportsInvalidValue(String key, String value, String expected) {
+        assertEquals(
+                expected,
+                assertThrows(IllegalArgumentException.class, () -> parse(key, value))
+                        .getMessage());
+    }
+
+    @Test
+    void passesArgumentsToMainClass() {
+        Map<String, String> keys =
+                Map.of("name", "app", "class", "Main", "class_path", "a.jar", "arguments", "one 'two three'");
+        assertEquals(
+                List.of("java", "a.jar", "Main", "one", "two three"),
+                ApplicationKeys.parse(keys, (mainClass, classPath, options) -> List.of("java", classPath, mainClass))
+                        .command());
+    }
+
+    @Test
+    void startsSpareThroughStandby() {
+        Map<String, String> keys = Map.of("name", "app", "class", "Main", "arguments", "one", "spare", "yes");
+        assertEquals(
+                List.of("carousel.sam.Standby", "Main", "one"),
+                ApplicationKeys.parse(keys, (mainClass, classPath, options) -> List.of(mainClass))
+                        .command());
+        assertEquals(
+                "it has a spare, which recovery quit never uses",
+                assertThrows(IllegalArgumentException.class, () -> parse("spare", "yes", "recovery", "quit"))
+                        .getMessage());
+    }
+
+    @Test
+    void handlesBackslashesLikeAShell() {
+        assertEquals(
+                List.of("grep", "a\\.b", "\"$\\", "\\'", "\\n"),
+                parse("command", "grep \"a\\.b\" \"\\\"\\$\\\\\" \\\\\\' '\\n'").command());
+    }
+
+    @Test
+    void rejectsZeroInterval() {
+        assertEquals(
+                "its interval is 0, expected a number from 100 to 86400000",
+                assertThrows(IllegalArgumentException.class, () -> parse("health", "heartbeat", "interval", "0"))
+                        .getMessage());
+    }
+}

@@ -1,0 +1,70 @@
+package carousel.service.sam.internal.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** Which applications of a file are run, and what is said of the others. */
+class ConfigurationSectionTest {
+    private static SamConfiguration read(boolean hasQuorum, Map<String, String> keys) {
+        return ConfigurationSection.read(
+                new TreeMap<>(keys), hasQuorum, (mainClass, classPath, options) -> List.of(mainClass));
+    }
+
+    @Test
+    void validatesEachApplicationSeparately() {
+        SamConfiguration configuration = read(
+                false,
+                Map.of(
+                        "totem.version", "2",
+                        "sam.application.0.name", "good",
+                        "sam.application.0.command", "program",
+                        "sam.application.1.name", "bad",
+                        "sam.application.1.interval", "0",
+                        "sam.application.2.command", "program",
+                        "sam.application.10.name", "last",
+                        "sam.application.10.class", "Main"));
+        assertEquals(
+                List.of("good", "last"),
+                configuration.applications().stream()
+                        .map(application -> application.name())
+                        .toList());
+        assertEquals(
+                Map.of(
+                        "bad",
+                        "it needs either a command or a class",
+                        "number 3",
+                        "its name is \"\", expected 1 to 64 letters, digits, dots, dashes and underscores, a letter or digit first"),
+                configuration.rejected());
+    }
+
+    @Test
+    void rejectsDuplicateNames() {
+        SamConfiguration configuration = read(
+                true,
+                Map.of(
+                        "sam.application.0.name", "twin",
+                        "sam.application.0.command", "one",
+                        "sam.application.1.name", "twin",
+                        "sam.application.1.command", "two"));
+        assertEquals(List.of(), configuration.applications());
+        assertEquals(Map.of("twin", "there are two of this name"), configuration.rejected());
+    }
+
+    @Test
+    void rejectsQuorumWithoutProvider() {
+        Map<String, String> keys = Map.of(
+                "sam.application.0.name", "app",
+                "sam.application.0.command", "program",
+                "sam.application.0.quorum", "yes");
+        assertEquals(1, read(true, keys).applications().size());
+        assertEquals(
+                Map.of(
+                        "app",
+                        "it needs quorum, and nobody decides on that; set quorum.provider to corosync_votequorum"),
+                read(false, keys).rejected());
+    }
+}

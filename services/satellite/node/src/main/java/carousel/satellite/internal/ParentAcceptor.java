@@ -1,0 +1,262 @@
+package carousel.satellite.internal;
+
+import carousel.api.loop.EventLoop;
+import carousel.loop.NettyEventLoop;
+import carousel.satellite.link.Frame;
+import carousel.satellite.link.LinkChannel;
+import carousel.satellite.link.LinkSecurity;
+import carousel.satellite.link.LinkSockets;
+import carousel.satellite.link.PeerText;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Where parents connect. Lets in one that has the cluster's key, knows this node by its id, and finds no other parent here that is still in its ring. On the loop
+ * only.
+ */
+final class ParentAcceptor implements LinkChannel.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
+
+    /** Connections that have not proved anything; one more is closed at once. */
+    private static final int MAX_PENDING_HANDSHAKES = 32;
+
+    /** The same from one machine: a flood from there does not keep a parent elsewhere out. */
+    private static final int MAX_PENDING_HANDSHAKES_PER_HOST = 4;
+
+    /** Parents that stand by; one more takes the place of the oldest, which may be dead. */
+    private static final int MAX_STANDBYS = 4;
+
+    private static final int BACKLOG_BYTES = 4 << 20;
+
+    /**
+     * What the kernel takes in while this process does not read. Left to itself it takes up to 32 MiB: the parent would not notice, and all of it would come at
+     * once, and wait in the heap for the programs.
+     */
+    private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
+
+    private static final long BIND_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Who this node is. */
+    record Identity(String cluster, int nodeId, String name) {}
+
+    private final EventLoop loop;
+    private final ParentLink parent;
+    private final Identity identity;
+    private final RejectionLog rejectionLog;
+    private final Set<LinkChannel> pending = new HashSet<>();
+    private final Queue<LinkChannel> standbys = new ArrayDeque<>();
+    private @Nullable Channel serverChannel;
+    private @Nullable LinkSecurity security;
+    private boolean closed;
+
+    ParentAcceptor(EventLoop loop, ParentLink parent, Identity identity) {
+        this(loop, parent, identity, LOG::warn);
+    }
+
+    ParentAcceptor(EventLoop loop, ParentLink parent, Identity identity, Consumer<String> warnings) {
+        this.loop = loop;
+        this.parent = parent;
+        this.identity = identity;
+        rejectionLog = new RejectionLog(loop::nanoTime, warnings);
+    }
+
+    /** Begins to listen, as soon as the address is there; what comes of it is in the log. */
+    void open(NettyEventLoop netty, InetSocketAddress address, LinkSecurity firstSecurity) {
+        security = firstSecurity;
+        bind(
+                new ServerBootstrap()
+                        .group(netty.netty())
+                        .channel(LinkSockets.server(netty.netty()))
+                        .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
+                        .childHandler(new ChannelInitializer<Channel>() {
+                            @Override
+                            protected void initChannel(Channel incoming) {
+                                accept(
+                                        incoming,
+                                        () -> Objects.requireNonNull(security).newHandler(address));
+                            }
+                        }),
+                address,
+                true);
+    }
+
+    private void bind(ServerBootstrap server, InetSocketAddress address, boolean isFirst) {
+        if (closed) {
+            return;
+        }
+        serverChannel = server.bind(address)
+                .addListener(bound -> {
+                    if (bound.isSuccess()) {
+                        LOG.info("A parent may connect to {}", address);
+                        return;
+                    }
+                    if (isFirst) {
+                        LOG.error(
+                                "No parent can connect to {} yet: {}",
+                                address,
+                                bound.cause().getMessage());
+                    }
+                    loop.newTimer(() -> bind(server, address, false)).start(BIND_RETRY_NANOS);
+                })
+                .channel();
+    }
+
+    /** Uses other credentials from now on, and closes every connection that was made with the previous ones. */
+    void replaceSecurity(LinkSecurity newSecurity) {
+        security = newSecurity;
+        String reason = "the satellite's key or certificates changed";
+        closeAllButParent(reason);
+        parent.disconnect(reason);
+        rejectionLog.reset();
+    }
+
+    /** Lets nobody in any more; a parent that is here stays. */
+    void close() {
+        closed = true;
+        Channel open = serverChannel;
+        if (open != null) {
+            var unused = open.close();
+        }
+        closeAllButParent("the satellite stops");
+    }
+
+    private void closeAllButParent(String reason) {
+        Set.copyOf(pending).forEach(connection -> connection.close(reason));
+        List.copyOf(standbys).forEach(standby -> standby.close(reason));
+    }
+
+    /**
+     * Somebody has connected.
+     *
+     * @param handlers makes what seals the connection
+     */
+    void accept(Channel incoming, Supplier<ChannelHandler> handlers) {
+        if (closed || !(incoming.remoteAddress() instanceof InetSocketAddress address)) {
+            var unused = incoming.close();
+            return;
+        }
+        long pendingFromHost = pending.stream()
+                .filter(connection -> address.getAddress().equals(connection.host()))
+                .count();
+        if (pendingFromHost < MAX_PENDING_HANDSHAKES_PER_HOST && pending.size() < MAX_PENDING_HANDSHAKES) {
+            pending.add(LinkChannel.of(incoming, handlers.get(), BACKLOG_BYTES, this));
+        } else {
+            rejectionLog.rejected(
+                    address.getAddress(),
+                    "too many handshakes are pending; the limits are " + MAX_PENDING_HANDSHAKES_PER_HOST
+                            + " for one host and " + MAX_PENDING_HANDSHAKES + " in total");
+            var unused = incoming.close();
+        }
+    }
+
+    @Override
+    public void authenticated(LinkChannel channel) {
+        LOG.debug("{} has the cluster's key", channel.address());
+    }
+
+    @Override
+    public void received(LinkChannel channel, Frame frame) {
+        if (parent.isCurrent(channel)) {
+            parent.received(frame);
+        } else if (frame instanceof Frame.Standby && pending.remove(channel)) {
+            channel.setStandingBy(true);
+            standbys.add(channel);
+            if (standbys.size() > MAX_STANDBYS) {
+                standbys.remove().reject("others stand by");
+            }
+        } else if (frame instanceof Frame.ParentHello hello
+                && (pending.contains(channel) || standbys.remove(channel))) {
+            channel.setStandingBy(false);
+            String mismatch = mismatch(hello);
+            String rejection = mismatch == null ? conflict(hello) : mismatch;
+            if (rejection == null) {
+                pending.remove(channel);
+                channel.send(new Frame.SatelliteHello(
+                        Frame.VERSION, identity.cluster(), identity.nodeId(), identity.name()));
+                parent.replaceWith(channel, hello);
+            } else {
+                if (mismatch != null) {
+                    rejectionLog.rejected(channel.host(), mismatch);
+                }
+                channel.reject(rejection);
+            }
+        } else {
+            channel.close("it did not say who it is");
+        }
+    }
+
+    /** Returns how the parent's configuration contradicts this satellite's, or null if it does not. */
+    private @Nullable String mismatch(Frame.ParentHello hello) {
+        if (hello.version() < Frame.VERSION) {
+            return "it speaks version " + hello.version() + ", expected " + Frame.VERSION + " or higher";
+        }
+        if (!hello.cluster().equals(identity.cluster())) {
+            return "it is of cluster \"" + PeerText.printable(hello.cluster()) + "\", this satellite of \""
+                    + identity.cluster() + "\"";
+        }
+        String own = Integer.toUnsignedString(identity.nodeId());
+        if (hello.satelliteId() != identity.nodeId()) {
+            return "it looks for satellite " + Integer.toUnsignedString(hello.satelliteId()) + ", this is " + own;
+        }
+        return null;
+    }
+
+    /** Returns why a rightful parent cannot have this satellite now, or null if it can. */
+    private @Nullable String conflict(Frame.ParentHello hello) {
+        SatelliteRing ring = parent.ring();
+        if (ring == null) {
+            return "the satellite does not run";
+        }
+        String own = Integer.toUnsignedString(identity.nodeId());
+        return !parent.isConnected() || parent.parentId() == hello.parentId() || isBetter(hello, ring)
+                ? null
+                : "satellite " + own + " has a parent, node " + Integer.toUnsignedString(parent.parentId());
+    }
+
+    /** Only when the parent of now is not in the new one's ring any more does the satellite change over: to who may go on, else to the newer ring. */
+    private boolean isBetter(Frame.ParentHello hello, SatelliteRing ring) {
+        return !hello.members().contains(parent.parentId())
+                && (hello.quorate() == parent.isQuorate()
+                        ? hello.ring().sequence() > ring.ring().sequence()
+                        : hello.quorate());
+    }
+
+    @Override
+    public void writable(LinkChannel channel) {
+        if (parent.isCurrent(channel)) {
+            parent.writable();
+        }
+    }
+
+    @Override
+    public void closed(LinkChannel channel, String reason) {
+        if (parent.isCurrent(channel)) {
+            parent.end(reason);
+            return;
+        }
+        pending.remove(channel);
+        standbys.remove(channel);
+        if (channel.hasAuthenticationFailed()) {
+            rejectionLog.rejected(channel.host(), reason);
+        } else {
+            // Parents abandon calls routinely, for example while they agree on who gets the satellite.
+            LOG.debug("The connection from {} ended: {}", channel.address(), reason);
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package carousel.satellite.internal;
+
+import carousel.api.config.ClusterConfiguration;
+import carousel.api.config.InterfaceConfiguration;
+import carousel.api.config.ReloadPlan;
+import carousel.api.service.ClusterService;
+import carousel.api.service.LocalService;
+import carousel.api.service.ServiceContext;
+import carousel.loop.NettyEventLoop;
+import carousel.satellite.link.LinkCredentials;
+import carousel.satellite.link.LinkSecurity;
+import carousel.satellite.link.LinkSockets;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Opens the {@link ParentAcceptor} while a node runs: at its address on its first link and that link's port, by TCP. Each
+ * reload gives the entrance the current key or certificates. On the loop only.
+ */
+@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ClusterService.class, immediate = true)
+public final class ParentAcceptorService implements LocalService {
+    /** The id of cmap, which a satellite does not run. No service of a user can have it. */
+    private static final int SERVICE_ID = 0;
+
+    private final NettyEventLoop loop;
+    private final ParentLink parent;
+
+    private @Nullable LinkCredentials credentials;
+    private @Nullable ParentAcceptor acceptor;
+
+    /** Called by DS. */
+    @Activate
+    public ParentAcceptorService(@Reference NettyEventLoop loop, @Reference SatelliteRingFactory satellite) {
+        this.loop = loop;
+        this.parent = satellite.parent();
+    }
+
+    @Override
+    public int id() {
+        return SERVICE_ID;
+    }
+
+    @Override
+    public String name() {
+        return "satellite";
+    }
+
+    @Override
+    public String description() {
+        return "carousel satellite listener";
+    }
+
+    @Override
+    public void attach(ServiceContext node) {
+        ClusterConfiguration configuration = node.control().configuration();
+        LinkCredentials created =
+                new LinkCredentials(loop, LinkSecurity.Role.SATELLITE, security -> use(security, configuration));
+        credentials = created;
+        created.load(configuration);
+    }
+
+    @Override
+    public void configurationReread(ReloadPlan change) {
+        LinkCredentials present = credentials;
+        if (present != null) {
+            present.load(change.next());
+        }
+    }
+
+    @Override
+    public void detach() {
+        LinkCredentials present = credentials;
+        ParentAcceptor open = acceptor;
+        credentials = null;
+        acceptor = null;
+        if (present != null) {
+            present.close();
+        }
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    private void use(LinkSecurity security, ClusterConfiguration configuration) {
+        ParentAcceptor open = acceptor;
+        if (open != null) {
+            open.replaceSecurity(security);
+            return;
+        }
+        int link = configuration.local().addresses().firstKey();
+        InterfaceConfiguration settings = configuration.interfaces().get(link);
+        InetSocketAddress address = new InetSocketAddress(
+                configuration.local().addresses().get(link), settings == null ? LinkSockets.PORT : settings.port());
+        open = new ParentAcceptor(
+                loop,
+                parent,
+                new ParentAcceptor.Identity(
+                        configuration.clusterName(),
+                        configuration.local().nodeId(),
+                        configuration.local().name()));
+        acceptor = open;
+        open.open(loop, address, security);
+    }
+}

@@ -1,0 +1,81 @@
+package carousel.satellite.internal;
+
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
+import carousel.api.loop.EventLoop;
+import carousel.api.loop.LoopTimer;
+import carousel.satellite.link.Call;
+import carousel.satellite.link.Result;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** Brings requests of any thread to the parent, and what came of them back to other threads than the loop. */
+record ParentRequests(EventLoop loop, ParentLink parent) {
+    /** A parent can keep the connection alive without reading from it, for example while its ring is blocked. */
+    static final long TIMEOUT_SECONDS = 5;
+
+    /**
+     * Asks the parent; the result fails as the parent's service has refused it, or with TRY_AGAIN if there is
+     * no parent or no answer in time.
+     *
+     * @param kind what the parent has to answer
+     */
+    <R extends Result, T> CompletableFuture<T> query(Call call, Class<R> kind, Function<R, T> value) {
+        CompletableFuture<Result> pending = new CompletableFuture<>();
+        try {
+            loop.execute(() -> {
+                var unused = withTimeout(parent.request(call)).whenComplete((result, failure) -> {
+                    if (failure == null) {
+                        pending.complete(result);
+                    } else {
+                        pending.completeExceptionally(failure);
+                    }
+                });
+            });
+        } catch (RejectedExecutionException e) {
+            pending.completeExceptionally(new CorosyncException(CorosyncStatus.LIBRARY, "The node does not run."));
+        }
+        return pending.thenApplyAsync(
+                result -> {
+                    if (result instanceof Result.Failed failed) {
+                        throw new CorosyncException(failed.status(), failed.reason());
+                    }
+                    if (!kind.isInstance(result)) {
+                        throw new CorosyncException(CorosyncStatus.MESSAGE_ERROR, "The parent answers " + result + ".");
+                    }
+                    return value.apply(kind.cast(result));
+                },
+                ForkJoinPool.commonPool());
+    }
+
+    /** The same for what answers nothing. */
+    CompletableFuture<Void> request(Call call) {
+        return query(call, Result.Done.class, done -> done).thenAccept(done -> {});
+    }
+
+    private CompletableFuture<Result> withTimeout(CompletableFuture<Result> response) {
+        LoopTimer timeout = loop.newTimer(() -> response.completeExceptionally(new CorosyncException(
+                CorosyncStatus.TRY_AGAIN, "The parent did not answer within " + TIMEOUT_SECONDS + " s; try again.")));
+        timeout.start(TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS));
+        var unused = response.whenComplete((result, failure) -> timeout.cancel());
+        return response;
+    }
+
+    /** Returns whether a request failed with this status. */
+    static boolean hasStatus(Throwable failure, CorosyncStatus status) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof CorosyncException error && error.status() == status;
+    }
+
+    /** Completes like the request, but with the substitute if the request fails because there is no parent. */
+    <T> CompletableFuture<T> orWithoutParent(CompletableFuture<T> request, T substitute) {
+        return request.exceptionallyCompose(
+                failure -> hasStatus(failure, CorosyncStatus.TRY_AGAIN) && parent.parentId() == 0
+                        ? CompletableFuture.completedFuture(substitute)
+                        : CompletableFuture.failedFuture(failure));
+    }
+}

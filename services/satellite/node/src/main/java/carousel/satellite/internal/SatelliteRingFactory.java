@@ -1,0 +1,52 @@
+package carousel.satellite.internal;
+
+import carousel.api.cfg.ReloadResult;
+import carousel.api.knet.Knet;
+import carousel.api.knet.KnetFactory;
+import carousel.api.knet.KnetListener;
+import carousel.api.knet.KnetSettings;
+import carousel.api.loop.EventLoop;
+import carousel.api.totem.RingStore;
+import carousel.api.totem.Totem;
+import carousel.api.totem.TotemFactory;
+import carousel.api.totem.TotemListener;
+import carousel.api.totem.TotemNetwork;
+import carousel.api.totem.TotemSettings;
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+
+/** Takes the place of the bundles totem and knet, so that the engine runs a satellite as it runs a member of the ring. */
+@Component(
+        configurationPolicy = ConfigurationPolicy.IGNORE,
+        service = {SatelliteRingFactory.class, KnetFactory.class, TotemFactory.class},
+        immediate = true)
+public final class SatelliteRingFactory implements KnetFactory, TotemFactory {
+    private final ParentLink parent = new ParentLink();
+    private volatile @Nullable ReloadResult lastReload;
+
+    @Override
+    public Knet open(KnetSettings settings, EventLoop loop, KnetListener listener) {
+        return new NoLinks();
+    }
+
+    @Override
+    public Totem open(
+            TotemSettings settings, EventLoop loop, TotemNetwork network, RingStore store, TotemListener listener) {
+        return new SatelliteRing(settings.nodeId(), loop, listener, parent);
+    }
+
+    /** Returns the result of this satellite's last reload, or null before the first. */
+    @Nullable
+    ReloadResult lastReload() {
+        return lastReload;
+    }
+
+    void reloaded(ReloadResult result) {
+        lastReload = result;
+    }
+
+    ParentLink parent() {
+        return parent;
+    }
+}

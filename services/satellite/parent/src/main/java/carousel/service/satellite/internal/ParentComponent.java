@@ -1,0 +1,122 @@
+package carousel.service.satellite.internal;
+
+import carousel.api.cfg.AddressSource;
+import carousel.api.cfg.Cfg;
+import carousel.api.cmap.Cmap;
+import carousel.api.cpg.Cpg;
+import carousel.api.cpg.GroupRelay;
+import carousel.api.loop.EventLoop;
+import carousel.api.quorum.MembershipChange;
+import carousel.api.quorum.Quorum;
+import carousel.api.quorum.QuorumListener;
+import carousel.api.quorum.QuorumState;
+import carousel.api.quorum.Votequorum;
+import carousel.api.service.ClusterService;
+import carousel.satellite.link.Frame;
+import org.jspecify.annotations.Nullable;
+import org.osgi.annotation.bundle.Capability;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+
+/** The satellite bundle's face: service 8 for the engine, and what it needs of the node's other services. */
+@Component(
+        configurationPolicy = ConfigurationPolicy.IGNORE,
+        service = {ParentComponent.class, QuorumListener.class},
+        immediate = true)
+@Capability(namespace = ClusterService.NAMESPACE, attribute = "name=satellite")
+public final class ParentComponent implements QuorumListener, Connections.OtherServices {
+    private final EventLoop loop;
+    private final SatelliteService service;
+    private final ServiceRegistration<ClusterService> registration;
+    private final ServiceRegistration<AddressSource> addressRegistration;
+
+    @Reference(
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY,
+            cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile @Nullable Cfg cfg;
+
+    @Reference(
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY,
+            cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile @Nullable Cmap cmap;
+
+    @Reference(
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY,
+            cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile @Nullable Votequorum votequorum;
+
+    @Reference(
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY,
+            cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile @Nullable Quorum quorum;
+
+    /** Called by DS. */
+    @Activate
+    public ParentComponent(
+            BundleContext bundle, @Reference EventLoop loop, @Reference Cpg cpg, @Reference GroupRelay relay) {
+        this.loop = loop;
+        service = new SatelliteService(cpg, relay, this, NettyDialler::of);
+        registration = bundle.registerService(ClusterService.class, service, null);
+        // Not a service of this component: it and the cfg component would depend on each other.
+        addressRegistration = bundle.registerService(AddressSource.class, new SatelliteAddresses(loop, service), null);
+    }
+
+    /** Called by DS. */
+    @Deactivate
+    void deactivate() {
+        addressRegistration.unregister();
+        registration.unregister();
+    }
+
+    @Override
+    public QuorumState quorum() {
+        Quorum present = quorum;
+        return present == null ? QuorumState.UNDECIDED : present.state();
+    }
+
+    @Override
+    public @Nullable Cfg cfg() {
+        return cfg;
+    }
+
+    @Override
+    public @Nullable Cmap cmap() {
+        return cmap;
+    }
+
+    @Override
+    public @Nullable Votequorum votequorum() {
+        return votequorum;
+    }
+
+    @Override
+    public void quorumChanged(QuorumState state) {
+        var unused = loop.tryExecute(() -> service.broadcast(new Frame.Quorum(state)));
+    }
+
+    @Override
+    public void membershipChanged(MembershipChange change) {
+        var unused = loop.tryExecute(() -> service.broadcast(new Frame.Membership(change)));
+    }
+
+    /** For the command; on the loop only. */
+    SatelliteService service() {
+        return service;
+    }
+
+    EventLoop loop() {
+        return loop;
+    }
+}

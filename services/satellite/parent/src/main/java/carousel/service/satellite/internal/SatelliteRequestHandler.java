@@ -1,0 +1,249 @@
+package carousel.service.satellite.internal;
+
+import carousel.api.CorosyncException;
+import carousel.api.CorosyncStatus;
+import carousel.api.cfg.Cfg;
+import carousel.api.cmap.Cmap;
+import carousel.api.cmap.CmapEvent;
+import carousel.api.cmap.CmapListener;
+import carousel.api.cmap.CmapMap;
+import carousel.api.cmap.CmapTrack;
+import carousel.api.cmap.CmapValue;
+import carousel.api.loop.EventLoop;
+import carousel.api.quorum.Votequorum;
+import carousel.satellite.link.Call;
+import carousel.satellite.link.Frame;
+import carousel.satellite.link.LogBackoff;
+import carousel.satellite.link.ReadablePrefixes;
+import carousel.satellite.link.Result;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers the requests of one satellite with this node's services, within its rights. On the loop only. */
+final class SatelliteRequestHandler {
+    private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
+
+    /** Keys that one satellite may follow. */
+    private static final int MAX_TRACKS = 1000;
+
+    private static final int MAX_PENDING_REQUESTS = 1000;
+
+    private static final String NO_SERVICE = "The parent has no such service.";
+
+    /** The node's services. Each is looked up for every request, because bundles come and go; null while absent. */
+    interface Services {
+        default @Nullable Cfg cfg() {
+            return null;
+        }
+
+        default @Nullable Cmap cmap() {
+            return null;
+        }
+
+        default @Nullable Votequorum votequorum() {
+            return null;
+        }
+    }
+
+    private final EventLoop loop;
+    private final Services services;
+    private final SatelliteRights rights;
+    private final Consumer<Frame> satellite;
+    private final Map<Integer, CmapTrack> tracks = new HashMap<>();
+    private final LogBackoff deniedWrites = new LogBackoff();
+    private CompletableFuture<Void> lastLimitedWrite = CompletableFuture.completedFuture(null);
+    private int pendingRequests;
+
+    /** @param satellite sends a frame to the satellite; called on the loop */
+    SatelliteRequestHandler(EventLoop loop, Services services, SatelliteRights rights, Consumer<Frame> satellite) {
+        this.loop = loop;
+        this.services = services;
+        this.rights = rights;
+        this.satellite = satellite;
+    }
+
+    /** Sends exactly one answer, now or later. A failure is answered with a refusal. */
+    void handle(Frame.Request request) {
+        CompletableFuture<? extends Result> outcome;
+        try {
+            outcome = perform(request.call());
+        } catch (CorosyncException e) {
+            outcome = CompletableFuture.failedFuture(e);
+        }
+        CompletableFuture<Frame> answer = outcome.handle((result, failure) ->
+                new Frame.Response(request.number(), failure == null ? result : errorResult(failure)));
+        if (answer.isDone()) {
+            satellite.accept(answer.join());
+            return;
+        }
+        pendingRequests++;
+        var unused = answer.thenAccept(frame -> onLoop(() -> {
+            pendingRequests--;
+            satellite.accept(frame);
+        }));
+    }
+
+    private void onLoop(Runnable task) {
+        var unused = loop.tryExecute(task);
+    }
+
+    private CompletableFuture<? extends Result> perform(Call call) {
+        authorise(call);
+        if (pendingRequests >= MAX_PENDING_REQUESTS) {
+            throw new CorosyncException(
+                    CorosyncStatus.TRY_AGAIN,
+                    "The satellite already has " + MAX_PENDING_REQUESTS + " pending requests; try again.");
+        }
+        return call instanceof Call.Addresses query
+                ? addresses(query.nodeId())
+                : call instanceof Call.Votes || call instanceof Call.Nodes ? votes(call) : map(call);
+    }
+
+    private void authorise(Call call) {
+        try {
+            rights.check(call);
+        } catch (CorosyncException e) {
+            // Programs routinely probe for keys, so only denied writes deserve a warning.
+            if ((call instanceof Call.Put || call instanceof Call.Adjust) && deniedWrites.isDue(loop.nanoTime())) {
+                LOG.warn("{}{}", e.getMessage(), deniedWrites.takeSkipped());
+            } else {
+                LOG.debug("{}", e.getMessage());
+            }
+            throw e;
+        }
+    }
+
+    private static Result errorResult(Throwable failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        return new Result.Failed(
+                cause instanceof CorosyncException error ? error.status() : CorosyncStatus.LIBRARY,
+                cause.getMessage() == null ? cause.toString() : cause.getMessage());
+    }
+
+    private CompletableFuture<? extends Result> addresses(int nodeId) {
+        Cfg present = services.cfg();
+        if (present == null) {
+            throw new CorosyncException(CorosyncStatus.NOT_EXIST, NO_SERVICE);
+        }
+        return present.addresses(nodeId).thenApply(Result.Addresses::new);
+    }
+
+    private CompletableFuture<? extends Result> votes(Call call) {
+        Votequorum present = services.votequorum();
+        if (present == null) {
+            // After NOT_EXIST, corosync-quorumtool would print uninitialised numbers.
+            throw new CorosyncException(CorosyncStatus.NOT_SUPPORTED, NO_SERVICE);
+        }
+        return call instanceof Call.Votes query
+                ? present.info(query.nodeId()).thenApply(Result.Votes::new)
+                : present.nodes().thenApply(Result.Nodes::new);
+    }
+
+    private CompletableFuture<? extends Result> map(Call call) {
+        if (call.equals(new Call.Get(CmapMap.ICMAP, ReadablePrefixes.KEY))) {
+            return CompletableFuture.completedFuture(
+                    new Result.Value(CmapValue.of(rights.readable().format())));
+        }
+        Cmap present = services.cmap();
+        if (present == null) {
+            throw new CorosyncException(CorosyncStatus.NOT_EXIST, NO_SERVICE);
+        }
+        if (call instanceof Call.Get get) {
+            return present.get(get.map(), get.key()).thenApply(Result.Value::new);
+        }
+        if (call instanceof Call.Entries entries) {
+            return present.entries(entries.map(), entries.prefix()).thenApply(this::readableKeys);
+        }
+        if (call instanceof Call.Put put) {
+            return write(put.key(), () -> put(present, put));
+        }
+        if (call instanceof Call.Adjust adjust) {
+            return write(adjust.key(), () -> present.adjust(adjust.map(), adjust.key(), adjust.step()));
+        }
+        if (call instanceof Call.Track track) {
+            addTrack(present, track);
+        } else if (call instanceof Call.Untrack untrack) {
+            close(tracks.remove(untrack.track()));
+        }
+        return CompletableFuture.completedFuture(new Result.Done());
+    }
+
+    private Result readableKeys(NavigableMap<String, CmapValue> entries) {
+        NavigableMap<String, CmapValue> readable = new TreeMap<>(entries);
+        readable.keySet().removeIf(key -> !rights.mayRead(key));
+        return new Result.Keys(readable);
+    }
+
+    /** Runs the writes that have a quota one at a time, so that each sees the effect of the previous one. */
+    private CompletableFuture<Result> write(String key, Supplier<CompletableFuture<Void>> change) {
+        CompletableFuture<Void> written;
+        if (rights.hasQuota(key)) {
+            written = lastLimitedWrite.exceptionally(failure -> null).thenCompose(previous -> change.get());
+            lastLimitedWrite = written;
+        } else {
+            written = change.get();
+        }
+        return written.thenApply(nothing -> new Result.Done());
+    }
+
+    private CompletableFuture<Void> put(Cmap cmap, Call.Put put) {
+        CmapValue value = put.value();
+        if (value == null) {
+            return cmap.delete(put.map(), put.key());
+        }
+        if (!rights.hasQuota(put.key())) {
+            return cmap.set(put.map(), put.key(), value);
+        }
+        return cmap.entries(CmapMap.ICMAP, rights.ownPrefix()).thenCompose(present -> {
+            rights.checkQuota(present, put.key(), value);
+            return cmap.set(put.map(), put.key(), value);
+        });
+    }
+
+    private void addTrack(Cmap map, Call.Track track) {
+        if (tracks.size() >= MAX_TRACKS) {
+            throw new CorosyncException(
+                    CorosyncStatus.TRY_AGAIN, "A satellite follows " + MAX_TRACKS + " keys at most.");
+        }
+        Set<CmapEvent.Kind> kinds = EnumSet.noneOf(CmapEvent.Kind.class);
+        for (CmapEvent.Kind kind : CmapEvent.Kind.values()) {
+            if ((track.kinds() & kind.number()) != 0) {
+                kinds.add(kind);
+            }
+        }
+        CmapListener listener = event -> {
+            if (rights.mayRead(event.key())) {
+                onLoop(() -> satellite.accept(new Frame.MapChange(track.track(), event)));
+            }
+        };
+        close(tracks.put(
+                track.track(),
+                track.isPrefix()
+                        ? map.trackAll(track.map(), track.key(), kinds, listener)
+                        : map.track(track.map(), track.key(), kinds, listener)));
+    }
+
+    private static void close(@Nullable CmapTrack track) {
+        if (track != null) {
+            track.close();
+        }
+    }
+
+    /** The satellite is gone. */
+    void close() {
+        tracks.values().forEach(CmapTrack::close);
+        tracks.clear();
+    }
+}

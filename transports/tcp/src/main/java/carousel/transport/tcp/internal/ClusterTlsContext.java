@@ -1,0 +1,90 @@
+package carousel.transport.tcp.internal;
+
+import carousel.api.crypto.ClusterSecret;
+import carousel.api.transport.LinkKeys;
+import carousel.tls.ClusterTls;
+import io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** TLS with the cluster key, for the connections of one endpoint. Used on the loop only, and never blocks. */
+final class ClusterTlsContext implements ConnectionSecurity {
+    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+
+    private final CompletableFuture<ClusterTls> template;
+    private LinkKeys keys = LinkKeys.NONE;
+    private String loggedProblem = "";
+
+    /** For the current keys; null until the first connection needs it. */
+    private @Nullable ClusterTls tls;
+
+    /** @param template completes when the JDK's TLS is initialized; its key is never used */
+    ClusterTlsContext(CompletableFuture<ClusterTls> template) {
+        this.template = template;
+    }
+
+    @Override
+    public void useKeys(LinkKeys newKeys) {
+        if (keys.own().isPresent() && !keys.own().equals(newKeys.own())) {
+            LOG.info("transport: Links over tls use a new key; connections with the old key are replaced");
+        }
+        keys = newKeys;
+        tls = null;
+        String problem = newKeys.own().problem();
+        if (!problem.isEmpty() && !problem.equals(loggedProblem)) {
+            LOG.error(
+                    "transport: Links over tls wait for the cluster's key: {} Then run corosync-cfgtool -R.", problem);
+        }
+        loggedProblem = problem;
+    }
+
+    @Override
+    public ClusterSecret ownKey() {
+        return keys.own();
+    }
+
+    @Override
+    public SslHandler newHandler(boolean isClient) throws IOException {
+        return tls().newHandler(isClient);
+    }
+
+    @Override
+    public boolean trustsPeer(SslHandler handler) {
+        try {
+            return tls().trustsPeer(handler);
+        } catch (IOException e) {
+            return false; // without a key, no peer is trusted
+        }
+    }
+
+    private ClusterTls tls() throws IOException {
+        ClusterTls current = tls;
+        if (current == null) {
+            byte[] own = keys.own().bytes();
+            List<byte[]> accepted = new ArrayList<>();
+            for (ClusterSecret key : keys.accepted()) {
+                accepted.add(key.bytes());
+            }
+            current = readyTemplate().withKeys(own, accepted);
+            tls = current;
+        }
+        return current;
+    }
+
+    private ClusterTls readyTemplate() throws IOException {
+        if (!template.isDone()) {
+            throw new IOException("TLS is still being initialized");
+        }
+        try {
+            return template.join();
+        } catch (CompletionException e) {
+            throw new IOException("TLS is not available: " + e.getCause(), e);
+        }
+    }
+}
