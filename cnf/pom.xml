@@ -34,7 +34,7 @@
                 <sequential>
                   <condition property="stale.@{of}" value="@{package}/**" else="nothing">
                     <resourcecount when="greater" count="0">
-                      <fileset dir="${project.build.outputDirectory}" includes="@{package}/*" erroronmissingdir="false">
+                      <fileset dir="${project.build.outputDirectory}" includes="@{package}/**" erroronmissingdir="false">
                         <different targetdir="${maven.multiModuleProjectDirectory}/@{of}/target/classes"/>
                       </fileset>
                     </resourcecount>

@@ -19,11 +19,11 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The launcher takes a private copy of the settings reader, as the bundles do. -->
+        <!-- The launcher takes a private copy of carousel.text, as the bundles do. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions><execution><id>copy-settings-reader</id><phase>prepare-package</phase><goals><goal>unpack-dependencies</goal></goals>
           <configuration>
-            <includeArtifactIds>carousel.text</includeArtifactIds><includes>carousel/text/*.class</includes>
+            <includeArtifactIds>carousel.text</includeArtifactIds><includes>carousel/text/**/*.class</includes>
             <outputDirectory>${project.build.outputDirectory}</outputDirectory>
             <overWriteReleases>true</overWriteReleases><overWriteSnapshots>true</overWriteSnapshots>
           </configuration>

@@ -161,6 +161,7 @@ public final class BundleIndex {
                 .map(JarEntry::getName)
                 .filter(name ->
                         name.endsWith(".class") && !name.startsWith("META-INF/") && !name.endsWith("-info.class"))
+                .filter(name -> !name.startsWith("carousel/text/")) // Many bundles have a copy of these.
                 .sorted()
                 .findFirst()
                 .orElseThrow(() -> new IOException(jar.getName() + " is a bundle without a class"));

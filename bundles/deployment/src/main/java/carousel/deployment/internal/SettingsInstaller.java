@@ -43,7 +43,6 @@ public final class SettingsInstaller implements ArtifactInstaller {
     private final ConfigurationAdmin admin;
     private final UnreadSettings unread;
 
-    /** Called by DS. */
     @Activate
     public SettingsInstaller(
             BundleContext context, @Reference ConfigurationAdmin admin, @Reference UnreadSettings unread) {
@@ -70,7 +69,7 @@ public final class SettingsInstaller implements ArtifactInstaller {
             String factory = configuration.getFactoryPid();
             unread.watch(file, factory == null ? configuration.getPid() : factory);
         } catch (IOException | IllegalArgumentException e) {
-            LOGGER.error("{} is ignored, and the settings stay as they were: {}", file, FileErrors.reason(e));
+            LOGGER.error("{} is ignored, and the previous settings remain in effect: {}", file, FileErrors.reason(e));
         }
     }
 

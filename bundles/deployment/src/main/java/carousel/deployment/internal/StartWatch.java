@@ -1,5 +1,6 @@
 package carousel.deployment.internal;
 
+import carousel.text.log.Futures;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
         service = {},
         immediate = true)
 public final class StartWatch implements SynchronousBundleListener {
-    /** The start timeout, measured with {@code ownNanos}. A normal start takes milliseconds. */
+    /** The start timeout, excluding time spent waiting for a CPU. A normal start takes milliseconds. */
     static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long POLL_MILLIS = 1000;
@@ -98,7 +99,8 @@ public final class StartWatch implements SynchronousBundleListener {
     private static void interrupt(Start start) {
         StackTraceElement[] stack = start.starter.getStackTrace();
         LOGGER.error(
-                "bundle {} {} hangs in its start for {} s{}: it is interrupted, the node goes on without it",
+                "bundle {} {} did not start within {} s{}: interrupting it; the node continues without"
+                        + " this bundle",
                 start.bundle.getSymbolicName(),
                 start.bundle.getVersion(),
                 TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NANOS),
@@ -113,8 +115,8 @@ public final class StartWatch implements SynchronousBundleListener {
                 thread.setDaemon(true);
                 return thread;
             });
-            var unused = timer.scheduleWithFixedDelay(
-                    this::interruptTimedOutStarts, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+            Runnable task = Futures.loggingFailure(LOGGER, "Checking bundle starts", this::interruptTimedOutStarts);
+            Futures.ignore(timer.scheduleWithFixedDelay(task, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS));
         }
     }
 }

@@ -1,5 +1,6 @@
 package carousel.deployment.internal;
 
+import carousel.text.log.Futures;
 import java.io.File;
 import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -39,7 +40,6 @@ public final class UnreadSettings {
         return thread;
     });
 
-    /** Called by DS. */
     @Activate
     public UnreadSettings(BundleContext context, @Reference ServiceComponentRuntime components) {
         this.context = context;
@@ -57,7 +57,8 @@ public final class UnreadSettings {
 
     /** Logs a warning after a delay if no bundle reads the configuration by then. */
     void watch(File file, String pid) {
-        var unused = timer.schedule(() -> check(file, pid), DELAY_MILLIS, TimeUnit.MILLISECONDS);
+        Runnable task = Futures.loggingFailure(LOGGER, "Checking " + file, () -> check(file, pid));
+        Futures.ignore(timer.schedule(task, DELAY_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     private void check(File file, String pid) {

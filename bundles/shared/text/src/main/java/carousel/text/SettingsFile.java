@@ -33,10 +33,12 @@ public record SettingsFile(Map<String, Object> values, List<String> errors, List
     /** The prefix of a reference to an environment variable. */
     static final String ENVIRONMENT = "env:";
 
-    /** What the framework and the cluster-wide administration add to the keys of the file. */
+    /** Matches the properties that the framework and the cluster-wide administration add to a file's keys. */
     private static final String FRAMEWORK_KEYS = "(service|component|felix|osgi)\\..*|.*\\.target|carousel\\.shared";
 
-    /** In UTF-8 and in ISO 8859-1. It reaches a component in Karaf, which reads the files itself. */
+    /**
+     * A byte-order mark, decoded as UTF-8 or ISO 8859-1. Karaf reads the files itself and leaves it in the first key.
+     */
     private static final String BYTE_ORDER_MARK = "^(\ufeff|\u00ef\u00bb\u00bf)";
 
     private static final String PLAIN_WORDS = "[A-Za-z][a-z]{0,15}([._-][A-Za-z][a-z]{0,15}){0,3}";

@@ -1,6 +1,6 @@
 package carousel.text;
 
-/** What can be wrong with one setting. No message quotes any part of a value, because a value may be a secret. */
+/** The mistakes that a setting can have. No message quotes any part of a value, because a value may be a secret. */
 enum SettingsMistake {
     UNDEFINED_REFERENCE(
             true,
