@@ -30,7 +30,7 @@ final class InteractiveShell {
         try (Terminal terminal =
                 TerminalBuilder.builder().system(true).provider("exec").build()) {
             terminal.handle(Terminal.Signal.INT, signal -> interrupt());
-            terminal.writer().println(connection.version() + " on " + connection.nodeName() + "; Ctrl-D ends");
+            terminal.writer().println(connection.version() + " on " + connection.nodeName() + "; press Ctrl-D to exit");
             LineReader reader = reader(terminal);
             TerminalRunner run = new TerminalRunner(connection, terminal);
             String line = next(reader);

@@ -9,9 +9,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** State folders of the nodes that run on this machine: the kernel lists the sockets of their shells to every user. */
+/** Finds the state directories of the nodes on this machine. Any user can see their shell sockets in /proc. */
 final class RunningNodes {
-    /** The kernel's table of Unix sockets; the flag is that of a socket that listens. */
+    /** The kernel's table of Unix sockets. The flags {@code 00010000} mark a listening socket. */
     static final Path SOCKETS = Path.of("/proc/net/unix");
 
     private static final Pattern SHELL =
@@ -52,17 +52,18 @@ final class RunningNodes {
     }
 
     /**
-     * The folder of the one node that runs.
+     * Returns the state directory of the only running node.
      *
-     * @throws NodeAbsentException when none runs, or several do
+     * @throws NodeAbsentException if no node or several nodes are running
      */
     static Path only(List<Path> stateDirectories) throws NodeAbsentException {
         if (stateDirectories.isEmpty()) {
             throw new NodeAbsentException("no node with a shell is running on this machine; " + startAdvice());
         }
         if (stateDirectories.size() > 1) {
-            throw new NodeAbsentException(stateDirectories.size() + " nodes run on this machine; name one by --state: "
-                    + stateDirectories.stream().map(Path::toString).collect(Collectors.joining(", ")));
+            throw new NodeAbsentException(
+                    stateDirectories.size() + " nodes are running on this machine; select one with --state: "
+                            + stateDirectories.stream().map(Path::toString).collect(Collectors.joining(", ")));
         }
         return stateDirectories.get(0);
     }

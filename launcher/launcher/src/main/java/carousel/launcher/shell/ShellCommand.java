@@ -23,19 +23,20 @@ import picocli.CommandLine.Parameters;
 /** The {@code carousel-shell} command, a client for the shell of a running node. */
 @Command(
         name = "carousel-shell",
-        description = "Talks to the shell of a running node; without -e on a terminal, or line by line from a pipe.",
+        description = "Connects to the shell of a running node. Without -e, runs interactively on a terminal,"
+                + " or reads commands from standard input.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = "%nExit status:%n",
         exitCodeList = {
-            "  0:the last command is done; a terminal session ended",
-            "  1:the last command failed, or the connection did",
-            "  2:wrong options",
-            "  3:no node runs there",
-            "127:there is no such command",
+            "  0:the last command succeeded, or the interactive session ended",
+            "  1:the last command or the connection failed",
+            "  2:usage error",
+            "  3:no node is running",
+            "127:command not found",
             "130:the command was interrupted",
-            "141:nobody reads the output any more"
+            "141:the output was closed"
         })
 public final class ShellCommand implements Callable<Integer> {
     private static final int FAILED = 1;
@@ -51,20 +52,20 @@ public final class ShellCommand implements Callable<Integer> {
 
     @Option(
             names = "--state",
-            paramLabel = "FOLDER",
-            description = "state folder of the node's instance; not needed while one node runs on the machine")
+            paramLabel = "DIRECTORY",
+            description = "the node's state directory; needed only if several nodes run on this machine")
     private @Nullable Path state;
 
-    @Option(names = "-e", paramLabel = "COMMAND", description = "run this command line and end with its status")
+    @Option(names = "-e", paramLabel = "COMMAND", description = "run this command line and exit with its status")
     private @Nullable String line;
 
     @Option(
             names = "--tool",
             paramLabel = "NAME",
-            description = "run a command, for instance cmapctl, with the arguments behind --, as if it were a program")
+            description = "run a shell command, such as cmapctl, as a standalone tool with the arguments after --")
     private @Nullable String tool;
 
-    @Parameters(paramLabel = "ARGUMENTS", description = "behind --: the tool's options and arguments")
+    @Parameters(paramLabel = "ARGUMENTS", description = "the tool's options and arguments, after --")
     private List<String> arguments = new ArrayList<>();
 
     @Option(names = "--interactive", hidden = true, description = "standard input and output are a terminal")

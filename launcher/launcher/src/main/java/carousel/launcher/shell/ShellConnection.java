@@ -1,5 +1,7 @@
 package carousel.launcher.shell;
 
+import carousel.text.ShellFrame;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.StandardProtocolFamily;
@@ -12,7 +14,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A connection to the shell of a running node. One thread uses it; any thread may {@link #interrupt} and close it. */
+/** A connection to the shell of a running node. Not thread-safe, except for {@link #interrupt} and {@link #close}. */
 public final class ShellConnection implements AutoCloseable {
     private final SocketChannel channel;
     private final String version;
@@ -20,20 +22,20 @@ public final class ShellConnection implements AutoCloseable {
 
     private ShellConnection(SocketChannel channel) throws IOException {
         this.channel = channel;
-        ShellFrame hello = ShellFrame.read(channel);
+        ShellFrame hello = receive();
         List<String> lines = hello.text().lines().toList();
         if (hello.type() != ShellFrame.HELLO || lines.isEmpty()) {
-            throw new IOException("what answers is not a Carousel shell");
+            throw new IOException("the server on this socket is not a Carousel shell");
         }
         this.version = lines.get(0);
         this.nodeName = lines.size() > 1 ? lines.get(1) : "node";
     }
 
     /**
-     * Connects to the node that runs in a state folder.
+     * Connects to the node that uses a state directory.
      *
-     * @throws NodeAbsentException when no node runs there
-     * @throws IOException when the node belongs to another user, or the connection fails
+     * @throws NodeAbsentException if no node is running there
+     * @throws IOException if the node belongs to another user, or the connection fails
      */
     public static ShellConnection open(Path state) throws IOException, NodeAbsentException {
         Path socket;
@@ -47,14 +49,15 @@ public final class ShellConnection implements AutoCloseable {
             }
         } catch (AccessDeniedException e) {
             throw new IOException("the node in " + state + " belongs to " + Files.getOwner(state)
-                    + ", who alone may ask it; try sudo");
+                    + "; run the command as that user or with sudo");
         }
         SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
         try {
             channel.connect(UnixDomainSocketAddress.of(socket));
         } catch (IOException e) {
             channel.close();
-            throw new NodeAbsentException("the shell of the node in " + state + " does not answer: " + e.getMessage());
+            throw new NodeAbsentException(
+                    "cannot connect to the shell of the node in " + state + ": " + e.getMessage());
         }
         try {
             return new ShellConnection(channel);
@@ -64,25 +67,25 @@ public final class ShellConnection implements AutoCloseable {
         }
     }
 
-    /** What the node calls its version, for instance {@code carousel 0.1.0}. */
+    /** Returns the node's product name and version, such as {@code carousel 0.1.0}. */
     public String version() {
         return version;
     }
 
-    /** The node's name. */
+    /** Returns the node's name. */
     public String nodeName() {
         return nodeName;
     }
 
     /**
-     * Runs a command line and passes on what it prints, as it comes.
+     * Runs a command line and forwards its output as it arrives. Blocks until the command has finished.
      *
-     * @return its status: 0 done, 1 failed, 127 no such command, 130 interrupted
+     * @return the exit status: 0 for success, 1 for failure, 127 if the command is unknown, 130 if it was interrupted
      */
     public int execute(String line, OutputStream output, OutputStream errors) throws IOException {
         send(ShellFrame.ofText(ShellFrame.EXECUTE, line));
         while (true) {
-            ShellFrame frame = ShellFrame.read(channel);
+            ShellFrame frame = receive();
             switch (frame.type()) {
                 case ShellFrame.OUTPUT -> print(frame, output);
                 case ShellFrame.ERROR -> print(frame, errors);
@@ -94,17 +97,17 @@ public final class ShellConnection implements AutoCloseable {
         }
     }
 
-    /** Words that may stand at the cursor. */
+    /** Returns the completion candidates at the cursor. */
     public List<String> complete(String line, int cursor) throws IOException {
         send(ShellFrame.completion(line, cursor));
-        ShellFrame frame = ShellFrame.read(channel);
+        ShellFrame frame = receive();
         if (frame.type() != ShellFrame.CANDIDATES) {
             throw unexpected(frame);
         }
         return frame.text().lines().filter(candidate -> !candidate.isEmpty()).toList();
     }
 
-    /** Interrupts the command that runs, if one does. */
+    /** Interrupts the running command, if any. */
     public void interrupt() throws IOException {
         send(new ShellFrame(ShellFrame.INTERRUPT, ByteBuffer.allocate(0)));
     }
@@ -112,6 +115,14 @@ public final class ShellConnection implements AutoCloseable {
     @Override
     public void close() throws IOException {
         channel.close();
+    }
+
+    private ShellFrame receive() throws IOException {
+        try {
+            return ShellFrame.read(channel);
+        } catch (EOFException e) {
+            throw new IOException("the node closed the connection", e);
+        }
     }
 
     private synchronized void send(ShellFrame frame) throws IOException {

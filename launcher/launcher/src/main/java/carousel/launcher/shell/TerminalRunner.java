@@ -9,12 +9,12 @@ import org.jline.terminal.Attributes;
 import org.jline.terminal.Terminal;
 import org.jline.utils.NonBlockingReader;
 
-/** Runs commands that know the terminal they write to: its size, whether it wants colours, and for some that any key ends them. */
+/** Runs commands on a terminal. Passes its size and colour support to them, and lets any key stop a live view. */
 final class TerminalRunner {
     private static final int INTERRUPTED = 130;
     private static final long KEY_POLL_MILLIS = 100;
 
-    /** A live view, whose output goes nowhere but to the terminal. */
+    /** Matches a live view whose output is not piped to another command. */
     private static final Pattern ENDED_BY_KEY = Pattern.compile("(?s)\\s*(carousel:)?watch(\\s[^|;&\n]*)?");
 
     private final ShellConnection connection;
@@ -25,7 +25,7 @@ final class TerminalRunner {
         this.terminal = terminal;
     }
 
-    /** Assignments for the node's shell that stand before a line. */
+    /** Returns the variable assignments that describe the terminal, to be prepended to a command line. */
     static String variables(Terminal terminal) {
         boolean colours = System.getenv("NO_COLOR") == null
                 && !terminal.getType().toLowerCase(Locale.ROOT).startsWith("dumb");
@@ -33,16 +33,12 @@ final class TerminalRunner {
                 + "; terminal_colours=" + colours + "; ";
     }
 
-    /** Whether the line is a live view. */
+    /** Returns whether the line is a live view. */
     static boolean isEndedByKey(String line) {
         return ENDED_BY_KEY.matcher(line).matches();
     }
 
-    /**
-     * Runs a line.
-     *
-     * @return its status; 0 when a key ended what a key may end
-     */
+    /** Runs a command line and returns its exit status, which is 0 if a key stopped a live view. */
     int run(String line, OutputStream output, OutputStream errors) throws IOException {
         String withVariables = variables(terminal) + line;
         return isEndedByKey(line)
@@ -50,14 +46,14 @@ final class TerminalRunner {
                 : connection.execute(withVariables, output, errors);
     }
 
-    /** Keys come at once and are not shown; Ctrl-C stays a signal. */
+    /** Runs a command until a key is pressed. The terminal is in raw mode, but Ctrl-C still sends a signal. */
     int runUntilKey(String line, OutputStream output, OutputStream errors) throws IOException {
         Attributes before = terminal.enterRawMode();
         KeyWatcher keyWatcher = new KeyWatcher(terminal.reader());
         Thread thread = new Thread(keyWatcher, "carousel-keys");
         thread.setDaemon(true);
         try {
-            // What was typed ahead ends it too, but not before there is something to see.
+            // Read keys only after the first output, so that type-ahead cannot stop the view before it appears.
             int status = connection.execute(line, new FirstWriteHook(output, thread::start), errors);
             return keyWatcher.pressed && status == INTERRUPTED ? 0 : status;
         } finally {
@@ -67,7 +63,7 @@ final class TerminalRunner {
         }
     }
 
-    /** The line editor reads from the same terminal next. */
+    /** Waits for the key reader to stop, because the line editor reads from the same terminal next. */
     private static void join(Thread thread) {
         try {
             thread.join(10 * KEY_POLL_MILLIS);
@@ -101,7 +97,7 @@ final class TerminalRunner {
                     }
                 }
             } catch (IOException e) {
-                throw new UncheckedIOException(e); // the connection is gone, and the command with it
+                throw new UncheckedIOException(e); // the connection is closed, which also stops the command
             }
         }
     }

@@ -1,5 +1,6 @@
 package carousel.launcher.shell;
 
+import carousel.text.ShellFrame;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.StandardProtocolFamily;
@@ -11,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 
-/** The node's end of the protocol, played by a test for one connection. */
+/** A scripted shell server for one connection. */
 final class FakeShell implements AutoCloseable {
     interface Script {
         void play(SocketChannel client) throws IOException;
@@ -49,7 +50,7 @@ final class FakeShell implements AutoCloseable {
         new ShellFrame(ShellFrame.STATUS, ByteBuffer.allocate(4).putInt(status).flip()).write(client);
     }
 
-    /** Fails when the script did. */
+    /** Throws if the script failed. */
     @Override
     public void close() throws IOException {
         played.join();

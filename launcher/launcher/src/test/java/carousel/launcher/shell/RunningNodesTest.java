@@ -45,7 +45,7 @@ class RunningNodesTest {
     void requiresStateOptionIfSeveralNodesRun() throws Exception {
         assertEquals(Path.of("/a"), RunningNodes.only(List.of(Path.of("/a"))));
         assertEquals(
-                "2 nodes run on this machine; name one by --state: /a, /b",
+                "2 nodes are running on this machine; select one with --state: /a, /b",
                 assertThrows(NodeAbsentException.class, () -> RunningNodes.only(List.of(Path.of("/a"), Path.of("/b"))))
                         .getMessage());
         assertThrows(NodeAbsentException.class, () -> RunningNodes.only(List.of()));

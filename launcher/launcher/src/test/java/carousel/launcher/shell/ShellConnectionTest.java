@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.text.ShellFrame;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -117,7 +118,7 @@ class ShellConnectionTest {
         try (FakeShell shell = new FakeShell(state, ShellFrame::read);
                 ShellConnection connection = shell.connect()) {
             IOException end = assertThrows(IOException.class, () -> connection.execute("exit", output, errors));
-            assertEquals("the node ended the connection", end.getMessage());
+            assertEquals("the node closed the connection", end.getMessage());
         }
     }
 

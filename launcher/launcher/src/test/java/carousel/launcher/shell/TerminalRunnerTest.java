@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.text.ShellFrame;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A terminal of 30 rows and 100 columns before a played node. */
+/** Uses a terminal of 30 rows and 100 columns with a scripted shell server. */
 @Timeout(20)
 class TerminalRunnerTest {
     @TempDir
@@ -66,7 +67,7 @@ class TerminalRunnerTest {
                 });
                 ShellConnection connection = shell.connect();
                 Terminal terminal = terminal()) {
-            keyboard.write('x'); // ahead of the page, which is shown all the same
+            keyboard.write('x'); // typed before the page appears, which must still be shown
             keyboard.flush();
             boolean echoBefore = terminal.getAttributes().getLocalFlag(Attributes.LocalFlag.ECHO);
             assertEquals(0, new TerminalRunner(connection, terminal).run("watch", output, output));

@@ -15,6 +15,7 @@ import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
 import carousel.text.Json.JsonObject;
+import carousel.text.Printable;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -25,12 +26,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Does what corosync-cfgtool does, in its words and with its statuses. */
+/** Implements corosync-cfgtool, with the same output and exit statuses. */
 final class Cfgtool {
     private static final int RELOAD_REJECTED = 7;
     private static final String KILL_REASON = "Killed by corosync-cfgtool";
 
-    /** Longer than the patience with who may say no (cfg.shutdown_timeout), which anybody can set. */
+    /** Well above the default of {@code cfg.shutdown_timeout}, the configurable time that clients have for a veto. */
     private static final int SHUTDOWN_TIMEOUT_SECONDS = 60;
 
     private final Cfg cfg;
@@ -96,7 +97,7 @@ final class Cfgtool {
                 status -> new CommandFailure("Could not get the link status (error = CS_ERR_" + status.name() + ")"));
     }
 
-    /** This node's id, 0 when it is not among them. */
+    /** Returns the local node's id, or 0 if it is not in the list. */
     static int localId(List<NodeState> states) {
         return states.stream()
                 .filter(NodeState::local)
@@ -137,12 +138,11 @@ final class Cfgtool {
         }
     }
 
-    /** A node's link of that number. */
     private static Optional<NodeLink> link(NodeState node, int number) {
         return node.links().stream().filter(link -> link.linkNumber() == number).findFirst();
     }
 
-    /** {@code n} for this node, else a digit: 1 enabled, 2 connected, 4 dynamically connected. */
+    /** Returns {@code n} for the local node, or else the sum of 1 (enabled), 2 (connected) and 4 (dynamic link). */
     private static String status(NodeState node, int number) {
         if (node.local()) {
             return "n";
@@ -153,7 +153,7 @@ final class Cfgtool {
                 .orElse("0");
     }
 
-    /** How a node stands on a link. */
+    /** Returns the state of a node on a link, in corosync-cfgtool's wording. */
     static String linkState(NodeState node, int number) {
         if (node.local()) {
             return "localhost";
@@ -197,7 +197,7 @@ final class Cfgtool {
             output.error("Could not reload configuration. Error CS_ERR_INVALID_PARAM");
             result.problems().stream()
                     .map(ConfigurationProblem::toString)
-                    .map(Messages::printable)
+                    .map(Printable::of)
                     .forEach(output::error);
             throw new CommandFailure(RELOAD_REJECTED, "");
         }
@@ -230,7 +230,7 @@ final class Cfgtool {
                         : String.join(" ", addresses));
     }
 
-    /** Even a veto is no failure, as of the real tool. */
+    /** Requests a shutdown. Like corosync-cfgtool, exits with status 0 even if a client vetoes it. */
     private void shutDown(boolean force) throws CommandFailure, InterruptedException {
         output.line("Shutting down corosync");
         try {

@@ -5,8 +5,8 @@ import carousel.api.cfg.ReloadResult;
 import carousel.api.cfg.ShutdownMode;
 import carousel.api.config.ConfigurationProblem;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Messages;
 import carousel.shell.internal.command.Responses;
+import carousel.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.felix.service.command.Descriptor;
@@ -30,7 +30,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
         })
 public final class ControlCommands {
     private static final String TIMEOUT_MESSAGE =
-            "No answer within " + Responses.TIMEOUT_SECONDS + " seconds: the ring does not take messages now.";
+            "No response within " + Responses.TIMEOUT_SECONDS + " seconds. The ring may be re-forming or congested.";
 
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
@@ -41,43 +41,43 @@ public final class ControlCommands {
     private Cfg cfg() throws CommandFailure {
         Cfg service = cfg;
         if (service == null) {
-            throw new CommandFailure("The service cfg is not there; expected the bundle carousel.service.cfg to run.");
+            throw new CommandFailure("The cfg service is not available. Start the bundle carousel.service.cfg.");
         }
         return service;
     }
 
     /** Makes all nodes reload corosync.conf, and returns the changes on this node. */
-    @Descriptor(
-            "every node reads its corosync.conf again (corosync-cfgtool -R); says what changed here, or why nothing did")
+    @Descriptor("Reloads corosync.conf on all nodes, like corosync-cfgtool -R, and prints the changes on this node.")
     public String reload() throws CommandFailure, InterruptedException {
         ReloadResult result = Responses.await(
                 cfg().reload(),
                 Responses.RELOAD_TIMEOUT_SECONDS,
-                "No answer within " + Responses.RELOAD_TIMEOUT_SECONDS
-                        + " seconds: the ring does not take messages now.");
+                "No response within " + Responses.RELOAD_TIMEOUT_SECONDS
+                        + " seconds. The ring may be re-forming or congested.");
         if (!result.isApplied()) {
             List<String> reasons = result.problems().stream()
                     .map(ConfigurationProblem::toString)
-                    .map(Messages::printable)
+                    .map(Printable::of)
                     .toList();
             throw new CommandFailure("Nothing was changed: " + String.join("\n", reasons));
         }
         List<String> lines = new ArrayList<>();
-        result.notices().forEach(notice -> lines.add("not changed: " + Messages.printable(notice)));
-        result.changes().forEach(change -> lines.add(Messages.printable(change)));
+        result.notices().forEach(notice -> lines.add("not changed: " + Printable.of(notice)));
+        result.changes().forEach(change -> lines.add(Printable.of(change)));
         if (lines.isEmpty()) {
-            lines.add("the file says what runs already");
+            lines.add("No changes: the file matches the running configuration.");
         }
         return String.join("\n", lines);
     }
 
     /** Makes a node exit immediately. */
-    @Descriptor("NODEID [REASON...]: a node ends at once, without leaving the ring (corosync-cfgtool -k)")
-    public String kill(@Descriptor("its id") int nodeId, @Descriptor("for its log") String[] reason)
+    @Descriptor("NODEID [REASON...]: makes a node exit immediately, without leaving the ring (corosync-cfgtool -k)")
+    public String kill(
+            @Descriptor("the node id") int nodeId, @Descriptor("the reason, which that node logs") String[] reason)
             throws CommandFailure, InterruptedException {
         String text = reason.length == 0 ? "killed by administrator" : String.join(" ", reason);
         Responses.await(cfg().killNode(nodeId, text), TIMEOUT_MESSAGE);
-        return "node " + nodeId + " is told to end";
+        return "Sent the kill request to node " + nodeId + ".";
     }
 
     /** Shuts down this node. Clients can veto the shutdown unless {@code --force} is given. */
@@ -87,10 +87,10 @@ public final class ControlCommands {
             throws CommandFailure, InterruptedException {
         boolean force = options.length == 1 && options[0].equals("--force");
         if (options.length > 0 && !force) {
-            throw new CommandFailure("carousel:shutdown takes --force or nothing, not "
-                    + Messages.printable(String.join(" ", options)) + ".");
+            throw new CommandFailure("shutdown: unexpected argument \"" + Printable.of(String.join(" ", options))
+                    + "\"; the only option is --force");
         }
         Responses.await(cfg().tryShutdown(force ? ShutdownMode.IMMEDIATE : ShutdownMode.REQUEST), TIMEOUT_MESSAGE);
-        return "the node leaves";
+        return "The node is shutting down.";
     }
 }

@@ -3,7 +3,7 @@ package carousel.shell.internal.cmapctl;
 import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Messages;
+import carousel.text.Printable;
 import java.math.BigInteger;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -35,7 +35,7 @@ final class CmapText {
         if (value instanceof CmapValue.BinaryValue binary) {
             return bytes(binary.bytes());
         }
-        return Messages.printable(value.toString());
+        return Printable.of(value.toString());
     }
 
     private static String decimal(double number) {
@@ -73,7 +73,7 @@ final class CmapText {
                 return type;
             }
         }
-        throw new CommandFailure("Unknown type " + Messages.printable(shortName));
+        throw new CommandFailure("Unknown type " + Printable.of(shortName));
     }
 
     /** Parses a value of any type except binary. */
@@ -81,7 +81,7 @@ final class CmapText {
         return switch (type) {
             case STRING -> CmapValue.of(text);
             case FLOAT, DOUBLE -> decimal(type, text);
-            case BINARY -> throw new IllegalArgumentException("bytes have no text");
+            case BINARY -> throw new IllegalArgumentException("A binary value cannot be parsed from a string");
             default -> integer(type, text);
         };
     }
@@ -118,6 +118,6 @@ final class CmapText {
     }
 
     private static CommandFailure notOfType(String text, CmapType type, String what) {
-        return new CommandFailure(Messages.printable(text) + " is not valid " + type.shortName() + " " + what);
+        return new CommandFailure(Printable.of(text) + " is not valid " + type.shortName() + " " + what);
     }
 }

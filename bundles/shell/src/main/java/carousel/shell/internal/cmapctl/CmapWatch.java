@@ -7,8 +7,8 @@ import carousel.api.cmap.CmapListener;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapValue;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Messages;
 import carousel.shell.internal.command.ToolOutput;
+import carousel.text.Printable;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -54,7 +54,7 @@ final class CmapWatch implements CmapListener {
                 print(events.take());
                 long lost = dropped.getAndSet(0);
                 if (lost > 0) {
-                    output.error(lost + " changes were dropped, the terminal is too slow");
+                    output.error(lost + " changes were dropped because the terminal is too slow");
                 }
             }
         } finally {
@@ -69,7 +69,7 @@ final class CmapWatch implements CmapListener {
                     ? cmap.track(options.map(), key, all, this)
                     : cmap.trackAll(options.map(), key, all, this);
         } catch (CorosyncException e) {
-            throw new CommandFailure("Failed to add track on key " + Messages.printable(key) + ". Error CS_ERR_"
+            throw new CommandFailure("Failed to add track on key " + Printable.of(key) + ". Error CS_ERR_"
                     + e.status().name());
         }
     }

@@ -12,6 +12,7 @@ import carousel.shell.internal.command.Messages;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
+import carousel.text.Printable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -82,7 +83,7 @@ final class Cmapctl {
         try {
             return future.get(Responses.TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new CommandFailure("The node has not answered within " + Responses.TIMEOUT_SECONDS + " seconds.");
+            throw new CommandFailure(Responses.NO_RESPONSE);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof CorosyncException rejected) {
                 throw new RejectedException("CS_ERR_" + rejected.status().name());
@@ -142,7 +143,7 @@ final class Cmapctl {
                     show(key, value);
                 }
             } catch (RejectedException e) {
-                throw new CommandFailure("Can't get key " + Messages.printable(key) + ". Error " + e.error());
+                throw new CommandFailure("Can't get key " + Printable.of(key) + ". Error " + e.error());
             }
         }
         if (options.json()) {
@@ -156,7 +157,7 @@ final class Cmapctl {
         try {
             await(cmap.set(options.map(), key, value));
         } catch (RejectedException e) {
-            throw new CommandFailure("Failed to set key " + Messages.printable(key) + ". Error " + e.error());
+            throw new CommandFailure("Failed to set key " + Printable.of(key) + ". Error " + e.error());
         }
     }
 
@@ -164,7 +165,7 @@ final class Cmapctl {
         try {
             return input.read(file);
         } catch (IOException | InvalidPathException e) {
-            throw new CommandFailure("Can't open input file: " + Messages.printable(FileErrors.reason(e)));
+            throw new CommandFailure("Can't open input file: " + Printable.of(FileErrors.reason(e)));
         }
     }
 
@@ -172,7 +173,7 @@ final class Cmapctl {
         try {
             await(cmap.delete(options.map(), key));
         } catch (RejectedException e) {
-            throw new CommandFailure("Can't delete key " + Messages.printable(key) + ". Error " + e.error());
+            throw new CommandFailure("Can't delete key " + Printable.of(key) + ". Error " + e.error());
         }
     }
 
@@ -209,7 +210,7 @@ final class Cmapctl {
         try {
             text = new String(input.read(options.argument()), StandardCharsets.UTF_8);
         } catch (IOException | InvalidPathException e) {
-            throw new CommandFailure("Couldn't open file.: " + Messages.printable(FileErrors.reason(e)));
+            throw new CommandFailure("Couldn't open file.: " + Printable.of(FileErrors.reason(e)));
         }
         for (String line : text.lines().map(String::strip).toList()) {
             if (line.startsWith("^^")) {
@@ -220,7 +221,7 @@ final class Cmapctl {
                 String[] fields = line.split("[ \t]+", 3);
                 if (fields.length < 3) {
                     throw new CommandFailure(
-                            "Both type and value for key " + Messages.printable(fields[0]) + " are required");
+                            "Both type and value for key " + Printable.of(fields[0]) + " are required");
                 }
                 set(fields[0], fields[1], fields[2]);
             }

@@ -58,7 +58,7 @@ public final class CmapctlCommand implements KeyNames {
             if (file.equals("-")) {
                 Object input = session.get("tool_input");
                 if (input == null) {
-                    throw new IOException("The standard input is not at hand here, name a file");
+                    throw new IOException("Standard input is not available in the interactive shell; specify a file");
                 }
                 return HexFormat.of().parseHex(input.toString());
             }

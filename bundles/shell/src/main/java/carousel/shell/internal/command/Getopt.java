@@ -1,5 +1,6 @@
 package carousel.shell.internal.command;
 
+import carousel.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -101,7 +102,7 @@ public record Getopt(List<Option> options, List<String> operands) {
         List<LongOption> candidates =
                 names.stream().filter(option -> option.name().startsWith(name)).toList();
         if (candidates.isEmpty()) {
-            throw new CommandFailure(program + ": unrecognized option '--" + Messages.printable(name) + "'");
+            throw new CommandFailure(program + ": unrecognized option '--" + Printable.of(name) + "'");
         }
         for (LongOption candidate : candidates) {
             if (candidate.name().equals(name)) {
@@ -125,7 +126,7 @@ public record Getopt(List<Option> options, List<String> operands) {
             char letter = argument.charAt(i);
             if (letter == ':' || letters.indexOf(letter) < 0) {
                 throw new CommandFailure(
-                        program + ": invalid option -- '" + Messages.printable(String.valueOf(letter)) + "'");
+                        program + ": invalid option -- '" + Printable.of(String.valueOf(letter)) + "'");
             }
             if (!hasValue(letters, letter)) {
                 options.add(new Option(letter, null));

@@ -2,7 +2,7 @@ package carousel.shell.internal.command;
 
 import java.util.concurrent.ExecutionException;
 
-/** Prepares strings and error messages for a terminal. */
+/** Converts failures to error messages. */
 public final class Messages {
     private Messages() {}
 
@@ -19,19 +19,5 @@ public final class Messages {
         return cause instanceof CommandFailure || cause instanceof RuntimeException || message.contains(" ")
                 ? message
                 : cause.getClass().getSimpleName() + ": " + message;
-    }
-
-    /** Escapes control characters, so that text from other clients or nodes cannot control the terminal. */
-    public static String printable(String text) {
-        StringBuilder result = new StringBuilder(text.length());
-        for (int i = 0; i < text.length(); i++) {
-            char character = text.charAt(i);
-            if (Character.isISOControl(character)) {
-                result.append(String.format("\\x%02x", (int) character));
-            } else {
-                result.append(character);
-            }
-        }
-        return result.toString();
     }
 }

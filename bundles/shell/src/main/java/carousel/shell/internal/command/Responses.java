@@ -16,6 +16,9 @@ public final class Responses {
     /** The timeout of a reload, which includes DNS lookups. */
     public static final int RELOAD_TIMEOUT_SECONDS = 60;
 
+    /** The error message for a query that exceeds the default timeout. */
+    public static final String NO_RESPONSE = "The node did not respond within " + TIMEOUT_SECONDS + " seconds.";
+
     private Responses() {}
 
     /** Returns the node's status. Fails if no node is running or it does not respond in time. */
@@ -23,16 +26,16 @@ public final class Responses {
         if (node == null) {
             throw new CommandFailure("No node is running in this framework.");
         }
-        return await(node.status(), "The node has not answered within " + TIMEOUT_SECONDS + " seconds.");
+        return await(node.status(), NO_RESPONSE);
     }
 
-    /** Waits for a future with the default timeout. Throws its failure, or {@code tooLate}, as a command failure. */
+    /** Waits for a future with the default timeout. A failure or timeout is thrown as a command failure. */
     public static <T> T await(CompletableFuture<T> future, String timeoutMessage)
             throws CommandFailure, InterruptedException {
         return await(future, TIMEOUT_SECONDS, timeoutMessage);
     }
 
-    /** Waits for a future for up to {@code seconds}. Throws its failure, or {@code tooLate}, as a command failure. */
+    /** Waits for a future. A failure or timeout is thrown as a command failure. */
     public static <T> T await(CompletableFuture<T> future, int timeoutSeconds, String timeoutMessage)
             throws CommandFailure, InterruptedException {
         try {

@@ -8,10 +8,10 @@ public final class Usage {
                 -b show binary values
 
                 -m select map to use
-                      The default map is 'icmap', which contains the configuration and what the node tells of itself.
-                      The map 'stats' contains statistics of ring, links and connections.
+                      The default map is 'icmap', which contains the configuration and the node's runtime state.
+                      The map 'stats' contains statistics of the ring, links and connections.
 
-                --json print one JSON object instead of lines; of changes one object a line
+                --json print one JSON object; when tracking changes, print one object per line
 
             Set key:
                 cmapctl -s key_name type value
@@ -108,8 +108,8 @@ public final class Usage {
 
               options:
 
-              -s             show quorum status; ends with 0 when quorate, with 2 when not
-              -m             show it again at each change
+              -s             show quorum status; exits with 0 if quorate and with 2 if not
+              -m             show quorum status after each change
               -a             show all names or addresses for each node
               -l             list nodes
               -p             when used with -s or -l, generates machine parsable output
@@ -122,7 +122,7 @@ public final class Usage {
               -f             forcefully unregister a quorum device *DANGEROUS* (*)
               -h             show this help text
               -V             show version and exit
-              --json         with -s and -l: print one JSON object; with -m one a line
+              --json         with -s and -l: print one JSON object; with -m: one object per line
 
               (*) Starred items only work if votequorum is the quorum provider
 
@@ -135,15 +135,17 @@ public final class Usage {
     public static final String KEYGEN = """
             keygen [-k <keyfile>] [-r <randomfile>] [-s <size>] [-l] [-h]
 
-            Makes a key for totem.crypto_cipher and totem.crypto_hash, that only its owner can read. Every node needs the same one.
+            Generates the cluster key for totem.crypto_cipher and totem.crypto_hash. Only the owner can read the file.
+            Copy the same key to every node.
             options:
             	-k, --key-file=<file>	write to this file instead of /etc/corosync/authkey
-            	-r, --random-file=<file>	take randomness from this file instead of /dev/urandom
+            	-r, --random-file=<file>	read random bytes from this file instead of /dev/urandom
             	-s, --size=<bytes>	length of the key, 128 to 4096, default 256
             	-l, --less-secure	not used, kept only for compatibility
             	-h, --help	display this help
 
-            Status: 1 wrong use or no randomness, 2 the file cannot be created, 3 protected, 4 written, 5 closed.
+            Exit status: 1 usage error or unreadable random source, 2 cannot create the file,
+            3 cannot set its permissions, 4 cannot write it, 5 cannot close it.
 
             Examples:
                 keygen
@@ -151,7 +153,7 @@ public final class Usage {
 
     public static final String RING = """
             ring [--json] [-h]
-            Shows the node's place in the ring: state, ring id, members, counters.
+            Shows the ring's state, id, members and counters, as seen by this node.
 
             options:
                 --json  print one JSON object instead of lines
@@ -163,11 +165,11 @@ public final class Usage {
 
     public static final String LINKS = """
             links [--json] [-h] [NODE|NODE/LINK...]
-            Shows links to every node: addresses, state, latency, MTU, data packets and bytes, how often they came up and went down.
+            Shows each link's addresses, state, latency, MTU, data traffic, and how often it came up and went down.
 
             options:
-                NODE         only links to this node, as its id or its name
-                NODE/LINK    only the link of this number to it
+                NODE         show only the links to this node, given by id or name
+                NODE/LINK    show only the link with this number to that node
                 --json       print one JSON object instead of a table
                 -h           display this help
 
@@ -178,7 +180,8 @@ public final class Usage {
 
     public static final String PROVIDERS = """
             providers [--json] [-h]
-            Shows transports, compression and crypto models and cluster services, their bundles, and which of them the node uses.
+            Lists the transports, compression models, crypto models and cluster services with their bundles,
+            and shows which are in use.
 
             options:
                 --json  print one JSON object instead of a table
@@ -190,12 +193,11 @@ public final class Usage {
 
     public static final String SERVICES = """
             services [--json] [-h]
-            Shows cluster services: id, name, description, bundle, and whether they are in the node:
-
-                attached        it is
-                standing by     another one has its id; it comes when that one leaves
-                not attached    the configuration has no use for it, or it failed
-                no service      its bundle is stopped, or something that it needs is missing
+            Lists the cluster services with their id, name, description, bundle and state:
+                attached        the service is running in the node
+                standing by     another service has the same id; this one takes over when that one stops
+                not attached    the configuration does not use the service, or it failed
+                no service      its bundle is stopped, or one of its dependencies is missing
 
             options:
                 --json  print one JSON object instead of a table
@@ -208,7 +210,8 @@ public final class Usage {
     public static final String SAM = """
             sam [--json] [-h]
             sam start|stop|fail NAME
-            Shows the applications that the node watches, or starts one, ends one, or kills one and leaves it failed.
+            Lists the supervised applications, or starts or stops one. "fail" kills an application and marks
+            it as failed.
 
             options:
                 --json  print one JSON object instead of a table
@@ -220,12 +223,13 @@ public final class Usage {
 
     public static final String WATCH = """
             watch [--interval SECONDS] [--count N] [--json] [-h]
-            Shows ring, members, quorum, messages and links again and again. On a terminal one page is drawn anew, also at once when a
-            member, a link or quorum changes; any key ends, and Ctrl-C. Elsewhere a page is printed for each interval.
+            Shows the ring, members, quorum, message rates and links continuously. On a terminal, the page is
+            redrawn at each interval and whenever a member, a link or quorum changes; press any key to exit.
+            Otherwise, one page is printed per interval.
 
             options:
-                --interval SECONDS  time between two pages, 0.1 to 3600, default 1
-                --count N           end after so many intervals; without it the watch goes on
+                --interval SECONDS  time between updates, 0.1 to 3600, default 1
+                --count N           exit after N intervals; by default, run until interrupted
                 --json              print a line of JSON for each interval, with counters instead of rates
                 -h                  display this help
 

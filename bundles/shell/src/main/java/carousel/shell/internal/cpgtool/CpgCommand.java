@@ -4,9 +4,9 @@ import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Messages;
 import carousel.shell.internal.command.Responses;
-import carousel.shell.internal.text.TextTable;
+import carousel.text.Printable;
+import carousel.text.TextTable;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
@@ -33,7 +33,7 @@ public final class CpgCommand implements GroupNames {
     public static final List<String> SUB_COMMANDS = List.of("groups", "members", "join", "leave", "send", "watch");
 
     private static final String TIMEOUT_MESSAGE =
-            "The ring has not answered within " + Responses.TIMEOUT_SECONDS + " seconds.";
+            "The ring did not respond within " + Responses.TIMEOUT_SECONDS + " seconds.";
 
     private volatile @Nullable GroupSessions sessions;
 
@@ -77,7 +77,7 @@ public final class CpgCommand implements GroupNames {
 
     /** Runs a sub-command. */
     @Descriptor("groups | members GROUP | join GROUP | leave GROUP | send GROUP TEXT... | watch GROUP [COUNT]:"
-            + " looks into process groups, joins them, sends to them, prints what happens in them")
+            + " lists, joins or leaves process groups, sends a message, or prints messages and membership changes")
     public @Nullable String cpg(
             @Descriptor("sub-command") String subCommand, @Descriptor("its arguments") String[] arguments)
             throws CommandFailure, InterruptedException {
@@ -111,8 +111,8 @@ public final class CpgCommand implements GroupNames {
                 yield null;
             }
             default ->
-                throw new CommandFailure("There is no sub-command " + Messages.printable(subCommand)
-                        + " of carousel:cpg; there are " + String.join(", ", SUB_COMMANDS) + ".");
+                throw new CommandFailure("Unknown sub-command " + Printable.of(subCommand)
+                        + " of carousel:cpg. Use one of: " + String.join(", ", SUB_COMMANDS) + ".");
         };
     }
 
@@ -127,14 +127,13 @@ public final class CpgCommand implements GroupNames {
         if (text.matches("[1-9][0-9]{0,17}")) {
             return Long.parseLong(text);
         }
-        throw new CommandFailure(
-                "The number of messages to watch is " + Messages.printable(text) + ", expected a number of 1 or more.");
+        throw new CommandFailure("Invalid message count " + Printable.of(text) + ": expected a positive number.");
     }
 
     private GroupSessions sessions() throws CommandFailure {
         GroupSessions current = sessions;
         if (current == null) {
-            throw new CommandFailure("No node with process groups is running in this framework.");
+            throw new CommandFailure("The cpg service is not available. Start the bundle carousel.service.cpg.");
         }
         return current;
     }
@@ -150,7 +149,7 @@ public final class CpgCommand implements GroupNames {
         }
         TextTable table = new TextTable("GROUP", "MEMBERS", "NODE:PROCESS");
         groups.forEach((name, members) -> table.row(
-                Messages.printable(name.toString()),
+                Printable.of(name.toString()),
                 members.size(),
                 members.stream().map(GroupMember::toString).collect(Collectors.joining(" "))));
         return table.toString();
@@ -159,7 +158,7 @@ public final class CpgCommand implements GroupNames {
     private String members(String group) throws CommandFailure, InterruptedException {
         List<GroupMember> members = Responses.await(sessions().cpg().members(group), TIMEOUT_MESSAGE);
         if (members.isEmpty()) {
-            throw new CommandFailure("There is no group " + Messages.printable(group) + ".");
+            throw new CommandFailure("There is no group " + Printable.of(group) + ".");
         }
         TextTable table = new TextTable("NODE", "PROCESS");
         members.forEach(member ->

@@ -45,8 +45,7 @@ final class Cpgtool {
     }
 
     void run(CpgtoolOptions options) throws CommandFailure, InterruptedException {
-        SortedMap<GroupName, List<GroupMember>> groups = Responses.await(
-                cpg.groups(), "The node has not answered within " + Responses.TIMEOUT_SECONDS + " seconds.");
+        SortedMap<GroupName, List<GroupMember>> groups = Responses.await(cpg.groups(), Responses.NO_RESPONSE);
         if (options.json()) {
             output.line(json(groups, options.namesOnly()).text());
             return;

@@ -5,8 +5,8 @@ import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Messages;
 import carousel.shell.internal.command.Responses;
+import carousel.text.Printable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -16,9 +16,9 @@ import java.util.concurrent.CompletableFuture;
 /** The groups that the shell has joined. There is one session per group, shared by all shell users. */
 final class GroupSessions implements AutoCloseable {
     private static final String NOT_JOINED =
-            "The ring has not ordered the join within " + Responses.TIMEOUT_SECONDS + " seconds.";
+            "The join did not complete within " + Responses.TIMEOUT_SECONDS + " seconds.";
     private static final String NOT_SENT =
-            "The ring has not taken the message within " + Responses.TIMEOUT_SECONDS + " seconds.";
+            "The ring did not accept the message within " + Responses.TIMEOUT_SECONDS + " seconds.";
 
     private final Cpg cpg;
     private final Map<String, CpgSession> sessions = new HashMap<>();
@@ -42,7 +42,7 @@ final class GroupSessions implements AutoCloseable {
         CpgSession session;
         synchronized (this) {
             if (closed || sessions.containsKey(group)) {
-                throw new CommandFailure("This shell has joined " + Messages.printable(group) + " already.");
+                throw new CommandFailure("This shell has already joined " + Printable.of(group) + ".");
             }
             session = cpg.join(group, new Member(group));
             sessions.put(group, session);
@@ -56,7 +56,7 @@ final class GroupSessions implements AutoCloseable {
                 forget(group, session);
             }
         }
-        return "Joined " + Messages.printable(group) + " as " + session.self() + ".";
+        return "Joined " + Printable.of(group) + " as " + session.self() + ".";
     }
 
     /** Leaves a group that {@link #join} joined. */
@@ -66,10 +66,10 @@ final class GroupSessions implements AutoCloseable {
             session = sessions.remove(group);
         }
         if (session == null) {
-            throw new CommandFailure("This shell has not joined " + Messages.printable(group) + ".");
+            throw new CommandFailure("This shell has not joined " + Printable.of(group) + ".");
         }
         session.close();
-        return "Left " + Messages.printable(group) + ".";
+        return "Left " + Printable.of(group) + ".";
     }
 
     /**

@@ -7,8 +7,8 @@ import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.totem.RingId;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Messages;
 import carousel.shell.internal.command.Responses;
+import carousel.text.Printable;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -49,8 +49,7 @@ final class GroupWatch implements GroupListener {
     void run(PrintStream out) throws CommandFailure, InterruptedException {
         try (CpgSession session = cpg.join(group, this)) {
             Responses.await(
-                    session.joined(),
-                    "The ring has not ordered the join within " + Responses.TIMEOUT_SECONDS + " seconds.");
+                    session.joined(), "The join did not complete within " + Responses.TIMEOUT_SECONDS + " seconds.");
             long seen = 0;
             while (seen < count) {
                 Line line = lines.take();
@@ -59,7 +58,7 @@ final class GroupWatch implements GroupListener {
                 }
                 long lost = dropped.getAndSet(0);
                 if (lost > 0) {
-                    print(out, "(" + lost + " lines were dropped, the terminal is too slow)");
+                    print(out, "(" + lost + " lines were dropped because the terminal is too slow)");
                 }
                 print(out, line.text);
                 seen += line.message ? 1 : 0;
@@ -82,7 +81,7 @@ final class GroupWatch implements GroupListener {
     @Override
     public void delivered(GroupMember sender, ByteBuffer message) {
         String text = StandardCharsets.UTF_8.decode(message.duplicate()).toString();
-        offer(new Line("message from " + sender + ": " + Messages.printable(text), true, null));
+        offer(new Line("message from " + sender + ": " + Printable.of(text), true, null));
     }
 
     @Override

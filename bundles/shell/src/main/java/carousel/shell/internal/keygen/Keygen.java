@@ -2,9 +2,9 @@ package carousel.shell.internal.keygen;
 
 import carousel.api.os.FileErrors;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Messages;
 import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
+import carousel.text.Printable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -50,7 +50,7 @@ final class Keygen {
         }
         output.line("Corosync Cluster Engine Authentication key generator.");
         output.line("Gathering " + options.keySizeBytes() * Byte.SIZE + " bits for key from "
-                + Messages.printable(options.randomFile()) + ".");
+                + Printable.of(options.randomFile()) + ".");
         byte[] key = gather(options.randomFile(), options.keySizeBytes());
         try {
             write(options.keyFile(), key);
@@ -81,7 +81,7 @@ final class Keygen {
             if (count < 0) {
                 throw new CommandFailure(
                         NO_RANDOMNESS,
-                        "keygen: Could not read " + Messages.printable(randomFile) + ": It ended "
+                        "keygen: Could not read " + Printable.of(randomFile) + ": It ended "
                                 + (key.length - gathered) * Byte.SIZE + " bits too early");
             }
             gathered += count;
@@ -110,7 +110,7 @@ final class Keygen {
         }
         try {
             protect(path);
-            output.line("Writing corosync key to " + Messages.printable(keyFile) + ".");
+            output.line("Writing corosync key to " + Printable.of(keyFile) + ".");
             ByteBuffer rest = ByteBuffer.wrap(key);
             while (rest.hasRemaining()) {
                 file.write(rest);
@@ -146,7 +146,6 @@ final class Keygen {
     }
 
     private static CommandFailure failure(int status, String what, Exception e) {
-        return new CommandFailure(
-                status, "keygen: " + Messages.printable(what) + ": " + Messages.printable(FileErrors.reason(e)));
+        return new CommandFailure(status, "keygen: " + Printable.of(what) + ": " + Printable.of(FileErrors.reason(e)));
     }
 }

@@ -38,9 +38,8 @@ final class NodeNames {
     /** Reads the nodelist. */
     static NodeNames of(Cmap cmap, Cfg cfg, QuorumtoolOptions.Format format)
             throws CommandFailure, InterruptedException {
-        NavigableMap<String, CmapValue> keys = Responses.await(
-                cmap.entries(CmapMap.ICMAP, "nodelist.node."),
-                "The node has not answered within " + Responses.TIMEOUT_SECONDS + " seconds.");
+        NavigableMap<String, CmapValue> keys =
+                Responses.await(cmap.entries(CmapMap.ICMAP, "nodelist.node."), Responses.NO_RESPONSE);
         Map<Integer, String> names = new HashMap<>();
         keys.forEach((key, id) -> {
             Matcher matcher = NODE_ID.matcher(key);

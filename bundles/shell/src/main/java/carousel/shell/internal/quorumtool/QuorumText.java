@@ -3,8 +3,8 @@ package carousel.shell.internal.quorumtool;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.quorum.VotequorumInfo;
 import carousel.api.quorum.VotequorumInfo.Flag;
-import carousel.shell.internal.command.Messages;
 import carousel.text.Json.JsonObject;
+import carousel.text.Printable;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -107,14 +107,14 @@ final class QuorumText {
             lines.add(id(node.nodeId()) + " "
                     + (votes == null ? "" : right(votes.votes()) + " ")
                     + (votes == null || !showsDevice ? "" : right(device(votes.device())) + " ")
-                    + Messages.printable(String.join(", ", node.names()))
+                    + Printable.of(String.join(", ", node.names()))
                     + (votes != null && node.nodeId() == report.nodeId() ? " (local)" : ""));
         }
         VotequorumInfo votes = report.votes();
         if (votes != null && report.hasDevice()) {
             boolean counts = votes.node().device().castsVote();
             lines.add(id(0) + " " + right(counts ? votes.deviceVotes() : 0) + " " + right("") + " "
-                    + Messages.printable(votes.deviceName())
+                    + Printable.of(votes.deviceName())
                     + (counts ? "" : " (votes " + votes.deviceVotes() + ")"));
         }
     }

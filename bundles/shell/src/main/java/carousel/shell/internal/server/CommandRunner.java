@@ -3,6 +3,7 @@ package carousel.shell.internal.server;
 import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.command.ExitStatus;
 import carousel.shell.internal.command.Messages;
+import carousel.text.ShellFrame;
 import java.io.InputStream;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -14,15 +15,15 @@ import org.apache.felix.service.command.Converter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the command lines of one connection, one after the other, on a thread of its own.
+ * Runs the command lines of one connection sequentially on a dedicated thread.
  *
- * <p>Gogo runs a command as a job on further threads and writes through interruptible channels: an interrupt may close the
- * session's output for good, or hit a job before its thread started, which then never ends. So an interrupt closes the whole
- * session, which interrupts all its threads, and the next line gets a new session with the old one's variables. A command that
- * does not hear is left behind, and what it still writes goes nowhere.
+ * <p>Gogo runs a command as a job on other threads and writes through interruptible channels. An interrupt can close
+ * the session's output permanently, or hit a job before its thread has started, and that job never finishes. An
+ * interrupt therefore closes the whole session, which interrupts all its threads. The next line gets a new session with
+ * the same variables. A command that ignores the interrupt is abandoned, and its output is discarded.
  */
 final class CommandRunner implements Runnable {
-    /** Lines that a client may send ahead. */
+    /** The number of lines that a client may send without waiting for their results. */
     private static final int MAX_QUEUED_LINES = 64;
 
     private final CommandProcessor processor;
@@ -35,7 +36,7 @@ final class CommandRunner implements Runnable {
     private volatile CommandSession session;
     private @Nullable Thread executing;
 
-    /** Lines are numbered from 1 as they come; an interrupt is for the oldest that has not ended, started or not. */
+    /** Lines are numbered from 1. An interrupt applies to the oldest unfinished line, even if it has not started. */
     private long submittedLines;
 
     private long finishedLines;
@@ -45,17 +46,17 @@ final class CommandRunner implements Runnable {
     CommandRunner(CommandProcessor processor, FrameWriter writer) {
         this.processor = processor;
         this.writer = writer;
-        this.out = writer.stream(FrameType.OUTPUT);
-        this.err = writer.stream(FrameType.ERROR);
+        this.out = writer.stream(ShellFrame.OUTPUT);
+        this.err = writer.stream(ShellFrame.ERROR);
         this.session = processor.createSession(InputStream.nullInputStream(), out, err);
     }
 
-    /** The session, for completion. */
+    /** Returns the current session, for tab completion. */
     CommandSession session() {
         return session;
     }
 
-    /** Takes a line; false when too many wait already. */
+    /** Queues a line. Returns false if the queue is full. */
     boolean submit(String line) {
         synchronized (lock) {
             submittedLines++;
@@ -105,7 +106,7 @@ final class CommandRunner implements Runnable {
             executing = null;
             finishedLines++;
             wasInterrupted = interruptedLine == finishedLines;
-            // The interrupt may have come when the command had just ended by itself.
+            // Clear an interrupt that arrived just after the command had finished.
             Thread.interrupted();
         }
         if (!closed && (wasInterrupted || out.isClosed() || err.isClosed())) {
@@ -124,11 +125,11 @@ final class CommandRunner implements Runnable {
         String text = formatted.endsWith("\n") ? formatted : formatted + "\n";
         for (int start = 0; start < text.length(); ) {
             int end = Math.min(text.length(), start + 16 * 1024);
-            // A character of two halves stays whole.
+            // Do not split a surrogate pair.
             if (end < text.length() && Character.isHighSurrogate(text.charAt(end - 1))) {
                 end++;
             }
-            writer.send(FrameType.OUTPUT, text.substring(start, end));
+            writer.send(ShellFrame.OUTPUT, text.substring(start, end));
             start = end;
         }
     }
@@ -136,17 +137,17 @@ final class CommandRunner implements Runnable {
     private int report(Throwable failure) throws InterruptedException {
         if (failure instanceof CommandFailure commandFailure) {
             if (!commandFailure.message().isEmpty()) {
-                writer.send(FrameType.ERROR, commandFailure.message() + "\n");
+                writer.send(ShellFrame.ERROR, commandFailure.message() + "\n");
             }
             return commandFailure.status();
         }
-        writer.send(FrameType.ERROR, Messages.of(failure) + "\n");
+        writer.send(ShellFrame.ERROR, Messages.of(failure) + "\n");
         if (!(failure instanceof CommandNotFoundException missing)) {
             return ExitStatus.FAILED;
         }
         String advice = OptionalCommands.advice(missing.getCommand());
         if (advice != null) {
-            writer.send(FrameType.ERROR, advice + "\n");
+            writer.send(ShellFrame.ERROR, advice + "\n");
         }
         return ExitStatus.NOT_FOUND;
     }
@@ -155,8 +156,8 @@ final class CommandRunner implements Runnable {
         CommandSession before = session;
         out.close();
         err.close();
-        out = writer.stream(FrameType.OUTPUT);
-        err = writer.stream(FrameType.ERROR);
+        out = writer.stream(ShellFrame.OUTPUT);
+        err = writer.stream(ShellFrame.ERROR);
         CommandSession next = processor.createSession(InputStream.nullInputStream(), out, err);
         if (before.get(null) instanceof Set<?> names) {
             for (Object name : names) {
@@ -170,7 +171,7 @@ final class CommandRunner implements Runnable {
         before.close();
     }
 
-    /** Interrupts the line that runs or is about to run, if there is one. */
+    /** Interrupts the line that is running or about to run, if any. */
     void interrupt() {
         synchronized (lock) {
             if (finishedLines == submittedLines) {
@@ -184,7 +185,7 @@ final class CommandRunner implements Runnable {
         }
     }
 
-    /** Ends the running command and the session. */
+    /** Interrupts the running command and closes the session. */
     void close(Thread runner) {
         closed = true;
         interrupt();

@@ -1,10 +1,9 @@
 package carousel.shell.internal.server;
 
-import carousel.shell.internal.server.FrameReader.Frame;
+import carousel.text.ShellFrame;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.felix.service.command.CommandProcessor;
@@ -34,14 +33,12 @@ final class Connection implements Runnable {
         Thread writing = daemon(writer, "carousel-shell-writer");
         Thread running = daemon(runner, "carousel-shell-runner");
         try {
-            writer.send(FrameType.HELLO, hello.get());
-            FrameReader reader = new FrameReader(channel);
-            Frame frame = reader.read();
-            while (frame != null && handle(frame)) {
-                frame = reader.read();
+            writer.send(ShellFrame.HELLO, hello.get());
+            while (true) {
+                handle(ShellFrame.read(channel));
             }
         } catch (IOException e) {
-            LOG.debug("A shell's connection ended: {}", e.getMessage());
+            LOG.debug("A shell connection was closed: {}", e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -60,30 +57,25 @@ final class Connection implements Runnable {
         return thread;
     }
 
-    private boolean handle(Frame frame) throws IOException, InterruptedException {
-        ByteBuffer content = frame.content();
+    private void handle(ShellFrame frame) throws IOException, InterruptedException {
+        ByteBuffer content = frame.payload();
         switch (frame.type()) {
-            case FrameType.EXECUTE -> {
-                if (!runner.submit(text(content))) {
-                    throw new IOException("too many command lines were sent ahead");
+            case ShellFrame.EXECUTE -> {
+                if (!runner.submit(frame.text())) {
+                    throw new IOException("the client sent too many command lines without waiting for results");
                 }
             }
-            case FrameType.COMPLETE -> {
+            case ShellFrame.COMPLETE -> {
                 if (content.remaining() < Integer.BYTES) {
-                    throw new IOException("a completion without cursor");
+                    throw new IOException("the completion request has no cursor position");
                 }
                 int cursor = content.getInt();
-                List<String> candidates = completer.complete(text(content), cursor, runner.session());
-                writer.send(FrameType.CANDIDATES, String.join("\n", candidates));
+                List<String> candidates = completer.complete(frame.text(), cursor, runner.session());
+                writer.send(ShellFrame.CANDIDATES, String.join("\n", candidates));
             }
-            case FrameType.INTERRUPT -> runner.interrupt();
-            default -> throw new IOException("a frame of unknown type " + frame.type());
+            case ShellFrame.INTERRUPT -> runner.interrupt();
+            default -> throw new IOException("unknown frame type " + frame.type());
         }
-        return true;
-    }
-
-    private static String text(ByteBuffer content) {
-        return StandardCharsets.UTF_8.decode(content).toString();
     }
 
     /** Closes the connection. May be called from any thread. */
@@ -91,7 +83,7 @@ final class Connection implements Runnable {
         try {
             channel.close();
         } catch (IOException e) {
-            LOG.debug("A shell's connection could not be closed: {}", e.getMessage());
+            LOG.debug("Cannot close a shell connection: {}", e.getMessage());
         }
     }
 }

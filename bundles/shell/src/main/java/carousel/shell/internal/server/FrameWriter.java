@@ -1,5 +1,6 @@
 package carousel.shell.internal.server;
 
+import carousel.text.ShellFrame;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
@@ -30,21 +31,23 @@ final class FrameWriter implements Runnable {
     }
 
     /** Queues a frame, blocking while the queue is full. Does nothing after {@link #stop}. */
-    void send(byte type, byte[] content, int offset, int length) throws InterruptedException {
-        ByteBuffer frame = ByteBuffer.allocate(FrameType.HEADER_BYTES + length);
-        frame.put(type).putInt(length).put(content, offset, length).flip();
-        put(frame);
+    void send(char type, byte[] content, int offset, int length) throws InterruptedException {
+        put(new ShellFrame(type, ByteBuffer.wrap(content, offset, length)).encode());
     }
 
     /** Queues a frame of UTF-8 text, truncated to the maximum content length. */
-    void send(byte type, String text) throws InterruptedException {
+    void send(char type, String text) throws InterruptedException {
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
-        send(type, content, 0, Math.min(content.length, FrameType.MAX_CONTENT_BYTES));
+        send(type, content, 0, Math.min(content.length, ShellFrame.MAX_PAYLOAD_BYTES));
     }
 
     /** Queues a command's exit status. */
     void sendStatus(int status) throws InterruptedException {
-        send(FrameType.STATUS, ByteBuffer.allocate(Integer.BYTES).putInt(status).array(), 0, Integer.BYTES);
+        send(
+                ShellFrame.STATUS,
+                ByteBuffer.allocate(Integer.BYTES).putInt(status).array(),
+                0,
+                Integer.BYTES);
     }
 
     private void put(ByteBuffer frame) throws InterruptedException {
@@ -88,16 +91,16 @@ final class FrameWriter implements Runnable {
     }
 
     /** Returns a stream that sends its bytes as frames of this type. */
-    FrameStream stream(byte type) {
+    FrameStream stream(char type) {
         return new FrameStream(type);
     }
 
     /** Sends its bytes as frames. Writes fail after the stream is closed. */
     final class FrameStream extends OutputStream {
-        private final byte type;
+        private final char type;
         private volatile boolean closed;
 
-        FrameStream(byte type) {
+        FrameStream(char type) {
             this.type = type;
         }
 
@@ -109,7 +112,7 @@ final class FrameWriter implements Runnable {
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
             if (!open || closed) {
-                throw new IOException("nobody listens any more");
+                throw new IOException("the shell session is closed");
             }
             try {
                 for (int sent = 0; sent < length; ) {

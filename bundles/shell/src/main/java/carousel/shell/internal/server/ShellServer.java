@@ -52,24 +52,24 @@ final class ShellServer implements AutoCloseable {
                 }
             }
         } catch (ClosedChannelException e) {
-            LOG.debug("The shell server has ended");
+            LOG.debug("The shell server has stopped");
         } catch (IOException e) {
-            LOG.error("The shell server cannot go on: {}", e.getMessage());
+            LOG.error("The shell server stopped accepting connections: {}", e.getMessage());
         }
     }
 
     private boolean admit(SocketChannel client) {
         if (connections.size() >= MAX_CONNECTIONS) {
-            LOG.warn("A shell was refused: {} are connected already", MAX_CONNECTIONS);
+            LOG.warn("Rejected a shell connection: the limit of {} connections is reached", MAX_CONNECTIONS);
             return false;
         }
         try {
             if (!peerCheck.admits(client)) {
-                LOG.warn("A shell of another user was refused");
+                LOG.warn("Rejected a shell connection: only root and the node's user may connect");
                 return false;
             }
         } catch (IOException e) {
-            LOG.debug("A shell was refused: {}", e.getMessage());
+            LOG.debug("Rejected a shell connection: {}", e.getMessage());
             return false;
         }
         Connection connection = new Connection(client, processor, completer, hello);

@@ -71,7 +71,7 @@ public final class ShellServerComponent {
         String state = context.getProperty(STATE_PROPERTY);
         if (state == null || state.isBlank() || "false".equals(context.getProperty(SERVER_PROPERTY))) {
             LOG.debug(
-                    "There is no shell server: the framework property {} is not set, or {} is false",
+                    "The shell server is disabled: the framework property {} is not set, or {} is false",
                     STATE_PROPERTY,
                     SERVER_PROPERTY);
             server = null;

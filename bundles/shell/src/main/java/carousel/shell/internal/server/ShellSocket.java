@@ -12,15 +12,14 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 
-/** The socket file of the shell server, and the file that tells where it is. */
+/** The shell server's Unix socket, and the address file through which clients find it. */
 final class ShellSocket implements AutoCloseable {
-    /** Name of the socket in its folder. */
     static final String SOCKET_NAME = "shell.sock";
 
-    /** Name of the file in the state folder whose content is the socket's path. */
+    /** The file in the state directory that contains the socket's path. */
     static final String ADDRESS_NAME = "shell.address";
 
-    /** Longest path that every system binds: the kernel's structure has 104 to 108 bytes, with a zero byte at the end. */
+    /** The longest portable socket path. {@code sun_path} holds 104 to 108 bytes, including the terminator. */
     private static final int MAX_PATH_BYTES = 100;
 
     private final ServerSocketChannel channel;
@@ -36,10 +35,10 @@ final class ShellSocket implements AutoCloseable {
     }
 
     /**
-     * Listens.
+     * Binds the socket. If its path would be too long, the socket is placed in a temporary directory.
      *
-     * @param state the state folder; made, and closed to others
-     * @throws IOException when another process listens there already, or the file system refuses; nothing is left behind
+     * @param state the state directory; it is created if necessary and made accessible only to its owner
+     * @throws IOException if another process is listening there or a file operation fails; no socket file remains
      */
     static ShellSocket open(Path state) throws IOException {
         Path directory = state.toAbsolutePath();
@@ -75,18 +74,18 @@ final class ShellSocket implements AutoCloseable {
         }
     }
 
-    /** A dead node leaves its socket behind; nobody answers there. */
+    /** Deletes the socket of a node that has died. Fails if a node is still listening on it. */
     private static void removeStale(Path socket) throws IOException {
         if (!Files.exists(socket)) {
             return;
         }
         if (isListening(socket)) {
-            throw new IOException("another node listens on " + socket + " already");
+            throw new IOException("another node is already listening on " + socket);
         }
         Files.delete(socket);
     }
 
-    /** A dead node with a long path left its socket in a folder of its own. */
+    /** Deletes the socket and temporary directory of a node that has died. */
     private static void removeOldSocketElsewhere(Path address) throws IOException {
         if (!Files.isRegularFile(address)) {
             return;
@@ -118,19 +117,17 @@ final class ShellSocket implements AutoCloseable {
                 throw e;
             }
             // The disk is full. Without the file, clients look for the socket in its usual place.
-            var unused = next.toFile().delete();
+            next.toFile().delete();
             Files.deleteIfExists(address);
             return;
         }
         Files.move(next, address, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** The listening channel. */
     ServerSocketChannel channel() {
         return channel;
     }
 
-    /** The socket file. */
     Path path() {
         return socket;
     }

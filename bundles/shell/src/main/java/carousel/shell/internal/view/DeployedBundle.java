@@ -34,7 +34,7 @@ record DeployedBundle(String name, String version, long id, String state, String
         if (bundles.isEmpty()) {
             return "";
         }
-        StringBuilder text = new StringBuilder("\n\nDeployed while the node runs:");
+        StringBuilder text = new StringBuilder("\n\nDeployed at run time:");
         for (DeployedBundle bundle : bundles) {
             text.append("\n  ")
                     .append(bundle.name)

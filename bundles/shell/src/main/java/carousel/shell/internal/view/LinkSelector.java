@@ -3,7 +3,7 @@ package carousel.shell.internal.view;
 import carousel.api.knet.LinkStatus;
 import carousel.api.node.NodeStatus;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Messages;
+import carousel.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,8 +22,8 @@ public final class LinkSelector {
     static List<LinkStatus> of(NodeStatus status, List<String> selectors) throws CommandFailure {
         for (String selector : selectors) {
             if (status.links().stream().noneMatch(link -> names(status, link).contains(selector))) {
-                throw new CommandFailure("There is no link or node " + Messages.printable(selector)
-                        + "; expected a node as 2 or node2, or a link to it as 2/0 or node2/0.");
+                throw new CommandFailure("There is no link or node " + Printable.of(selector)
+                        + ". Specify a node (2 or node2) or a link (2/0 or node2/0).");
             }
         }
         return status.links().stream()

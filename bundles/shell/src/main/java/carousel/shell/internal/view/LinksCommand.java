@@ -6,7 +6,6 @@ import carousel.api.node.NodeStatus;
 import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
-import carousel.shell.internal.text.Screen;
 import java.util.List;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Descriptor;

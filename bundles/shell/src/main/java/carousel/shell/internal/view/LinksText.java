@@ -3,9 +3,9 @@ package carousel.shell.internal.view;
 import carousel.api.knet.LinkStatus;
 import carousel.api.knet.TrafficStatistics;
 import carousel.api.node.NodeStatus;
-import carousel.shell.internal.text.Colour;
-import carousel.shell.internal.text.TextTable;
+import carousel.text.Colour;
 import carousel.text.Json.JsonObject;
+import carousel.text.TextTable;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -6,7 +6,6 @@ import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
-import carousel.shell.internal.text.Screen;
 import java.time.ZoneId;
 import java.util.List;
 import org.apache.felix.service.command.CommandSession;

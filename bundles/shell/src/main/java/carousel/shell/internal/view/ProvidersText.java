@@ -2,10 +2,10 @@ package carousel.shell.internal.view;
 
 import carousel.api.knet.LinkStatus;
 import carousel.api.node.NodeStatus;
-import carousel.shell.internal.text.Colour;
-import carousel.shell.internal.text.TextTable;
 import carousel.shell.internal.view.Provider.Kind;
+import carousel.text.Colour;
 import carousel.text.Json.JsonObject;
+import carousel.text.TextTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

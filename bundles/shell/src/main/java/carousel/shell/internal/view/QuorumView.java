@@ -40,7 +40,7 @@ record QuorumView(QuorumState state, @Nullable VotequorumInfo votes) {
     /** Formats the state on one line. */
     String text() {
         if (!state.provided()) {
-            return "no provider: every node may go on";
+            return "no provider: every node is always quorate";
         }
         String summary = state.quorate() ? "quorate" : "not quorate, activity blocked";
         VotequorumInfo known = votes;

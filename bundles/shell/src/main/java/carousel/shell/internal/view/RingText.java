@@ -3,12 +3,12 @@ package carousel.shell.internal.view;
 import carousel.api.knet.DropReason;
 import carousel.api.node.NodeStatus;
 import carousel.api.totem.RingStatus;
-import carousel.shell.internal.command.Messages;
 import carousel.text.Json.JsonObject;
+import carousel.text.Printable;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** A node's place in the ring as text, and what keeps it from the others. */
+/** Formats the ring's state and the node's connection problems as text or JSON. */
 final class RingText {
     private RingText() {}
 
@@ -38,7 +38,6 @@ final class RingText {
         return text.toString().stripTrailing() + LinksText.problems(status.links());
     }
 
-    /** The same for programs. */
     static JsonObject json(NodeStatus status) {
         RingStatus ring = status.ring();
         return new JsonObject()
@@ -65,20 +64,20 @@ final class RingText {
                 .with("not_authenticated", status.knet().dropped(DropReason.NOT_AUTHENTIC));
     }
 
-    /** Adds the packets that the links could not read to those that the ring could not read. */
+    /** Returns the number of packets that the link layer or the ring protocol dropped as invalid. */
     private static long datagramsDropped(NodeStatus status) {
         return status.ring().datagramsDropped()
                 + status.knet().dropped(DropReason.NOT_AUTHENTIC)
                 + status.knet().dropped(DropReason.MALFORMED);
     }
 
-    /** A node's id and, where it is known, its name. */
+    /** Returns a node's id, followed by its name if that is known. */
     static String member(NodeStatus status, int nodeId) {
         String name = status.nodeNames().get(nodeId);
         return name == null ? Integer.toUnsignedString(nodeId) : Integer.toUnsignedString(nodeId) + " " + name;
     }
 
     private static void line(StringBuilder text, String title, Object value) {
-        text.append(String.format("%-20s%s%n", title, Messages.printable(value.toString())));
+        text.append(String.format("%-20s%s%n", title, Printable.of(value.toString())));
     }
 }

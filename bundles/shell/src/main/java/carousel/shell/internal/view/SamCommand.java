@@ -3,9 +3,9 @@ package carousel.shell.internal.view;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Messages;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
+import carousel.text.Printable;
 import java.util.List;
 import org.apache.felix.service.command.Descriptor;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +25,8 @@ public final class SamCommand {
     /** The actions on an application. */
     public static final List<String> ACTIONS = List.of("start", "stop", "fail");
 
-    private static final String TIMEOUT_MESSAGE =
-            "That takes longer than " + Responses.TIMEOUT_SECONDS + " seconds; \"sam\" shows what becomes of it.";
+    private static final String TIMEOUT_MESSAGE = "The request did not finish within " + Responses.TIMEOUT_SECONDS
+            + " seconds. Run \"sam\" to see the current state.";
 
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
@@ -43,8 +43,7 @@ public final class SamCommand {
         }
         Sam service = sam;
         if (service == null) {
-            throw new CommandFailure(
-                    "No applications are watched here; expected the bundle carousel.service.sam to run.");
+            throw new CommandFailure("Process supervision is not available. Start the bundle carousel.service.sam.");
         }
         List<String> operands = options.operands();
         if (operands.isEmpty()) {
@@ -52,8 +51,8 @@ public final class SamCommand {
             return options.json() ? SamText.json(applications).text() : SamText.of(applications);
         }
         if (operands.size() != 2 || !ACTIONS.contains(operands.get(0))) {
-            throw new CommandFailure("sam: takes nothing, or start, stop or fail with a name, not \""
-                    + Messages.printable(String.join(" ", operands)) + "\"; sam -h tells more");
+            throw new CommandFailure("sam: invalid arguments \"" + Printable.of(String.join(" ", operands))
+                    + "\"; expected start, stop or fail, followed by an application name");
         }
         String name = operands.get(1);
         return switch (operands.get(0)) {

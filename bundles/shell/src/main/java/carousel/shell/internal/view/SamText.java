@@ -1,8 +1,8 @@
 package carousel.shell.internal.view;
 
 import carousel.api.sam.ApplicationStatus;
-import carousel.shell.internal.text.TextTable;
 import carousel.text.Json.JsonObject;
+import carousel.text.TextTable;
 import java.util.List;
 import java.util.Locale;
 

@@ -1,9 +1,9 @@
 package carousel.shell.internal.view;
 
 import carousel.api.node.NodeStatus;
-import carousel.shell.internal.text.Colour;
-import carousel.shell.internal.text.TextTable;
+import carousel.text.Colour;
 import carousel.text.Json.JsonObject;
+import carousel.text.TextTable;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -12,19 +12,18 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Cluster services, and which of them are in the node. */
+/** Formats the cluster services and their states as a table or as JSON. */
 final class ServicesText {
     private static final String UNKNOWN_CELL = "-";
 
-    /** How a service stands. */
     private enum State {
-        /** In the node. */
+        /** Running in the node. */
         ATTACHED("attached"),
-        /** Another one has its id; it comes when that one leaves. */
+        /** Another service has the same id. This one takes over when that one stops. */
         STANDING_BY("standing by"),
-        /** There, but the configuration has no use for it, it failed, or no node runs. */
+        /** Registered, but the configuration does not use it, it failed, or no node is running. */
         NOT_ATTACHED("not attached"),
-        /** Its bundle is stopped, or its component not satisfied. */
+        /** Its bundle is stopped, or its component is unsatisfied. */
         NO_SERVICE("no service");
 
         private final String label;
@@ -33,7 +32,6 @@ final class ServicesText {
             this.label = label;
         }
 
-        /** For programs. */
         String jsonName() {
             return name().toLowerCase(Locale.ROOT);
         }
@@ -44,10 +42,10 @@ final class ServicesText {
     private ServicesText() {}
 
     /**
-     * The table.
+     * Formats the services as a table.
      *
-     * @param services those of one id in the order in which they came
-     * @param status null when no node runs
+     * @param services services with the same id must be in registration order
+     * @param status null if no node is running
      */
     static TextTable of(List<InstalledService> services, @Nullable NodeStatus status) {
         TextTable table = new TextTable("ID", "NAME", "DESCRIPTION", "STATE", "BUNDLE", "VERSION", "BUNDLE_ID");
@@ -70,7 +68,7 @@ final class ServicesText {
         return table;
     }
 
-    /** The same for programs; what is not registered has no id and no description. */
+    /** Formats the services as JSON. An unregistered service has no id and no description. */
     static JsonObject json(List<InstalledService> services, @Nullable NodeStatus status) {
         return new JsonObject()
                 .with(

@@ -3,7 +3,7 @@ package carousel.shell.internal.view;
 import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.command.Getopt;
 import carousel.shell.internal.command.Getopt.LongOption;
-import carousel.shell.internal.command.Messages;
+import carousel.text.Printable;
 import java.util.List;
 
 /**
@@ -21,8 +21,8 @@ record ViewOptions(boolean usage, boolean json, List<String> operands) {
     static ViewOptions parse(String command, String... arguments) throws CommandFailure {
         ViewOptions options = parseWithOperands(command, arguments);
         if (!options.operands.isEmpty()) {
-            throw new CommandFailure(command + ": takes options only, not \""
-                    + Messages.printable(options.operands.get(0)) + "\"; " + command + " -h lists them");
+            throw new CommandFailure(command + ": unexpected argument \"" + Printable.of(options.operands.get(0))
+                    + "\"; see " + command + " -h");
         }
         return options;
     }

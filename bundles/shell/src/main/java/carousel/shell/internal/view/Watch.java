@@ -2,9 +2,8 @@ package carousel.shell.internal.view;
 
 import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.command.ToolOutput;
-import carousel.shell.internal.text.Colour;
-import carousel.shell.internal.text.Screen;
 import carousel.shell.internal.view.WatchText.Snapshot;
+import carousel.text.Colour;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
@@ -145,7 +144,7 @@ final class Watch {
                 .forEach(line -> text.append(Colour.truncate(line, screen.columns()))
                         .append(REST_OF_LINE)
                         .append('\n'));
-        text.append(Colour.truncate("Any key ends.", screen.columns()))
+        text.append(Colour.truncate("Press any key to exit.", screen.columns()))
                 .append(REST_OF_LINE)
                 .append('\n')
                 .append(REST_OF_SCREEN);

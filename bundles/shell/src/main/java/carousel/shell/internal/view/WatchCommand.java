@@ -7,7 +7,6 @@ import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.ToolOutput;
 import carousel.shell.internal.command.Usage;
-import carousel.shell.internal.text.Screen;
 import carousel.shell.internal.view.WatchText.Snapshot;
 import java.time.ZoneId;
 import org.apache.felix.service.command.CommandSession;

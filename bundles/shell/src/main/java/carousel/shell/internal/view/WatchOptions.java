@@ -3,7 +3,7 @@ package carousel.shell.internal.view;
 import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.command.Getopt;
 import carousel.shell.internal.command.Getopt.LongOption;
-import carousel.shell.internal.command.Messages;
+import carousel.text.Printable;
 import java.time.Duration;
 import java.util.List;
 
@@ -45,8 +45,8 @@ record WatchOptions(boolean usage, boolean json, Duration interval, long count) 
             }
         }
         if (!getopt.operands().isEmpty()) {
-            throw new CommandFailure("watch: takes options only, not \""
-                    + Messages.printable(getopt.operands().get(0)) + "\"; watch -h lists them");
+            throw new CommandFailure("watch: unexpected argument \""
+                    + Printable.of(getopt.operands().get(0)) + "\"; see watch -h");
         }
         return new WatchOptions(usage, json, interval, count);
     }
@@ -58,15 +58,13 @@ record WatchOptions(boolean usage, boolean json, Duration interval, long count) 
                 return Duration.ofMillis(millis);
             }
         }
-        throw new CommandFailure(
-                "watch: the interval is " + Messages.printable(text) + ", expected seconds from 0.1 to 3600");
+        throw new CommandFailure("watch: invalid interval " + Printable.of(text) + ", expected 0.1 to 3600 seconds");
     }
 
     private static long count(String text) throws CommandFailure {
         if (text.matches("[1-9][0-9]{0,17}")) {
             return Long.parseLong(text);
         }
-        throw new CommandFailure(
-                "watch: the count is " + Messages.printable(text) + ", expected a number of 1 or more");
+        throw new CommandFailure("watch: invalid count " + Printable.of(text) + ", expected a positive number");
     }
 }

@@ -5,10 +5,10 @@ import carousel.api.knet.TrafficStatistics;
 import carousel.api.node.NodeStatus;
 import carousel.api.totem.RingState;
 import carousel.api.totem.RingStatus;
-import carousel.shell.internal.command.Messages;
-import carousel.shell.internal.text.Colour;
-import carousel.shell.internal.text.TextTable;
+import carousel.text.Colour;
 import carousel.text.Json.JsonObject;
+import carousel.text.Printable;
+import carousel.text.TextTable;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -93,7 +93,7 @@ final class WatchText {
         List<String> lines = new ArrayList<>();
         String title = "Cluster " + (status.clusterName().isEmpty() ? "(no name)" : status.clusterName()) + ", node "
                 + RingText.member(status, status.nodeId());
-        lines.add(Colour.BOLD.apply(Messages.printable(title), colours) + "   "
+        lines.add(Colour.BOLD.apply(Printable.of(title), colours) + "   "
                 + TIME.format(now.time().atZone(zone)));
         boolean settled = ring.state() == RingState.OPERATIONAL && status.synchronised();
         line(
@@ -113,12 +113,12 @@ final class WatchText {
                 lines,
                 "Messages",
                 rate(RingStatus::messagesSent) + " sent, " + rate(RingStatus::messagesDelivered) + " delivered, "
-                        + rate(RingStatus::retransmissions) + " sent again, each second");
+                        + rate(RingStatus::retransmissions) + " retransmitted per second");
         line(
                 lines,
                 "Tokens",
-                rate(RingStatus::tokensReceived) + " received each second, " + ring.tokenLosses()
-                        + " lost since the start");
+                rate(RingStatus::tokensReceived) + " received per second, " + ring.tokenLosses()
+                        + " lost since startup");
         if (status.links().stream().anyMatch(link -> !link.transport().equals(LOOPBACK))) {
             lines.add("");
             links().text(colours).lines().forEach(lines::add);
@@ -141,7 +141,7 @@ final class WatchText {
     }
 
     private String member(int nodeId) {
-        return Messages.printable(RingText.member(status, nodeId));
+        return Printable.of(RingText.member(status, nodeId));
     }
 
     private String rate(ToLongFunction<RingStatus> counter) {

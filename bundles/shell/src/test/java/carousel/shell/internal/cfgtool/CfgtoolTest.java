@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What corosync-cfgtool 3.1.7 printed. */
+/** The expected output was recorded from corosync-cfgtool 3.1.7. */
 public class CfgtoolTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();

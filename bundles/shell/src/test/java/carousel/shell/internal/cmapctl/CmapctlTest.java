@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What corosync-cmapctl 3.1.7 printed. */
+/** The expected output was recorded from corosync-cmapctl 3.1.7. */
 @Timeout(30)
 class CmapctlTest {
     @TempDir
@@ -60,7 +60,7 @@ class CmapctlTest {
         }
     }
 
-    /** The status; errors are in {@link #err}, with the last one. */
+    /** Runs the tool and returns its exit status. All error messages are written to {@link #err}. */
     private int run(String... arguments) throws InterruptedException {
         out.reset();
         err.reset();

@@ -56,7 +56,7 @@ class CpgCommandTest {
     @Test
     void staysInAGroupUntilLeave() throws Exception {
         assertEquals("Joined chat as 1:100.", run("join", "chat"));
-        assertEquals("This shell has joined chat already.", failure("join", "chat"));
+        assertEquals("This shell has already joined chat.", failure("join", "chat"));
         assertEquals("Left chat.", run("leave", "chat"));
         assertEquals("This shell has not joined chat.", failure("leave", "chat"));
         assertEquals(List.of("join chat", "leave chat"), cpg.events);
@@ -148,19 +148,18 @@ class CpgCommandTest {
     @Test
     void reportsUsageErrors() {
         assertEquals(
-                "There is no sub-command nosuch of carousel:cpg; there are groups, members, join, leave, send, watch.",
+                "Unknown sub-command nosuch of carousel:cpg. Use one of: groups, members, join, leave, send, watch.",
                 failure("nosuch"));
         assertEquals("Usage: carousel:cpg members GROUP", failure("members"));
         assertEquals("Usage: carousel:cpg send GROUP TEXT...", failure("send", "chat"));
-        assertEquals(
-                "The number of messages to watch is 0, expected a number of 1 or more.", failure("watch", "chat", "0"));
+        assertEquals("Invalid message count 0: expected a positive number.", failure("watch", "chat", "0"));
     }
 
     @Test
     void failsWithoutANode() throws Exception {
         run("join", "chat");
         command.unbindCpg(cpg);
-        assertEquals("No node with process groups is running in this framework.", failure("groups"));
+        assertEquals("The cpg service is not available. Start the bundle carousel.service.cpg.", failure("groups"));
         assertEquals(List.of(), command.groupNames());
         assertEquals(List.of("join chat", "leave chat"), cpg.events);
     }

@@ -18,7 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tools reference 5: the forms that corosync-cpgtool 3.1.7 prints. */
+/** The expected output has the formats of corosync-cpgtool 3.1.7. */
 class CpgtoolTest {
     private final FakeCpg cpg = new FakeCpg();
 

@@ -17,7 +17,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What corosync-keygen 3.1.7 printed and ended with; the original calls itself corosync-keygen. */
+/** The expected output and statuses were recorded from corosync-keygen 3.1.7. Only the program name differs. */
 class KeygenTest {
     private static final String NOT_PARSED = "Error parsing command line options.\n";
 

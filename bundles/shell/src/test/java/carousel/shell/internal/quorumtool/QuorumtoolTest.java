@@ -37,7 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What corosync-quorumtool 3.1.7 printed, and more of its texts. */
+/** The expected output is that of corosync-quorumtool 3.1.7. */
 @Timeout(30)
 class QuorumtoolTest {
     private static final Instant MOMENT = LocalDateTime.of(2026, 11, 6, 11, 52, 46)
@@ -340,7 +340,7 @@ class QuorumtoolTest {
                 """.formatted(MOMENT), quorumtool("--json").output());
     }
 
-    /** Tells of each text that is written. */
+    /** Signals each write. */
     private static final class Written extends ByteArrayOutputStream {
         synchronized void await(String text) throws InterruptedException {
             while (!toString(StandardCharsets.UTF_8).contains(text)) {

@@ -16,7 +16,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Version;
 
-/** Bundles as words of a command line, by Gogo itself. */
+/** Tests the conversion of command arguments to bundles with the real Gogo runtime. */
 class BundleConverterTest {
     private final List<Bundle> bundles = List.of(
             bundle(7, "carousel.knet", "1.0.0"),
@@ -67,7 +67,7 @@ class BundleConverterTest {
                 });
     }
 
-    /** The command: what Gogo has made of its words. */
+    /** A command that exposes the arguments that Gogo has converted. */
     public String numbers(Bundle[] words) {
         return java.util.Arrays.stream(words)
                 .map(Bundle::getBundleId)

@@ -11,14 +11,13 @@ import org.apache.felix.service.command.CommandSession;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What may stand at the cursor. */
 class CompleterTest {
     private final CommandProcessorImpl processor = new CommandProcessorImpl(new ThreadIOImpl());
     private final CommandSession session = processor.createSession(
             InputStream.nullInputStream(), OutputStream.nullOutputStream(), OutputStream.nullOutputStream());
     private final Completer completer = new Completer(new FixedVocabulary());
 
-    /** Of a node with two others. */
+    /** The completions of a node in a three-node cluster. */
     static final class FixedVocabulary implements CompletionSource {
         @Override
         public List<String> bundleNames() {

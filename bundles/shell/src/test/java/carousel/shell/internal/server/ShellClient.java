@@ -1,5 +1,7 @@
 package carousel.shell.internal.server;
 
+import carousel.text.ShellFrame;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -9,18 +11,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A client that says exactly what it is told to. */
+/** A shell client that can send arbitrary frames, including invalid ones. */
 final class ShellClient implements AutoCloseable {
-    /** What a command did. */
     record Outcome(int status, String output, String error) {}
 
     private final SocketChannel channel;
-    private final FrameReader reader;
 
     ShellClient(Path socket) throws IOException {
         channel = SocketChannel.open(StandardProtocolFamily.UNIX);
         channel.connect(UnixDomainSocketAddress.of(socket));
-        reader = new FrameReader(channel);
     }
 
     void send(char type, byte[] content) throws IOException {
@@ -39,14 +38,14 @@ final class ShellClient implements AutoCloseable {
         }
     }
 
-    /** The next frame's text, with the type before it; "end" when the server closed. */
+    /** Returns the next frame's type followed by its text, or "end" if the server has closed the connection. */
     String next() throws IOException {
-        FrameReader.Frame frame = reader.read();
-        return frame == null ? "end" : (char) frame.type() + text(frame);
-    }
-
-    private static String text(FrameReader.Frame frame) {
-        return StandardCharsets.UTF_8.decode(frame.content()).toString();
+        try {
+            ShellFrame frame = ShellFrame.read(channel);
+            return frame.type() + frame.text();
+        } catch (EOFException e) {
+            return "end";
+        }
     }
 
     /** Reads until the status of a command. */
@@ -54,18 +53,15 @@ final class ShellClient implements AutoCloseable {
         StringBuilder output = new StringBuilder();
         StringBuilder error = new StringBuilder();
         while (true) {
-            FrameReader.Frame frame = reader.read();
-            if (frame == null) {
-                throw new IOException("the server closed before the command's end");
-            }
+            ShellFrame frame = ShellFrame.read(channel);
             switch (frame.type()) {
-                case 'O' -> output.append(text(frame));
-                case 'E' -> error.append(text(frame));
+                case 'O' -> output.append(frame.text());
+                case 'E' -> error.append(frame.text());
                 case 'S' -> {
-                    return new Outcome(frame.content().getInt(), output.toString(), error.toString());
+                    return new Outcome(frame.number(), output.toString(), error.toString());
                 }
                 case 'H' -> {}
-                default -> throw new IOException("unexpected frame " + (char) frame.type());
+                default -> throw new IOException("unexpected frame " + frame.type());
             }
         }
     }

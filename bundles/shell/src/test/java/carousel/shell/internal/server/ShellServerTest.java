@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The protocol, against Gogo's own command processor. */
+/** Tests the shell protocol with the real Gogo command processor. */
 @Timeout(30)
 class ShellServerTest {
     @TempDir
@@ -39,7 +39,7 @@ class ShellServerTest {
     private Path state = Path.of("");
     private final List<AutoCloseable> opened = new ArrayList<>();
 
-    /** Takes the place of the standard streams, once for the whole class. */
+    /** Replaces the standard streams for the whole test class. */
     @BeforeAll
     static void redirectStandardStreams() {
         THREAD_IO.start();

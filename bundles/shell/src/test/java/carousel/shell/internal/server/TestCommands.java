@@ -4,7 +4,7 @@ import carousel.shell.internal.command.CommandFailure;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
-/** Commands that do what a test needs. */
+/** Gogo commands for the shell server's tests. */
 public final class TestCommands {
     static final String[] FUNCTIONS = {"say", "complain", "answer", "silent", "fail", "block", "flood", "deaf", "many"};
 
@@ -46,7 +46,7 @@ public final class TestCommands {
         }
     }
 
-    /** Writes without end: an interrupt meets it within a write. */
+    /** Writes continuously, so that an interrupt arrives during a write. */
     public void flood() {
         while (!System.out.checkError()) {
             System.out.println("flood");
@@ -54,7 +54,7 @@ public final class TestCommands {
         interrupted.countDown();
     }
 
-    /** Does not hear an interrupt. */
+    /** Ignores interrupts. */
     public void deaf() {
         System.out.println("deaf");
         while (!released) {

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Groups of one node in one thread: what is sent comes back at once. */
+/** Single-threaded process groups of one node. Messages are delivered immediately. */
 public final class FakeCpg implements Cpg {
     public final List<Session> sessions = new ArrayList<>();
     public final List<String> events = new ArrayList<>();

@@ -6,7 +6,7 @@ import carousel.api.node.NodeStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** A node of which the shell sees no more than its status. */
+/** A node that provides only its status. */
 public record FakeNode(Supplier<CompletableFuture<NodeStatus>> source) implements Node {
     public static Node of(NodeStatus status) {
         return new FakeNode(() -> CompletableFuture.completedFuture(status));

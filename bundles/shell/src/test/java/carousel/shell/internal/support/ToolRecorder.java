@@ -6,14 +6,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
-/** Runs tools and keeps what they print, as the shell would send it. */
+/** Runs a tool and captures its output and exit status. */
 public final class ToolRecorder {
-    /** A tool's run. */
     public interface Run {
         void run(ToolOutput output) throws CommandFailure, InterruptedException;
     }
 
-    /** What a tool did. */
     public record Outcome(int status, String output, String errors) {}
 
     private ToolRecorder() {}

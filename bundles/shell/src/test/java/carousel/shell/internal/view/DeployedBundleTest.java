@@ -11,7 +11,7 @@ class DeployedBundleTest {
     @Test
     void printsLocationAndTimeOfDeployedBundles() {
         assertEquals(
-                "\n\nDeployed while the node runs:"
+                "\n\nDeployed at run time:"
                         + "\n  savings 1.2.0 (bundle 48, active) since 2026-01-02 03:04:05 from file:/deploy/savings.jar",
                 DeployedBundle.text(
                         List.of(new DeployedBundle(

@@ -16,12 +16,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What {@code carousel:sam} shows, and what it has done. */
 class SamCommandTest {
     private final List<String> orders = new ArrayList<>();
     private final SamCommand command = new SamCommand();
 
-    /** Two applications, of which one is known by name. */
+    /** Lists two applications and accepts commands for one of them. */
     private final class FakeSam implements Sam {
         @Override
         public CompletableFuture<Void> add(Application application) {
@@ -101,8 +100,8 @@ class SamCommandTest {
         assertEquals("There is no application none.", failure("stop", "none"));
         for (String[] words : new String[][] {{"stop"}, {"end", "clock"}, {"stop", "clock", "now"}}) {
             assertEquals(
-                    "sam: takes nothing, or start, stop or fail with a name, not \"" + String.join(" ", words)
-                            + "\"; sam -h tells more",
+                    "sam: invalid arguments \"" + String.join(" ", words)
+                            + "\"; expected start, stop or fail, followed by an application name",
                     failure(words));
         }
         assertEquals(3, orders.size());
@@ -110,6 +109,6 @@ class SamCommandTest {
 
     @Test
     void failsWithoutTheSamBundle() {
-        assertEquals("No applications are watched here; expected the bundle carousel.service.sam to run.", failure());
+        assertEquals("Process supervision is not available. Start the bundle carousel.service.sam.", failure());
     }
 }

@@ -16,10 +16,10 @@ import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;
 import carousel.api.totem.RingStatus;
 import carousel.shell.internal.command.CommandFailure;
-import carousel.shell.internal.command.Messages;
 import carousel.shell.internal.support.FakeNode;
-import carousel.shell.internal.text.TextTable;
 import carousel.shell.internal.view.Provider.Kind;
+import carousel.text.Printable;
+import carousel.text.TextTable;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
@@ -32,7 +32,7 @@ import org.apache.felix.service.command.CommandSession;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What the commands make of a node's state. */
+/** Tests the text output of the status commands. */
 public class StatusTextTest {
     private static final String[] NOTHING = {};
 
@@ -278,6 +278,6 @@ public class StatusTextTest {
 
     @Test
     void controlCharactersDoNotReachTheTerminal() {
-        assertEquals("a\\x1b[2Jb\\x0a", Messages.printable("a\u001b[2Jb\n"));
+        assertEquals("a\\x1b[2Jb\\x0a", Printable.of("a\u001b[2Jb\n"));
     }
 }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** What commands print for programs, and what they let one choose. */
+/** Tests the JSON output and the arguments of the status commands. */
 class ViewJsonTest {
     private static final NodeStatus STATUS = StatusTextTest.status("lz4", "none");
 
@@ -79,7 +79,7 @@ class ViewJsonTest {
                 }""", command.ring(new String[] {"--json"}));
         assertEquals(Usage.RING, command.ring(new String[] {"-h"}));
         assertEquals(
-                "ring: takes options only, not \"x\"; ring -h lists them",
+                "ring: unexpected argument \"x\"; see ring -h",
                 assertThrows(CommandFailure.class, () -> command.ring(new String[] {"x"}))
                         .message());
         assertEquals(
@@ -115,7 +115,7 @@ class ViewJsonTest {
         assertEquals("1/1 3/0", chosen("3", "1/1"));
         assertEquals("1/0", chosen("node1/0", "1/0"));
         assertEquals(
-                "There is no link or node 1/7; expected a node as 2 or node2, or a link to it as 2/0 or node2/0.",
+                "There is no link or node 1/7. Specify a node (2 or node2) or a link (2/0 or node2/0).",
                 assertThrows(CommandFailure.class, () -> chosen("1", "1/7")).message());
         assertEquals(
                 List.of("1", "1/0", "node1", "node1/0", "1/1", "node1/1", "3", "3/0", "node3", "node3/0"),

@@ -13,9 +13,8 @@ import carousel.api.totem.RingStatus;
 import carousel.shell.internal.command.CommandFailure;
 import carousel.shell.internal.support.ToolRecorder;
 import carousel.shell.internal.support.ToolRecorder.Outcome;
-import carousel.shell.internal.text.Colour;
-import carousel.shell.internal.text.Screen;
 import carousel.shell.internal.view.WatchText.Snapshot;
+import carousel.text.Colour;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -25,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The live view, in a time that stands still but for its own waits. */
+/** Tests the live view with a clock that advances only when the view sleeps. */
 class WatchTest {
     private static final Screen TERMINAL = new Screen(24, 100, false);
 
@@ -102,8 +101,8 @@ class WatchTest {
                         "Ring      1.1d  OPERATIONAL, synchronised",
                         "Members   1 node1, 3 node3",
                         "Quorum    not quorate, activity blocked",
-                        "Messages  10 sent, 10 delivered, 0 sent again, each second",
-                        "Tokens    0 received each second, 1 lost since the start",
+                        "Messages  10 sent, 10 delivered, 0 retransmitted per second",
+                        "Tokens    0 received per second, 1 lost since startup",
                         "",
                         "HOST  NAME   LINK  TRANSPORT  STATE         LATENCY_US   MTU  TX_PACKETS/S  TX_BYTES/S"
                                 + "  RX_PACKETS/S  RX_BYTES/S  DOWN",
@@ -145,7 +144,7 @@ class WatchTest {
         assertEquals(List.of(200L, 200L, 200L, 200L, 200L), waits);
         String page =
                 "\u001b[HCluster cc, node 3 n\u001b[K\nRing      1.1d  OPER\u001b[K\nMembers   1 node1, 3\u001b[K\n"
-                        + "Any key ends.\u001b[K\n\u001b[J";
+                        + "Press any key to exi\u001b[K\n\u001b[J";
         assertEquals("\u001b[2J" + page + page, outcome.output());
     }
 
@@ -180,18 +179,17 @@ class WatchTest {
     void rejectsInvalidOptions() throws Exception {
         for (String bad : List.of("0", "0.09", "3601", "x", "-1", "", "1e3")) {
             assertEquals(
-                    new Outcome(1, "", "watch: the interval is " + bad + ", expected seconds from 0.1 to 3600\n"),
+                    new Outcome(1, "", "watch: invalid interval " + bad + ", expected 0.1 to 3600 seconds\n"),
                     watch(Screen.NONE, "--interval=" + bad),
                     bad);
         }
         for (String bad : List.of("0", "x", "-1", "9999999999999999999")) {
             assertEquals(
-                    new Outcome(1, "", "watch: the count is " + bad + ", expected a number of 1 or more\n"),
+                    new Outcome(1, "", "watch: invalid count " + bad + ", expected a positive number\n"),
                     watch(Screen.NONE, "--count=" + bad));
         }
         assertEquals(
-                new Outcome(1, "", "watch: takes options only, not \"now\"; watch -h lists them\n"),
-                watch(Screen.NONE, "now"));
+                new Outcome(1, "", "watch: unexpected argument \"now\"; see watch -h\n"), watch(Screen.NONE, "now"));
         assertEquals(List.of(), waits);
     }
 

@@ -1,4 +1,4 @@
-package carousel.shell.internal.text;
+package carousel.shell.internal.view;
 
 import org.apache.felix.service.command.CommandSession;
 

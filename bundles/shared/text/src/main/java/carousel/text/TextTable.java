@@ -1,6 +1,5 @@
-package carousel.shell.internal.text;
+package carousel.text;
 
-import carousel.shell.internal.command.Messages;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +29,7 @@ public final class TextTable {
             if (cell instanceof Colour.Cell coloured) {
                 cellColours.put(new Position(rows.size(), row.size()), coloured.colour());
             }
-            row.add(Messages.printable(cell.toString()));
+            row.add(Printable.of(cell.toString()));
         }
         rows.add(row);
         return this;

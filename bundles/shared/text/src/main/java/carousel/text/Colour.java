@@ -1,4 +1,4 @@
-package carousel.shell.internal.text;
+package carousel.text;
 
 /** The terminal colours, by meaning. */
 public enum Colour {

@@ -1,5 +1,0 @@
-/** Terminal output: tables and colours. */
-@NullMarked
-package carousel.shell.internal.text;
-
-import org.jspecify.annotations.NullMarked;
