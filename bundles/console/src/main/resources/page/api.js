@@ -10,9 +10,9 @@ export async function call(path, body, signal) {
     method: body === undefined ? 'GET' : 'POST',
     headers: { 'Content-Type': 'application/json', ...(token && { Authorization: `Bearer ${token}` }) },
     body: JSON.stringify(body),
-  }).catch(() => { throw new Error('The node that serves this page does not answer.'); });
+  }).catch(() => { throw new Error('The node that serves this page is not responding.'); });
   if (response.ok) return response;
-  const { error } = await response.json().catch(() => ({ error: `The node answers with status ${response.status}.` }));
+  const { error } = await response.json().catch(() => ({ error: `The node responded with HTTP status ${response.status}.` }));
   throw Object.assign(new Error(error), { status: response.status });
 }
 

@@ -29,10 +29,10 @@ function draw() {
 
 function situation() {
   if (state.offline) {
-    const age = state.view ? ` What you see is from ${new Date(state.view.epochMillis).toLocaleTimeString()}.` : '';
+    const age = state.view ? ` The data shown is from ${new Date(state.view.epochMillis).toLocaleTimeString()}.` : '';
     return ['bad', 'No connection', state.offline + age];
   }
-  if (state.user === null) return ['idle', 'Not logged in', 'This console shows the cluster after a login.'];
+  if (state.user === null) return ['idle', 'Not logged in', 'Log in to view the cluster.'];
   return state.view ? verdict(state.view) : ['idle', 'Connecting…', ''];
 }
 
@@ -41,7 +41,7 @@ const account = user => user?.name
   : [muted(user && 'read only'), button('Log in', () => askForLogin(connect))];
 
 async function logOut() {
-  await call('logout', {}).catch(failure => refused('The node was not told of the logout', failure));
+  await call('logout', {}).catch(failure => refused('Could not end the session on the node', failure));
   sessionStorage.removeItem('token');
   connect();
 }
@@ -51,7 +51,7 @@ async function connect() {
   connection?.abort();
   const own = connection = new AbortController();
   if (document.hidden) return;
-  let offline = 'The node that serves this page does not answer.';
+  let offline = 'The node that serves this page is not responding.';
   try {
     const user = await whoAmI();
     if (own !== connection) return;
@@ -72,7 +72,7 @@ async function navigate() {
   const ticket = new URLSearchParams(location.hash.slice(1)).get('ticket');
   if (ticket) {
     history.replaceState(null, '', '#overview');
-    await logIn({ ticket }).catch(failure => refused('Not logged in', failure));
+    await logIn({ ticket }).catch(failure => refused('Login failed', failure));
   }
   if (ticket || !connection) connect();
   draw();

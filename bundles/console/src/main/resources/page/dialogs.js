@@ -37,14 +37,14 @@ async function waitFor(words, work) {
     await work();
   } catch (failure) {
     tell();
-    refused('That did not work', failure);
+    refused('The action failed', failure);
   } finally {
     isWaiting = false;
   }
 }
 
 /** Says what an act will do, and asks once. Cancel has the focus, so that a second Enter does no harm. */
-export const propose = (kind, node, subject = '') => waitFor('Asking the node…', async () => {
+export const propose = (kind, node, subject = '') => waitFor('Previewing the impact…', async () => {
   const act = { kind, node, subject: String(subject) };
   const forecast = await ask('forecast', act);
   const { danger, sentence } = forecast.quorum;
@@ -55,7 +55,7 @@ export const propose = (kind, node, subject = '') => waitFor('Asking the node…
     h(`p.banner.${tone}`, {}, badge(tone, sentence)),
     buttons(
       button('Cancel', close, { autofocus: true }),
-      button(danger ? 'Do it anyway' : 'Do it', () => perform(act, forecast), { class: `main ${tone}` })));
+      button(danger ? 'Confirm anyway' : 'Confirm', () => perform(act, forecast), { class: `main ${tone}` })));
 });
 
 const perform = (act, forecast) => waitFor(`${forecast.title}…`, async () => {
@@ -78,9 +78,9 @@ export function askForLogin(loggedIn) {
     }
   }
   open('Log in', h('form', { onsubmit },
-    h('label', {}, 'Name', h('input', { name: 'name', autocomplete: 'username', autocapitalize: 'none', required: true })),
+    h('label', {}, 'User name', h('input', { name: 'name', autocomplete: 'username', autocapitalize: 'none', required: true })),
     h('label', {}, 'Password', h('input', { name: 'password', type: 'password', autocomplete: 'current-password', required: true })),
     h('p', { role: 'alert' }),
-    h('p.muted', {}, 'No password? ', h('code', {}, 'console login'), " in the node's shell prints a link."),
+    h('p.muted', {}, 'No password? Run ', h('code', {}, 'carousel console login'), ' on the node to get a login link.'),
     buttons(button('Cancel', close), h('button.main.good', {}, 'Log in'))));
 }

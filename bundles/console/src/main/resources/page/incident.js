@@ -25,23 +25,23 @@ async function collect() {
       charts: summary.charts.map(({ title, svg }) => ({ title, url: URL.createObjectURL(new Blob([svg], { type: 'image/svg+xml' })) })),
     };
   } catch (failure) {
-    refused('Nothing is collected', failure);
+    refused('Could not collect the archive', failure);
   }
   change({ isCollecting: false });
 }
 
 export const incident = () => [
-  card('The picture of a failure', mayAct() && button(state.isCollecting ? 'Collecting…' : 'Collect', collect, { class: 'main good' }),
-    h('p', {}, 'One archive with flight data, log, counters and configuration (without keys) of all nodes, and charts of the last changes of membership.'),
-    !mayAct() && h('p.muted', {}, 'Log in as an operator to collect it, or run ', h('code', {}, 'incident'), " in a node's shell."),
+  card('Incident archive', mayAct() && button(state.isCollecting ? 'Collecting…' : 'Collect', collect, { class: 'main good' }),
+    h('p', {}, 'Collects the flight data, logs, counters and configuration (without secrets) of all nodes in one archive, with charts of recent membership changes.'),
+    !mayAct() && h('p.muted', {}, 'Log in as an operator to collect an archive, or run ', h('code', {}, 'carousel incident'), ' on a node.'),
     h('div', { role: 'status' }, state.incident && contents(state.incident))),
   state.incident?.charts.map(({ title, url }, index) => h('details.card', { open: index === 0 },
     h('summary', {}, title),
     h('div.chart', { tabindex: 0, role: 'group', 'aria-label': title },
-      h('img', { src: url, alt: 'Sequence chart; the archive has the same as text, in datagrams.json and timeline.txt' })))),
+      h('img', { src: url, alt: 'Sequence chart. The archive contains the same data as text in datagrams.json and timeline.txt' })))),
 ];
 
 const contents = ({ name, url, sizeBytes, nodes, missing }) => [
-  h('p', {}, badge('good', [h('a', { href: url, download: name }, `Download ${name}`), ` (${amount(sizeBytes, 'B')}) of ${nodes.join(', ')}`])),
+  h('p', {}, badge('good', [h('a', { href: url, download: name }, `Download ${name}`), ` (${amount(sizeBytes, 'B')}) with data from ${nodes.join(', ')}`])),
   missing.map(sentence => h('p', {}, badge('warn', sentence))),
 ];

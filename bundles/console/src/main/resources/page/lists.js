@@ -6,12 +6,12 @@ import { change, mayAct, nameOf, state } from './state.js';
 
 const MAX_EVENTS = 300;
 const TONES = { up: 'good', active: 'good', down: 'bad', unresolved: 'bad', out: 'warn', stopped: 'warn' };
-const KINDS = { ALL: 'All', MEMBERSHIP: 'Members', QUORUM: 'Quorum', LINK: 'Links', RELOAD: 'Reloads', BUNDLE: 'Bundles', ACT: 'Acts' };
+const KINDS = { ALL: 'All', MEMBERSHIP: 'Members', QUORUM: 'Quorum', LINK: 'Links', RELOAD: 'Reloads', BUNDLE: 'Bundles', ACT: 'Actions' };
 const TIME = new Intl.DateTimeFormat('en', {
   month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', fractionalSecondDigits: 3, hourCycle: 'h23',
 });
 
-const stateBadge = word => badge(TONES[word] ?? 'idle', word);
+const stateBadge = word => badge(TONES[word] ?? 'idle', word === 'out' ? 'disabled' : word);
 const reporting = view => view.nodes.filter(node => node.report);
 
 export const links = view => reporting(view).map(node => card(`From ${node.name}`, mayAct() && linkSwitches(node),
@@ -31,8 +31,8 @@ const linkRow = link => [
 
 const linkSwitches = ({ id, name, report }) => [...new Set(report.links.map(link => link.number))].map(number => {
   const isOut = report.links.some(link => link.number === number && link.state === 'out');
-  const words = isOut ? `Put link ${number} back` : `Take link ${number} out`;
-  return button(words, () => propose(isOut ? 'LINK_IN' : 'LINK_OUT', id, number), { 'aria-label': `${words} at ${name}` });
+  const words = isOut ? `Enable link ${number}` : `Disable link ${number}`;
+  return button(words, () => propose(isOut ? 'LINK_IN' : 'LINK_OUT', id, number), { 'aria-label': `${words} on ${name}` });
 });
 
 export const groups = view => card('Process groups',
@@ -49,8 +49,8 @@ export function bundles(view) {
   const nodes = reporting(view);
   const node = nodes.find(({ id }) => id === state.bundlesOf) ?? nodes.find(({ id }) => id === view.self);
   const all = [...state.details.get(node.id).bundles].sort((a, b) => a.name.localeCompare(b.name));
-  const list = (title, areProviders) => card(`${title} of ${node.name}`, null, table(
-    ['Bundle', areProviders && 'Provides', 'Version', 'State', mayAct() && 'Act'],
+  const list = (title, areProviders) => card(`${title} on ${node.name}`, null, table(
+    ['Bundle', areProviders && 'Provides', 'Version', 'State', mayAct() && 'Action'],
     all.filter(bundle => (bundle.provides.length > 0) === areProviders).map(bundle =>
       [bundle.name, bundle.provides.join(', '), muted(bundle.version), stateBadge(bundle.state), bundleSwitch(node, bundle)])));
   return [
@@ -75,9 +75,9 @@ export function timeline() {
     .sort((a, b) => a.epochMillis - b.epochMillis)
     .slice(-MAX_EVENTS)
     .reverse();
-  return card('What changed when', choice('Kind of event', Object.entries(KINDS), kind, eventKind => change({ eventKind })),
+  return card('Recent events', choice('Event type', Object.entries(KINDS), kind, eventKind => change({ eventKind })),
     events.length
       ? h('ol.events', {}, events.map(event => h('li', {},
         muted(TIME.format(event.epochMillis)), h('b', {}, nameOf(event.id)), badge(event.trouble ? 'warn' : 'idle', event.text))))
-      : h('p.muted', {}, 'Nothing of this kind has happened.'));
+      : h('p.muted', {}, 'No events of this type.'));
 }

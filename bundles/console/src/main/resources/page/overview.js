@@ -16,7 +16,7 @@ export function verdict(view) {
   const troubles = [
     missing.length && `Missing: ${missing.join(', ')}.`,
     down && `${count(down, 'link')} down between members.`,
-    !view.settled && 'A new ring is being formed.',
+    !view.settled && 'A new ring is forming.',
   ].filter(Boolean);
   const words = [`${members.length} of ${count(view.nodes.length, 'node')} in the ring.`, ...troubles].join(' ');
   if (!view.votes.quorate) return ['bad', 'No quorum', words];
@@ -26,20 +26,20 @@ export function verdict(view) {
 export const overview = view => [
   h('div.pair', {},
     card(`Ring ${view.ring}`, h('ul.legend', {}, stroke('link.good', 'link up'), stroke('link.bad', 'link down')), ring(view)),
-    card('Quorum', null, tally(view.votes), h('h3', {}, 'If one more node goes'), forecasts(view))),
+    card('Quorum', null, tally(view.votes), h('h3', {}, 'If one more node fails'), forecasts(view))),
   card('Nodes', mayAct() && button('Reload corosync.conf', () => propose('RELOAD', view.self)),
-    table(['Node', 'Id', 'State', 'Votes', 'Links', 'Log', mayAct() && 'Act'], view.nodes.map(node => nodeRow(view, node)))),
+    table(['Node', 'Id', 'State', 'Votes', 'Links', 'Log level', mayAct() && 'Action'], view.nodes.map(node => nodeRow(view, node)))),
   h('div.pair', {},
     card('Ring messages sent per second', null, curves(view, 'messagesPerSecond')),
     card('Bytes sent per second', null, curves(view, 'bytesPerSecond', 'B'))),
 ];
 
 function tally({ basis, quorate, members, device, needed, expected }) {
-  if (basis !== 'VOTES') return h('p.muted', {}, 'This node counts no votes.');
+  if (basis !== 'VOTES') return h('p.muted', {}, 'This node does not count votes.');
   const present = Object.values(members).reduce((sum, votes) => sum + votes, device);
   const pip = (_, index) => h(`span${index < present ? '.cast' : ''}${index + 1 === needed ? '.needed' : ''}`);
   return [
-    h('dl.figures', {}, [['votes', present], ['needed', needed], ['expected', expected], ['of the device', device || null]]
+    h('dl.figures', {}, [['votes', present], ['needed', needed], ['expected', expected], ['from the quorum device', device || null]]
       .map(([name, value]) => value !== null && h('div', {}, h('dt', {}, name), h('dd', {}, value)))),
     expected <= MAX_PIPS && h(`div.pips.${quorate ? 'good' : 'bad'}`, { 'aria-hidden': true }, Array.from({ length: expected }, pip)),
   ];
@@ -49,7 +49,7 @@ function forecasts(view) {
   const members = view.nodes.filter(node => node.member);
   return [...new Set(members.map(node => node.ifGone.sentence))].map(sentence => {
     const alike = members.filter(node => node.ifGone.sentence === sentence);
-    const who = alike.length > 1 && alike.length === members.length ? 'whichever node it is' : alike.map(node => node.name).join(' or ');
+    const who = alike.length > 1 && alike.length === members.length ? 'any node' : alike.map(node => node.name).join(' or ');
     return h('p', {}, badge(alike[0].ifGone.danger ? 'warn' : 'good', [sentence, h('br'), muted(who)]));
   });
 }
@@ -61,12 +61,12 @@ function nodeRow(view, node) {
     node.member ? badge('good', 'member') : badge('bad', 'missing'),
     view.votes.members[node.id],
   ];
-  if (!node.report) return [...known, node.member && muted(node.console ? 'no report' : 'has no console'), null, null];
+  if (!node.report) return [...known, node.member && muted(node.console ? 'no report' : 'no console'), null, null];
   const { links, debug } = node.report;
   const up = links.filter(link => link.state === 'up').length;
   const levels = Object.values(LEVELS).map(level => [level, level]);
   return [...known,
     links.length ? badge(up === links.length ? 'good' : 'warn', `${up} of ${links.length} up`) : muted('none'),
-    mayAct() ? choice(`Log of ${node.name}`, levels, LEVELS[debug], level => propose('LOG_LEVEL', node.id, level)) : LEVELS[debug],
+    mayAct() ? choice(`Log level of ${node.name}`, levels, LEVELS[debug], level => propose('LOG_LEVEL', node.id, level)) : LEVELS[debug],
     button('Stop', () => propose('STOP_NODE', node.id), { 'aria-label': `Stop ${node.name}` })];
 }

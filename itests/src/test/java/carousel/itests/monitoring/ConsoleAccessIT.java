@@ -37,10 +37,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whom the console of one node lets in, and how it takes bad settings and requests. */
+/** Tests the console's access control, and its handling of invalid settings and requests. */
 class ConsoleAccessIT {
     private static final String STOP = "{\"kind\": \"STOP_NODE\", \"node\": 1, \"subject\": \"\"}";
-    private static final Pattern START = Pattern.compile("(The console is at|This node serves no page:) (.*)\n");
+    private static final Pattern START = Pattern.compile("(The console is at|The web console is not available on this node:) (.*)\n");
 
     @TempDir
     static Path directory;
@@ -52,7 +52,7 @@ class ConsoleAccessIT {
     @BeforeAll
     static void start() throws Exception {
         node = new NodeProcess(Path.of(System.getProperty("full.dir")), directory.resolve("node"), List.of());
-        Await.until("the console has had its start", NamespaceRing.PATIENCE, () -> !starts().isEmpty());
+        Await.until("the console has started", NamespaceRing.PATIENCE, () -> !starts().isEmpty());
     }
 
     @AfterAll
@@ -65,15 +65,15 @@ class ConsoleAccessIT {
         return START.matcher(node.log()).results().map(line -> line.group(2)).toList();
     }
 
-    /** Answers the page's address, or why there is none. */
+    /** Writes the settings, and returns the console's URL or the reason why it did not start. */
     private static String configure(String settings) throws Exception {
         int known = starts().size();
         Files.writeString(directory.resolve("node/etc/carousel.console.cfg"), settings);
-        Await.until("the settings are taken", NamespaceRing.PATIENCE, () -> starts().size() > known);
+        Await.until("the settings are applied", NamespaceRing.PATIENCE, () -> starts().size() > known);
         return starts().get(known);
     }
 
-    /** Status and body; a GET without a body. */
+    /** Returns the response's status and body. Sends a GET if the request body is empty. */
     private String call(String path, String token, String body, String... header) throws Exception {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + path))
                 .header("Content-Type", "application/json")
@@ -102,7 +102,7 @@ class ConsoleAccessIT {
         assertTrue(text.contains(expected), text);
     }
 
-    /** Felix HTTP would open a port to the whole network of its own accord. */
+    /** By default, Felix HTTP would open a port on all interfaces. */
     @Test
     void nodeListensOnlyOnLoopback() throws Exception {
         assumeTrue(Files.exists(Path.of("/usr/bin/ss")), "skipped: ss (iproute2) is missing");
@@ -140,7 +140,7 @@ class ConsoleAccessIT {
         assertHas("413 ", call("api/login", "", " ".repeat(9000)));
         assertHas("404 ", call("META-INF/MANIFEST.MF", "", ""));
         assertHas(
-                "could not start it again",
+                "could not restart it",
                 call("api/forecast", operator, STOP.replace("NODE", "BUNDLE").replace("\"\"", "\"0\"")));
         try (Socket socket = get("/", "other.example")) {
             assertHas("403", status(socket));
@@ -152,7 +152,7 @@ class ConsoleAccessIT {
         assertFalse(node.log().contains(viewer), "no token is logged");
     }
 
-    /** TCP sockets with their processes, a line each. */
+    /** Lists TCP sockets with their processes, one per line. */
     private static String ss(String filter) throws Exception {
         Process ss = new ProcessBuilder(("ss -Hntp " + filter).split(" ", -1)).start();
         String lines = new String(ss.getInputStream().readAllBytes(), UTF_8);
@@ -213,7 +213,7 @@ class ConsoleAccessIT {
         }
         assertHas("Nodes: node1\nchange-1.svg", node.shell("incident a.zip"));
         assertHas(
-                "exists already",
+                "already exists",
                 assertThrows(IOException.class, () -> node.shell("incident a.zip"))
                         .getMessage());
         assertHas(
@@ -280,7 +280,7 @@ class ConsoleAccessIT {
                     "io.netty.buffer")) {
                 String preview = previewOfStop(operator, bundle);
                 assertHas("\"danger\":true", preview);
-                assertHas("Connected programs: corosync-quorum.", preview);
+                assertHas("Connected clients: corosync-quorum.", preview);
             }
         }
         assertHas("and so do carousel.ipc", previewOfStop(operator, "carousel.service.cfg"));

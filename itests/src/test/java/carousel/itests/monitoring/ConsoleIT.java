@@ -27,7 +27,10 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
-/** The page in a browser, used by the keyboard: node 1 is a daemon, node 2 serves the page. The last tests take the cluster apart. */
+/**
+ * Operates the console in a browser with the keyboard. Node 1 is a Corosync daemon, and node 2 serves the page. The
+ * last tests stop nodes.
+ */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleIT {
     private static final String KEY = "0123456789abcdef".repeat(16);
@@ -75,7 +78,7 @@ class ConsoleIT {
     private static void perform(String control, String preview, String title) throws InterruptedException {
         page.press(control);
         page.awaitText(preview);
-        page.press("Do it");
+        page.press("Confirm");
         page.awaitText("Done: " + title);
     }
 
@@ -103,11 +106,11 @@ class ConsoleIT {
         assertFalse(page.text().contains("node3"));
         page.press("Log in");
         page.type("guest", Keys.TAB, "x", Keys.ENTER);
-        page.awaitText("The name or the password is wrong.");
+        page.awaitText("Wrong user name or password.");
         page.inspect("login");
         page.type(Keys.BACK_SPACE, made.get(0).substring("Password: ".length()), Keys.ENTER);
         page.awaitText("guest, read only");
-        page.awaitText("node1 1 \u2713 member 1 has no console");
+        page.awaitText("node1 1 \u2713 member 1 no console");
         page.awaitText("node4 4 \u2713 member 1 \u2713 6 of 6 up");
         assertEquals(0L, page.run("return document.querySelectorAll('main button').length"));
         page.press("Log out");
@@ -126,18 +129,18 @@ class ConsoleIT {
     @Test
     void setsLogLevelOnAnotherNodeAndLogsTheUser() throws Exception {
         page.awaitText("6 of 6 up normal debug trace Stop Ring messages");
-        perform("debug", "Quorum is not touched: 4 votes, 3 needed.", "Set the log of node4 to debug");
+        perform("debug", "Quorum is not affected: 4 votes, 3 needed.", "Set the log level of node4 to debug");
         assertEquals("logging.debug (str) = on", ring.node(4).shell("cmapctl -g logging.debug"));
-        awaitLog(4, "Set the log of node4 to debug, by admin (shell) from 127.0.0.1 through node 2");
+        awaitLog(4, "Set the log level of node4 to debug, by admin (shell) from 127.0.0.1 through node 2");
     }
 
     @Test
     void reloadValidatesTheFileFirst() throws Exception {
         String good = Files.readString(ring.configuration(2));
         Files.writeString(ring.configuration(2), good + "}\n");
-        assertRejected("Reload", "The file of node2 cannot be used: parser error");
+        assertRejected("Reload", "The corosync.conf of node2 is invalid: parser error");
         Files.writeString(ring.configuration(2), good.replace("totem {", "totem {\nmax_messages: 20"));
-        perform("Reload", "changes totem.max_messages. \u2713 Quorum is not touched", "Reload");
+        perform("Reload", "changes totem.max_messages. \u2713 Quorum is not affected", "Reload");
         page.press("timeline");
         page.awaitText("node3 \u2013 corosync.conf reloaded");
     }
@@ -146,17 +149,17 @@ class ConsoleIT {
     @Order(LATE - 1)
     void disablesAndEnablesALinkButNotTheLastOne() throws Exception {
         page.press("links");
-        Await.until("the link is young no more", NamespaceRing.PATIENCE, () -> {
+        Await.until("the link has been up for ten seconds", NamespaceRing.PATIENCE, () -> {
             page.type(Keys.ESCAPE);
-            page.press("Take link 0 out at node3");
+            page.press("Disable link 0 on node3");
             page.awaitText("Cancel");
-            return page.text().contains("Quorum is not touched");
+            return page.text().contains("Quorum is not affected");
         });
         int known = ring.logFile(3).length();
-        page.press("Do it");
+        page.press("Confirm");
         page.awaitText("node3 0 \u2715 down");
-        assertRejected("Take link 1 out at node3", "Without link 1, node3 would be cut off from node 1.");
-        perform("Put link 0 back at node3", "Quorum is not touched", "Put link 0");
+        assertRejected("Disable link 1 on node3", "Without link 1, node3 could not communicate with node 1.");
+        perform("Enable link 0 on node3", "Quorum is not affected", "Enable link 0");
         page.awaitText("\u2713 Quorate");
         assertFalse(ring.logFile(3).substring(known).contains("Members left"));
     }
@@ -165,17 +168,17 @@ class ConsoleIT {
     void bundleStopsAndStartsButNotTheTransportInUse() throws Exception {
         page.press("bundles");
         page.press("node3");
-        assertRejected("Stop carousel.transport.udp", "node3 would be cut off");
+        assertRejected("Stop carousel.transport.udp", "node3 could not communicate");
         perform("Stop carousel.compression.lzma", "The node loses: compression lzma.", "Stop");
         assertTrue(ring.node(3).shell("lb -s lzma").contains("Resolved"));
-        perform("Start carousel.compression.lzma", "Quorum is not touched", "Start");
+        perform("Start carousel.compression.lzma", "Quorum is not affected", "Start");
         assertTrue(ring.node(3).shell("lb -s lzma").contains("Active"));
     }
 
     @Test
     void pageReconnectsAfterABundleUpdate() throws Exception {
         ring.node(4).shell("felix:stop carousel.console");
-        page.awaitText("node4 4 \u2713 member 1 has no console");
+        page.awaitText("node4 4 \u2713 member 1 no console");
         ring.node(2).shell("felix:stop carousel.console");
         page.awaitText("No connection");
         String id = ring.node(2).shell("lb -s carousel.console").replaceAll("(?s).*\n *(\\d+)\\|.*", "$1");
@@ -186,7 +189,7 @@ class ConsoleIT {
         page.awaitText("node4 4 \u2713 member 1 \u2713 6 of 6 up");
     }
 
-    /** An hour's views fed quickly; with {@code -Dcarousel.console.minutes=60} the node's own, in real time. */
+    /** Feeds one hour of views quickly. With {@code -Dcarousel.console.minutes=60}, uses real views in real time. */
     @Test
     @Order(2)
     void pageDoesNotGrowInAnHour() throws Exception {
@@ -211,7 +214,7 @@ class ConsoleIT {
         }
         Browser.Memory after = page.memory();
         System.out.println(before + " became " + after);
-        // That is 70 bytes a view.
+        // The heap limit allows 70 bytes per view.
         assertTrue(
                 after.heapBytes() < before.heapBytes() + 250_000
                         && after.nodes() < before.nodes() + 100
@@ -224,14 +227,14 @@ class ConsoleIT {
     @Order(LATE)
     void stopPreviewsQuorumAndIsRejectedIfThePreviewIsOutdated() throws Exception {
         page.press("Stop node4");
-        page.awaitText("again. \u2713 Quorum would hold: 3 votes, 3 needed.");
+        page.awaitText("restart it. \u2713 Quorum would hold: 3 votes, 3 needed.");
         ring.kill(1);
         ring.awaitRing(2, 3, 4);
-        assertRejected("Do it", "The cluster has changed since you were asked");
-        awaitLog(4, "Not done: stop node at node 4, by admin (shell)");
+        assertRejected("Confirm", "The cluster has changed since the preview");
+        awaitLog(4, "Could not stop node on node 4, by admin (shell)");
 
         page.press("Stop node4");
-        page.awaitText("again. \u2715 Quorum would be lost: 2 votes, 3 needed.");
+        page.awaitText("restart it. \u2715 Quorum would be lost: 2 votes, 3 needed.");
         page.inspect("question");
         page.type(Keys.ENTER); // cancels
         assertEquals("Stop node4", page.run("return document.activeElement.ariaLabel"));
@@ -242,7 +245,7 @@ class ConsoleIT {
     void incidentHasAllNodesAChartAndNoKey() throws Exception {
         page.press("incident");
         page.press("Collect");
-        page.awaitText("of node2, node3, node4 ! node1: Node 1 is not in the ring");
+        page.awaitText("with data from node2, node3, node4 ! node1: Node 1 is not in the ring");
         page.press("Download");
         Path downloaded = directory.resolve(
                 page.run("return document.querySelector('[download]').download").toString());
@@ -290,7 +293,7 @@ class ConsoleIT {
     @Test
     @Order(LATE + 3)
     void stopsANodeCleanly() throws Exception {
-        perform("Stop node4", "Do it anyway", "Stop node4");
+        perform("Stop node4", "Confirm anyway", "Stop node4");
         assertEquals(0, ring.node(4).awaitExit());
         page.awaitText("No quorum");
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How soon a page shows what happens, counted from the cause: the time that the ring takes to notice is part of it. */
+/** Measures how soon a page shows a failure, including the time that the ring needs to detect it. */
 @Alone
 class ConsoleLiveIT {
     private static final long PROMISED_MILLIS = 2000;
@@ -23,12 +23,13 @@ class ConsoleLiveIT {
         NamespaceRing ring = console.ring();
         Browser page = console.browser();
         try {
-            // A younger link is given up to ten times its timeout. Nodes take a sample each second.
+            // A new link has up to ten times its normal timeout. Nodes take one sample per second.
             Await.until("the links are ten seconds old", NamespaceRing.PATIENCE, () -> (Boolean) page.run("""
                     return import('./state.js').then(({state}) => [2, 3].every(id => state.details.get(id).traffic.length > 10))
                     """));
             page.awaitText("\u2713 Quorate");
-            ring.cluster().run("partition", "2", "3", "--link", "1"); // the page's own node has to be told
+page.inspect("healthy"); // docs/images/console.png is a copy of this screenshot
+            ring.cluster().run("partition", "2", "3", "--link", "1"); // the serving node learns of this only from reports
             assertSeenSoon(page, "1 link down between members");
             ring.kill(3);
             assertSeenSoon(page, "Quorate 2 of 3 nodes in the ring. Missing: node3.");

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Three nodes of the distribution {@code full} on two links, behind some daemons, and a browser with the page of the first of the three. */
+/** A ring of optional daemons and three {@code full} nodes on two links, with a browser on the first node's page. */
 record ConsoleRing(NamespaceRing ring, Browser browser) {
     static ConsoleRing start(Path folder, int daemons, String... options) throws Exception {
         Optional<String> missing = NamespaceRing.missing(daemons).or(Browser::missing);

@@ -158,12 +158,13 @@ public final class ClusterConsole {
     }
 
     void perform(Action.Confirmed confirmed, String user) {
-        peers.call(confirmed.act().node(), ConsolePeers.Kind.PERFORM, JsonBytes.of(new Action.Signed(confirmed, user)));
+        peers.call(
+                confirmed.action().node(), ConsolePeers.Kind.PERFORM, JsonBytes.of(new Action.Signed(confirmed, user)));
     }
 
     IncidentArchive.Summary collect(Path file) {
         if (!collecting.tryAcquire()) {
-            throw new ConsoleException("This node is collecting an incident already.");
+            throw new ConsoleException("This node is already collecting an incident archive. Try again later.");
         }
         try {
             return IncidentArchive.collect(
@@ -204,7 +205,7 @@ public final class ClusterConsole {
                     actions.perform(JsonBytes.read(body, Action.Signed.class), nodeId);
                     yield EMPTY;
                 }
-                default -> throw new ConsoleException(kind + " is no call.");
+                default -> throw new ConsoleException("The message type " + kind + " is not a request.");
             };
         }
     }

@@ -27,8 +27,9 @@ final class ConsoleServlet extends HttpServlet {
     private static final Pattern FILE = Pattern.compile("GET /([a-z]+\\.(html|css|js|svg))");
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
-    private static final String POLICY =
-            "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' blob:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
+    private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self';"
+            + " img-src 'self' blob:; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
+            + " require-trusted-types-for 'script'";
 
     private final ClusterConsole console;
     private final RequestAuthenticator authenticator;
@@ -54,7 +55,7 @@ final class ConsoleServlet extends HttpServlet {
                 respond(response, JsonBytes.of(Map.of("error", ConsoleException.messageOf(e))));
             }
         } catch (IOException e) {
-            LOG.debug("A page has gone: {}", e.toString());
+            LOG.debug("Lost the connection to a browser: {}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -89,7 +90,7 @@ final class ConsoleServlet extends HttpServlet {
                 perform(authenticator.requireOperator(request), body(request, Action.Confirmed.class));
             case "POST /api/incident" -> {
                 String user = authenticator.requireOperator(request);
-                LOG.info(Priority.NOTICE, "{} collects an incident", user);
+                LOG.info(Priority.NOTICE, "{} is collecting an incident archive", user);
                 respond(response, JsonBytes.of(console.collect(archive)));
             }
             case "GET /api/incident" -> {
@@ -102,13 +103,13 @@ final class ConsoleServlet extends HttpServlet {
     }
 
     private void perform(String user, Action.Confirmed confirmed) {
-        LOG.info(Priority.NOTICE, "{} asks for: {}", user, confirmed.act());
+        LOG.info(Priority.NOTICE, "{} requested an action: {}", user, confirmed.action());
         console.perform(confirmed, user);
     }
 
     private void download(HttpServletResponse response) throws IOException {
         if (!Files.isReadable(archive)) {
-            throw new ConsoleException(HttpServletResponse.SC_NOT_FOUND, "No incident was collected.");
+            throw new ConsoleException(HttpServletResponse.SC_NOT_FOUND, "No incident archive has been collected yet.");
         }
         response.setContentType("application/zip");
         Files.copy(archive, response.getOutputStream());
@@ -119,7 +120,7 @@ final class ConsoleServlet extends HttpServlet {
         try (InputStream content =
                 name.matches() ? ConsoleServlet.class.getResourceAsStream("/page/" + name.group(1)) : null) {
             if (content == null) {
-                throw new ConsoleException(HttpServletResponse.SC_NOT_FOUND, "There is nothing at this address.");
+                throw new ConsoleException(HttpServletResponse.SC_NOT_FOUND, "Page not found.");
             }
             response.setContentType(TYPES.get(name.group(2)) + ";charset=utf-8");
             content.transferTo(response.getOutputStream());
@@ -128,12 +129,14 @@ final class ConsoleServlet extends HttpServlet {
 
     private static <T> T body(HttpServletRequest request, Class<T> type) throws IOException {
         if (!String.valueOf(request.getContentType()).startsWith("application/json")) {
-            throw new ConsoleException(HttpServletResponse.SC_UNSUPPORTED_MEDIA_TYPE, "Expected application/json.");
+            throw new ConsoleException(
+                    HttpServletResponse.SC_UNSUPPORTED_MEDIA_TYPE, "The content type must be application/json.");
         }
         byte[] json = request.getInputStream().readNBytes(MAX_BODY_BYTES + 1);
         if (json.length > MAX_BODY_BYTES) {
             throw new ConsoleException(
-                    HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE, "Expected at most " + MAX_BODY_BYTES + " bytes.");
+                    HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE,
+                    "The request body exceeds the limit of " + MAX_BODY_BYTES + " bytes.");
         }
         return JsonBytes.read(json, type);
     }

@@ -24,8 +24,9 @@ import org.osgi.service.component.annotations.Reference;
 public final class IncidentCommand {
     private static final String USAGE = """
             incident [FILE]
-            Collects flight data, log, counters and configuration (without keys) of all nodes into a zip file, with
-            charts of the last changes of membership. FILE must be new; by default it is in the node's state folder.""";
+            Collects the flight data, logs, counters and configuration (without secrets) of all nodes in a zip
+            file, with charts of recent membership changes. FILE must not exist. By default, the file is written
+            to the node's state directory.""";
     private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern(
                     "'incident-'yyyyMMdd'T'HHmmss'Z.zip'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
@@ -44,7 +45,7 @@ public final class IncidentCommand {
             return USAGE;
         }
         if (arguments.length > 1 || (arguments.length == 1 && arguments[0].startsWith("-"))) {
-            throw new ConsoleException("Expected: " + USAGE);
+            throw new ConsoleException("Usage: " + USAGE);
         }
         // The shell client passes the caller's directory when it runs as a standalone tool.
         Path directory = Path.of(Objects.toString(
@@ -52,7 +53,7 @@ public final class IncidentCommand {
         Path target = arguments.length == 0 ? console.stateDirectory() : directory.resolve(arguments[0]);
         Path file = Files.isDirectory(target) ? target.resolve(NAME.format(Instant.now())) : target;
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            throw new ConsoleException(file + " exists already; name another file.");
+            throw new ConsoleException(file + " already exists. Choose another file name.");
         }
         return console.collect(file).text() + "Written to " + file;
     }

@@ -24,7 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Serves the page as {@code etc/carousel.console.cfg} says. A change of the file is followed, and ends all sessions. */
+/**
+ * Runs the web server with the settings in {@code etc/carousel.console.cfg}. A change of the file restarts the server
+ * and invalidates all sessions.
+ */
 @Component(
         service = WebConsole.class,
         immediate = true,
@@ -35,16 +38,16 @@ public final class WebConsole {
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
     private static final long START_TIMEOUT_SECONDS = 60;
     private static final String USAGE = """
-            console                              where the page is
-            console login [NAME]                 a link that logs in as an operator, once; the log names NAME
-            console user NAME viewer|operator    a new password, and its line for etc/carousel.console.cfg""";
+            console                              prints the address of the web console
+            console login [NAME]                 prints a single-use link that logs in as the operator NAME
+            console user NAME viewer|operator    generates a password, and its line for etc/carousel.console.cfg""";
 
     private record Serving(WebServer server, Logins logins) {}
 
     private final ClusterConsole console;
     private final CompletableFuture<Serving> serving;
 
-    /** Called by DS. Jetty takes a second to start, which nothing else is to wait for. */
+    /** Starts the web server in the background, because Jetty takes about a second to start. */
     @Activate
     public WebConsole(
             BundleContext context,
@@ -57,7 +60,7 @@ public final class WebConsole {
                 task -> Blocking.threads("start").newThread(task).start());
     }
 
-    /** A page is not worth a node: what is wrong is told, and the rest goes on. */
+    /** Starts the web server. A failure is logged and does not stop the node. */
     private Serving serve(BundleContext context, Map<String, Object> properties, ManagedServiceFactory servers) {
         Level level = Level.WARN;
         try {
@@ -74,12 +77,11 @@ public final class WebConsole {
                     servers,
                     settings,
                     names,
-                    new ConsoleServlet(
-                            console, new RequestAuthenticator(settings, names, logins, InstantSource.system())));
+                    new ConsoleServlet(console, new RequestAuthenticator(settings, names, logins)));
             LOG.info("The console is at {}", server.url());
             return new Serving(server, logins);
         } catch (RuntimeException e) {
-            String message = "This node serves no page: " + ConsoleException.messageOf(e);
+            String message = "The web console is not available on this node: " + ConsoleException.messageOf(e);
             LOG.atLevel(level).log("{}", message);
             throw new ConsoleException(message);
         }
@@ -94,7 +96,7 @@ public final class WebConsole {
         }
     }
 
-    /** The command {@code carousel:console}. Who has the shell may do everything already. */
+    /** Runs {@code carousel:console}. It needs no login, because a shell user already has full control of the node. */
     @Descriptor(USAGE)
     public String console(String[] arguments) {
         String line = String.join(" ", arguments);
@@ -114,7 +116,7 @@ public final class WebConsole {
         if (line.matches("-h|--help")) {
             return USAGE;
         }
-        throw new ConsoleException("Expected one of these, with a NAME of letters, digits and _.@-\n" + USAGE);
+        throw new ConsoleException("Invalid arguments. NAME may contain letters, digits and _.@-. Usage:\n" + USAGE);
     }
 
     private Serving started() {

@@ -1,6 +1,7 @@
 package carousel.console.internal.action;
 
 import carousel.console.internal.view.Votes;
+import com.google.gson.annotations.SerializedName;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -16,7 +17,7 @@ public record Action(Kind kind, int node, String subject) {
     public Action {
         Objects.requireNonNull(kind);
         if (!SUBJECT.matcher(subject).matches()) {
-            throw new IllegalArgumentException("The subject is no word and no number.");
+            throw new IllegalArgumentException("The subject must have at most 16 letters, digits or underscores.");
         }
     }
 
@@ -33,19 +34,31 @@ public record Action(Kind kind, int node, String subject) {
     /** The impact preview that the operator must confirm. */
     public record Preview(String title, String effect, Votes.Outcome quorum) {}
 
-    /** An action with the impact preview that the operator confirmed. */
-    public record Confirmed(Action act, Preview forecast) {
+    /** An action with the impact preview that the operator confirmed. The JSON names are fixed. */
+    public record Confirmed(
+            @SerializedName("act") Action action,
+            @SerializedName("forecast") Preview preview) {
         public Confirmed {
-            Objects.requireNonNull(act);
-            Objects.requireNonNull(forecast);
+            Objects.requireNonNull(action);
+            Objects.requireNonNull(preview);
         }
     }
 
-    /** A confirmed action. {@code who} is the user and address, as authenticated by the node that serves the page. */
-    public record Signed(Confirmed confirmed, String who) {}
+    /** A confirmed action with the user and address that the serving node has authenticated. */
+    public record Signed(
+            Confirmed confirmed, @SerializedName("who") String user) {}
 
     @Override
     public String toString() {
-        return (kind.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " " + subject).strip() + " at node " + node;
+        return (verb() + " " + subject).strip() + " on node " + node;
+    }
+
+    private String verb() {
+        return switch (kind) {
+            case LINK_OUT -> "disable link";
+            case LINK_IN -> "enable link";
+            case LOG_LEVEL -> "set log level";
+            default -> kind.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        };
     }
 }

@@ -30,12 +30,17 @@ import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 
-/** Works out what an act would do on this node as it stands now. Refuses what the console could not take back, but for a stop of the node. */
+/**
+ * Predicts the impact of an action on this node in its current state. Rejects actions that the console could not undo,
+ * except stopping the node.
+ */
 public final class ActionPlanner {
     private static final int MAX_NAMED_KEYS = 12;
     private static final long NEW_LINK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** The preview of an action, and the task that performs it. The task throws a {@link ConsoleException} on failure. */
+    /**
+     * The preview of an action, and the task that performs it. The task throws a {@link ConsoleException} on failure.
+     */
     public record Plan(Action.Preview preview, Runnable task) {
         Plan(String title, String effect, Votes.Outcome quorum, Runnable task) {
             this(new Action.Preview(title, effect, quorum), task);
@@ -72,14 +77,14 @@ public final class ActionPlanner {
         List<String> keys = new ArrayList<>(change.keys().keySet());
         keys.removeIf(key -> key.startsWith("runtime."));
         if (change.cryptoChanged()) {
-            keys.add(0, "how packets are sealed");
+            keys.add(0, "the encryption settings");
         }
         String named = keys.size() > MAX_NAMED_KEYS
                 ? String.join(", ", keys.subList(0, MAX_NAMED_KEYS)) + " and more"
                 : String.join(", ", keys);
         return new Plan(
                 "Reload corosync.conf on all nodes",
-                "Each node reads its own file. That of " + status.nodeName() + " changes "
+                "Each node reads its own file. On " + status.nodeName() + ", the reload changes "
                         + (keys.isEmpty() ? "nothing" : named) + ".",
                 change.quorumChanged() || differsFromFile()
                         ? votes.under(change.next().quorum())
@@ -87,12 +92,12 @@ public final class ActionPlanner {
                 () -> {
                     ReloadResult result = services.query(Cfg.class, Cfg::reload);
                     if (!result.isApplied()) {
-                        throw new ConsoleException("The file is not applied: " + result.problems());
+                        throw new ConsoleException("The reload was rejected: " + result.problems());
                     }
                 });
     }
 
-    /** A reload takes back what corosync-quorumtool or last_man_standing made of the votes. */
+    /** Returns whether corosync-quorumtool or last_man_standing has changed the votes, which a reload reverts. */
     private boolean differsFromFile() {
         Map<Integer, Long> listed = configuration.quorum().nodeVotes();
         long all = votes.device()
@@ -106,7 +111,7 @@ public final class ActionPlanner {
         try {
             return reader.reread(configuration, services.context().getProperty("carousel.node"));
         } catch (ConfigurationException e) {
-            throw new ConsoleException("The file of " + status.nodeName() + " cannot be used: " + e.getMessage());
+            throw new ConsoleException("The corosync.conf of " + status.nodeName() + " is invalid: " + e.getMessage());
         }
     }
 
@@ -115,11 +120,11 @@ public final class ActionPlanner {
             case "normal" -> "off";
             case "debug" -> "on";
             case "trace" -> "trace";
-            default -> throw new ConsoleException("The level is \"" + level + "\", expected normal, debug or trace.");
+            default -> throw new ConsoleException("Unknown log level \"" + level + "\". Use normal, debug or trace.");
         };
         return new Plan(
-                "Set the log of " + status.nodeName() + " to " + level,
-                "logging.debug is " + debug + " until the next reload or start.",
+                "Set the log level of " + status.nodeName() + " to " + level,
+                "Sets logging.debug to " + debug + " until the next reload or restart.",
                 votes.unchanged(),
                 () -> services.query(
                         Cmap.class, cmap -> cmap.set(CmapMap.ICMAP, "logging.debug", CmapValue.of(debug))));
@@ -135,18 +140,24 @@ public final class ActionPlanner {
     private Plan disableLink(int number) {
         requireOtherPath("link " + number, link -> link.linkNumber() == number);
         return new Plan(
-                "Take link " + number + " of " + status.nodeName() + " out",
-                "Other links reach every member; if this one is in use, messages pause until they take over. It stays out until it is put back or the node starts again.",
+                "Disable link " + number + " on " + status.nodeName(),
+                "All members remain reachable over other links. If this link carries traffic, messages may pause"
+                        + " until another link takes over. The link stays disabled until you enable it or the"
+                        + " node restarts.",
                 status.links().stream().anyMatch(link -> link.linkNumber() == number && isFailureDetectedLate(link))
                         ? new Votes.Outcome(
                                 true,
-                                "The token may be missed before this link is, so the node may leave the ring for a moment. "
-                                        + withoutThisNode().sentence())
+                                "The token may time out before the peers detect that the link is down, so the node"
+                                        + " may briefly leave the ring. "
+                                        + withoutThisNode().message())
                         : votes.unchanged(),
                 () -> Blocking.result(services.node().setLinkEnabled(number, false)));
     }
 
-    /** Peers send on a link until its heartbeats time out, which takes up to ten times as long while it is young. */
+    /**
+     * Returns whether the token may time out before the peers stop using this link. They use it until its heartbeats
+     * time out, which takes up to ten times longer on a link that has just come up.
+     */
     private boolean isFailureDetectedLate(LinkStatus link) {
         InterfaceConfiguration settings = configuration.interfaces().get(link.linkNumber());
         if (link.hostId() == status.nodeId() || !link.active() || settings == null) {
@@ -158,8 +169,8 @@ public final class ActionPlanner {
 
     private Plan enableLink(int number) {
         return new Plan(
-                "Put link " + number + " of " + status.nodeName() + " back",
-                "It is up again when its heartbeats are answered.",
+                "Enable link " + number + " on " + status.nodeName(),
+                "The link comes up when the peers respond to its heartbeats.",
                 votes.unchanged(),
                 () -> Blocking.result(services.node().setLinkEnabled(number, true)));
     }
@@ -175,21 +186,22 @@ public final class ActionPlanner {
     }
 
     private ConsoleException wouldIsolate(String what, String from) {
-        return new ConsoleException("Without " + what + ", " + status.nodeName() + " would be cut off from " + from
-                + ". Stop the node in order instead.");
+        return new ConsoleException("Without " + what + ", " + status.nodeName() + " could not communicate with " + from
+                + ". Stop the node instead.");
     }
 
-    /** Votes are those of the last ring, which may have lost a member already. */
+    /** Predicts quorum without this node. While a ring is forming, the votes may include a node that has left. */
     private Votes.Outcome withoutThisNode() {
         return status.synchronised() && status.ring().state() == RingState.OPERATIONAL
                 ? votes.without(status.nodeId())
-                : new Votes.Outcome(true, "Quorum cannot be foretold: a new ring is being formed.");
+                : new Votes.Outcome(true, "Quorum cannot be predicted while a new ring is forming.");
     }
 
     private Plan stopNode() {
         return new Plan(
                 "Stop " + status.nodeName(),
-                "Its programs are asked and may refuse. Then it leaves the ring and ends; the console cannot start it again.",
+                "Clients such as Pacemaker can veto the shutdown. Otherwise the node leaves the ring and exits."
+                        + " The console cannot restart it.",
                 withoutThisNode(),
                 () -> services.query(Cfg.class, cfg -> cfg.tryShutdown(ShutdownMode.REQUEST)));
     }
@@ -206,7 +218,7 @@ public final class ActionPlanner {
         InstalledBundle installed = InstalledBundle.of(bundle);
         return new Plan(
                 "Start " + installed.name() + " on " + status.nodeName(),
-                "If it has a service of the cluster, the same members form a new ring.",
+                "If the bundle provides a cluster service, the current members form a new ring.",
                 countsVotes(installed) ? new Votes.Outcome(false, "The node's votes count again.") : votes.unchanged(),
                 () -> setActive(bundle, true));
     }
@@ -214,13 +226,13 @@ public final class ActionPlanner {
     private Plan stopBundle(Bundle bundle) {
         InstalledBundle installed = InstalledBundle.of(bundle);
         if (installed.vital()) {
-            throw new ConsoleException("The console ends with " + installed.name()
-                    + " and could not start it again. Use the node's shell.");
+            throw new ConsoleException("Stopping " + installed.name()
+                    + " would also stop the console, which then could not restart it." + " Use the node's shell.");
         }
         requireOtherPath(installed.name(), link -> installed.provides().contains("transport " + link.transport()));
         CryptoSettings crypto = configuration.knet().crypto();
         if (installed.provides().contains("compression " + status.compressionModel())) {
-            throw wouldIsolate(installed.name(), "all who compress");
+            throw wouldIsolate(installed.name(), "nodes that use compression");
         }
         boolean providesEncryption = crypto != null && hasCrypto(installed);
         if (providesEncryption
@@ -228,23 +240,23 @@ public final class ActionPlanner {
                         .noneMatch(other -> !other.equals(bundle)
                                 && other.getState() == Bundle.ACTIVE
                                 && hasCrypto(InstalledBundle.of(other)))) {
-            throw wouldIsolate(installed.name(), "all others");
+            throw wouldIsolate(installed.name(), "any other node");
         }
         Votes.Outcome quorum = votes.unchanged();
         if (countsVotes(installed) || providesEncryption) {
             String risk = providesEncryption
-                    ? "Unless another provider has the same cipher, the node leaves the ring."
-                    : "Programs on this node lose quorum, and the others may lose its votes.";
-            quorum = new Votes.Outcome(true, risk + " " + withoutThisNode().sentence());
+                    ? "The node leaves the ring unless another provider supports the same cipher."
+                    : "Clients on this node lose quorum, and the other nodes may lose its votes.";
+            quorum = new Votes.Outcome(true, risk + " " + withoutThisNode().message());
         }
         Optional<String> warning = StopWarning.of(bundle, services, this::isProviderInUse);
         if (warning.isPresent()) {
-            quorum = new Votes.Outcome(true, (quorum.danger() ? quorum.sentence() + " " : "") + warning.get());
+            quorum = new Votes.Outcome(true, (quorum.danger() ? quorum.message() + " " : "") + warning.get());
         }
         return new Plan(
                 "Stop " + installed.name() + " on " + status.nodeName(),
                 installed.provides().isEmpty()
-                        ? "What depends on it stops, too."
+                        ? "Components that depend on this bundle also stop."
                         : "The node loses: " + String.join(", ", installed.provides()) + ".",
                 quorum,
                 () -> setActive(bundle, false));

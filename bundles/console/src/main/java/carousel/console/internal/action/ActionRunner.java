@@ -25,22 +25,22 @@ public final class ActionRunner {
         return planner.apply(action).preview();
     }
 
-    /** Performs a confirmed action. {@code through} is the id of the node that serves the page. */
+    /** Performs a confirmed action that was requested through the page of {@code servingNodeId}. */
     public void perform(Action.Signed signed, int servingNodeId) {
         if (!running.tryAcquire()) {
-            throw new ConsoleException("Another act is under way on this node.");
+            throw new ConsoleException("Another action is running on this node. Try again when it has finished.");
         }
-        String by = ", by " + signed.who() + " through node " + servingNodeId;
+        String by = ", by " + signed.user() + " through node " + servingNodeId;
         try {
-            ActionPlanner.Plan plan = planner.apply(signed.confirmed().act());
-            if (!plan.preview().equals(signed.confirmed().forecast())) {
+            ActionPlanner.Plan plan = planner.apply(signed.confirmed().action());
+            if (!plan.preview().equals(signed.confirmed().preview())) {
                 throw new ConsoleException(
-                        "The cluster has changed since you were asked, so nothing is done. Ask again.");
+                        "The cluster has changed since the preview, so the action was not run. Request it again.");
             }
             record(false, plan.preview().title() + by); // record first: the action may stop the node
             plan.task().run();
         } catch (ConsoleException e) {
-            record(true, "Not done: " + signed.confirmed().act() + by + ": " + e.getMessage());
+            record(true, "Could not " + signed.confirmed().action() + by + ": " + e.getMessage());
             throw e;
         } finally {
             running.release();

@@ -20,7 +20,9 @@ import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.osgi.service.component.runtime.dto.SatisfiedReferenceDTO;
 
-/** A snapshot of which active bundles need which others, through an imported package or a mandatory service reference. */
+/**
+ * A snapshot of which active bundles need which others, through an imported package or a mandatory service reference.
+ */
 final class Dependents {
     /** The direct dependents, by bundle id. */
     private final Map<Long, Set<Long>> direct = new HashMap<>();

@@ -68,7 +68,7 @@ final class StopWarning {
         warning.add("Clients or the cluster depend on this bundle"
                 + (dependents.isEmpty() ? "." : ", and so do " + names(dependents) + "."));
         if (registers(essential, IpcService.class)) {
-            warning.add("Programs can lose their connections and cannot veto that."
+            warning.add("Clients can lose their connections and cannot veto that."
                     + " Pacemaker then exits, and the node may be fenced.");
         }
         if (essential.stream()
@@ -91,7 +91,7 @@ final class StopWarning {
                 .toList();
     }
 
-    /** Has no process ids, because the text must be the same when the operator confirms it. */
+    /** Lists the clients without process ids, because the preview must be unchanged when the operator confirms it. */
     private static String connectedClients(NodeServices services) {
         try {
             List<String> clients =
@@ -99,13 +99,13 @@ final class StopWarning {
                             .filter(entry -> entry.getKey().endsWith(".procname"))
                             .map(entry -> entry.getValue().toString())
                             .toList();
-            return "Connected programs: " + names(clients) + ".";
+            return "Connected clients: " + names(clients) + ".";
         } catch (ConsoleException e) {
-            return "The connected programs cannot be listed: " + ConsoleException.messageOf(e);
+            return "Cannot list the connected clients: " + ConsoleException.messageOf(e);
         }
     }
 
-    /** The forecast is sent back in a request of limited size. */
+    /** Joins at most {@link #MAX_NAMES} names, because the preview is sent back in a request of limited size. */
     private static String names(Collection<String> all) {
         Set<String> distinct = new TreeSet<>(all);
         return distinct.isEmpty()

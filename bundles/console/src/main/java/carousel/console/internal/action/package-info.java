@@ -1,3 +1,4 @@
+/** Previews and performs the actions that operators request. */
 @NullMarked
 package carousel.console.internal.action;
 

@@ -31,14 +31,14 @@ import java.util.zip.ZipException;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
-/** Puts the {@link NodeDiagnostics} of all nodes into one archive, with charts of the last changes of membership. */
+/** Combines the {@link NodeDiagnostics} of all nodes into one archive, with charts of recent membership changes. */
 public final class IncidentArchive {
     private static final int MAX_PART_BYTES = 16 << 20;
     private static final int MAX_TEXT_BYTES = 2 << 20;
     private static final int MAX_FILES = 32;
     private static final Pattern FILE_NAME = Pattern.compile("\\w[\\w.-]*");
 
-    /** Where the pieces of a node's evidence come from. */
+    /** Fetches a chunk of a node's diagnostics. */
     public interface Source {
         byte[] chunk(int nodeId, int offset);
     }
@@ -46,10 +46,10 @@ public final class IncidentArchive {
     record Chart(String title, String svg) {}
 
     /**
-     * What is in an archive.
+     * The contents of an archive.
      *
-     * @param missing a sentence for each node or file that is not
-     * @param charts the newest first
+     * @param missing a message for each node or file that could not be collected
+     * @param charts newest first
      */
     public record Summary(List<String> nodes, List<String> missing, List<Chart> charts) {
         public String text() {
@@ -73,7 +73,7 @@ public final class IncidentArchive {
         this.archive = archive;
     }
 
-    /** The file is there whole or not at all, and for its owner alone. */
+    /** Collects the archive and writes it atomically. Only its owner can read the file. */
     public static Summary collect(SortedMap<Integer, String> names, Source source, Path file) {
         Path target = file.toAbsolutePath();
         try {
@@ -132,7 +132,7 @@ public final class IncidentArchive {
                 return part.toByteArray();
             }
         }
-        throw new ConsoleException("It sends more than " + MAX_PART_BYTES + " bytes.");
+        throw new ConsoleException("The node's diagnostics exceed the limit of " + MAX_PART_BYTES + " bytes.");
     }
 
     private void unpack(int nodeId, String nodeName, byte[] part) throws IOException {
@@ -141,7 +141,7 @@ public final class IncidentArchive {
             ZipEntry file;
             for (int count = 0; (file = files.getNextEntry()) != null; count++) {
                 if (count == MAX_FILES || !FILE_NAME.matcher(file.getName()).matches()) {
-                    throw new ConsoleException("It sends files that no console has.");
+                    throw new ConsoleException("The node sent too many files or an invalid file name.");
                 }
                 archive.putNextEntry(new ZipEntry("node" + Integer.toUnsignedString(nodeId) + "/" + file.getName()));
                 byte[] content = secrets.removeFrom(file.getName(), files.readNBytes(MAX_PART_BYTES));

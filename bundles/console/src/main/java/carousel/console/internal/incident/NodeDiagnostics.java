@@ -30,7 +30,10 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/** This node's part of an incident's archive: a zip file, handed out in pieces so that the ring stays free for others. */
+/**
+ * Collects this node's part of an incident archive. The part is a zip file, which is sent in chunks so that it does not
+ * block other messages on the ring.
+ */
 public final class NodeDiagnostics {
     static final int CHUNK_BYTES = 64 << 10;
     static final String CONFIGURATION = "configuration.txt";
@@ -44,7 +47,7 @@ public final class NodeDiagnostics {
 
     private final NodeServices services;
     private final Supplier<NodeReport.Details> details;
-    /** By the node that fetches it, until it has the last piece or begins anew. */
+    /** The archives being transferred, by requesting node. Each is kept until its last chunk or the next request. */
     private final Map<Integer, byte[]> packed = new HashMap<>();
 
     public NodeDiagnostics(NodeServices services, Supplier<NodeReport.Details> details) {
@@ -52,11 +55,11 @@ public final class NodeDiagnostics {
         this.details = details;
     }
 
-    /** The piece at offset 0 collects anew; one shorter than {@link #CHUNK_BYTES} is the last. */
+    /** Returns a chunk. Offset 0 starts a new collection. A chunk shorter than {@link #CHUNK_BYTES} is the last one. */
     public synchronized byte[] chunk(int requesterNodeId, int offset) {
         byte[] archive = offset == 0 ? pack() : packed.get(requesterNodeId);
         if (archive == null || offset < 0 || offset > archive.length) {
-            throw new ConsoleException("What was collected is gone; collect again.");
+            throw new ConsoleException("The collected data is no longer available. Collect the incident again.");
         }
         byte[] chunk = Arrays.copyOfRange(archive, offset, Math.min(archive.length, offset + CHUNK_BYTES));
         if (chunk.length < CHUNK_BYTES) {
@@ -87,7 +90,7 @@ public final class NodeDiagnostics {
         return files;
     }
 
-    /** A node in trouble gives what it can, and says what it cannot. */
+    /** Zips all files that can be read, and lists the others with the reason in {@link #MISSING}. */
     private byte[] pack() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         StringBuilder missing = new StringBuilder();
@@ -119,7 +122,7 @@ public final class NodeDiagnostics {
         return text.toString().getBytes(UTF_8);
     }
 
-    /** The older file too: the present one may have been begun a second ago. */
+    /** Copies the log. Includes the previous file, because the current one may have just been rotated. */
     private void log(OutputStream out) throws IOException {
         Path older = services.stateDirectory().resolve("carousel.log.1");
         if (Files.exists(older)) {
@@ -128,11 +131,11 @@ public final class NodeDiagnostics {
         Files.copy(services.stateDirectory().resolve("carousel.log"), out);
     }
 
-    /** In a folder of its own, since the link {@code fdata} of the state folder may point to what a crash left. */
+    /** Dumps into a temporary directory, because the state directory's {@code fdata} link may point to a crash dump. */
     private void flightData(OutputStream out) throws IOException {
         Path directory = Files.createTempDirectory(services.stateDirectory(), "evidence");
         try {
-            // not to be interrupted: the recorder would write into the folder while it is removed
+            // Wait uninterruptibly, or the recorder could write into the directory while it is being deleted.
             Files.copy(
                     services.use(
                             FlightRecorder.class,

@@ -172,6 +172,6 @@ record RingChange(long epochMicros, List<Row> rows) {
     }
 
     String title() {
-        return "Change of membership at " + TIME.format(Instant.ofEpochMilli(epochMicros / 1000));
+        return "Membership change at " + TIME.format(Instant.ofEpochMilli(epochMicros / 1000));
     }
 }

@@ -15,8 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Removes one node's secrets from the files of an incident archive. It learns them from the configuration, and masks them in other files as well, because
- * logs quote the output of applications and may have been written by an earlier version. The configuration must therefore come first. Not thread-safe.
+ * Removes one node's secrets from the files of an incident archive. It learns them from the configuration, and masks
+ * them in other files as well, because logs quote the output of applications and may have been written by an earlier
+ * version. The configuration must therefore come first. Not thread-safe.
  */
 final class SecretFilter {
     private static final String OMITTED = "(left out)";
@@ -91,7 +92,10 @@ final class SecretFilter {
         }
     }
 
-    /** Overwrites the remembered values, and the user and path of URLs. The length does not change, so binary flight data stays readable. */
+    /**
+     * Overwrites the remembered values, and the user and path of URLs. The length does not change, so binary flight
+     * data stays readable.
+     */
     private void mask(byte[] content) {
         String text = new String(content, ISO_8859_1);
         for (String value : values) {
@@ -109,7 +113,7 @@ final class SecretFilter {
         }
     }
 
-    /** Returns a file of a node's evidence without secrets. May overwrite {@code content}. */
+    /** Returns a file of a node's diagnostics without secrets. May overwrite {@code content}. */
     byte[] removeFrom(String file, byte[] content) {
         return switch (file) {
             case NodeDiagnostics.CONFIGURATION ->
@@ -123,7 +127,7 @@ final class SecretFilter {
         };
     }
 
-    /** Masks only the texts, because a value might also match a number or a name in the JSON. */
+    /** Masks only the event messages, because a secret might also match a number or a name in the JSON. */
     private byte[] maskEvents(byte[] json) {
         NodeReport.Details details = JsonBytes.read(json, NodeReport.Details.class);
         List<Timeline.Event> events = details.events().stream()

@@ -48,7 +48,8 @@ final class SequenceChart {
         int width = LEFT_MARGIN + LANE_WIDTH * Math.max(2, lanes.size() - 1) + 110;
         int bottom = TOP_MARGIN + ROW_HEIGHT * shown;
         add(
-                "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 %1$d %2$d' width='%1$d' height='%2$d' font-family='sans-serif' font-size='11'>",
+                "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 %1$d %2$d' width='%1$d' height='%2$d'"
+                        + " font-family='sans-serif' font-size='11'>",
                 width, bottom + ROW_HEIGHT);
         add("<rect width='100%%' height='100%%' fill='#fff'/>");
         add("<text x='16' y='24' font-size='14' font-weight='bold' fill='%s'>%s</text>", TEXT_COLOUR, change.title());
@@ -57,7 +58,7 @@ final class SequenceChart {
                 44,
                 "start",
                 MUTED_COLOUR,
-                "Times count from the first join. Dashed: sent, but no arrival is on record.");
+                "Times are relative to the first join. Dashed: sent, but not recorded as received.");
         for (int node : lanes) {
             String name = names.getOrDefault(node, "node " + node);
             int half = name.length() * CHARACTER_WIDTH / 2 + 14;
@@ -81,7 +82,7 @@ final class SequenceChart {
             }
         }
         if (shown < change.rows().size()) {
-            text(16, bottom + 12, "start", MUTED_COLOUR, (change.rows().size() - shown) + " more rows are not drawn.");
+            text(16, bottom + 12, "start", MUTED_COLOUR, (change.rows().size() - shown) + " more rows are omitted.");
         }
         return svg + "</svg>\n";
     }

@@ -1,3 +1,4 @@
+/** Collects incident archives and draws their sequence charts. */
 @NullMarked
 package carousel.console.internal.incident;
 

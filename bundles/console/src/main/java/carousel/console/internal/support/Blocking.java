@@ -24,8 +24,8 @@ public final class Blocking {
         } catch (ExecutionException e) {
             throw new ConsoleException(ConsoleException.messageOf(Objects.requireNonNullElse(e.getCause(), e)));
         } catch (TimeoutException e) {
-            throw new ConsoleException(responder + " has not answered within " + timeoutSeconds
-                    + " s; it may still do what it was asked.");
+            throw new ConsoleException(
+                    responder + " did not respond within " + timeoutSeconds + " s. The request may still take effect.");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ConsoleException("Interrupted.");

@@ -24,7 +24,7 @@ public final class JsonBytes {
         try {
             return Objects.requireNonNull(GSON.fromJson(new String(json, UTF_8), type));
         } catch (RuntimeException e) {
-            throw new ConsoleException(BAD_REQUEST, "Expected JSON with all members of " + type.getSimpleName() + ".");
+            throw new ConsoleException(BAD_REQUEST, "Invalid JSON: expected a complete " + type.getSimpleName() + ".");
         }
     }
 }

@@ -32,7 +32,7 @@ public record NodeServices(BundleContext context, Node node, Cpg cpg) {
         ServiceReference<S> reference = context.getServiceReference(type);
         S service = reference == null ? null : context.getService(reference);
         if (service == null) {
-            throw new ConsoleException("No bundle with the service " + type.getSimpleName() + " runs on this node.");
+            throw new ConsoleException("The service " + type.getSimpleName() + " is not running on this node.");
         }
         try {
             return use.apply(service);

@@ -1,3 +1,4 @@
+/** Access to the node's services and to other consoles, and error handling. */
 @NullMarked
 package carousel.console.internal.support;
 

@@ -6,6 +6,7 @@ import carousel.console.internal.support.Blocking;
 import carousel.console.internal.support.ConsolePeers;
 import carousel.console.internal.support.JsonBytes;
 import carousel.console.internal.support.NodeServices;
+import carousel.text.log.Futures;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
@@ -63,7 +64,7 @@ public final class ClusterPoller implements AutoCloseable {
     }
 
     public void start() {
-        var unused = thread.scheduleWithFixedDelay(guarded(this::tick), 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+        Futures.ignore(thread.scheduleWithFixedDelay(guarded(this::tick), 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     private static Runnable guarded(Runnable task) {
@@ -71,7 +72,7 @@ public final class ClusterPoller implements AutoCloseable {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                LOG.debug("The node cannot be looked at now", e);
+                LOG.debug("Cannot read the node's status", e);
             }
         };
     }
@@ -94,7 +95,7 @@ public final class ClusterPoller implements AutoCloseable {
     /** Schedules a view to be published shortly. */
     public void publishSoon() {
         if (feed.isWatched() && !publishScheduled.getAndSet(true)) {
-            var unused = thread.schedule(guarded(this::publish), PUBLISH_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+            Futures.ignore(thread.schedule(guarded(this::publish), PUBLISH_DELAY_MILLIS, TimeUnit.MILLISECONDS));
         }
     }
 
@@ -134,7 +135,7 @@ public final class ClusterPoller implements AutoCloseable {
         NodeReport report = sampler.report(services.configuration());
         reportedMillis = clock.millis();
         reportedRevision = report.revision();
-        var unused = peers.broadcast(ConsolePeers.Kind.REPORT, JsonBytes.of(report));
+        Futures.ignore(peers.broadcast(ConsolePeers.Kind.REPORT, JsonBytes.of(report))); // the next poll repeats it
     }
 
     public void reportReceived(int nodeId, NodeReport report) {

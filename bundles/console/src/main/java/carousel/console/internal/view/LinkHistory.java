@@ -42,7 +42,7 @@ final class LinkHistory {
                     Timeline.Kind.LINK,
                     !changed || !now.connected(),
                     "Link " + now.linkNumber() + " to " + now.hostName()
-                            + (changed ? " is " + state(now) : " was down for a moment"));
+                            + (changed ? " is " + (now.enabled() ? state(now) : "disabled") : " was briefly down"));
         }
     }
 

@@ -8,6 +8,7 @@ import carousel.api.cmap.CmapValue;
 import carousel.api.quorum.MembershipChange;
 import carousel.api.quorum.QuorumListener;
 import carousel.api.quorum.QuorumState;
+import carousel.text.log.Futures;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -16,11 +17,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.BundleListener;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The recent events of one node. Thread-safe. */
 public final class Timeline implements QuorumListener, BundleListener {
     static final int MAX_EVENTS = 200;
     private static final int MAX_TEXT_CHARACTERS = 500;
+    private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
 
     public enum Kind {
         MEMBERSHIP,
@@ -73,7 +77,7 @@ public final class Timeline implements QuorumListener, BundleListener {
         add(
                 Kind.MEMBERSHIP,
                 !change.left().isEmpty(),
-                "Ring " + change.ring() + nodes(" of ", change.members()) + nodes("; joined: ", change.joined())
+                "Ring " + change.ring() + nodes("; members: ", change.members()) + nodes("; joined: ", change.joined())
                         + nodes("; left: ", change.left()));
     }
 
@@ -102,11 +106,14 @@ public final class Timeline implements QuorumListener, BundleListener {
     public CmapTrack trackReloads(Cmap cmap) {
         return cmap.track(CmapMap.ICMAP, "config.reload_in_progress", Set.of(CmapEvent.Kind.MODIFY), event -> {
             if (CmapValue.unsigned8(0).equals(event.newValue())) {
-                var unused = cmap.get(CmapMap.ICMAP, "config.reload_error_message")
-                        .whenComplete((error, absent) -> add(
+                Futures.whenDone(
+                        cmap.get(CmapMap.ICMAP, "config.reload_error_message"),
+                        LOG,
+                        "Recording a reload",
+                        (error, absent) -> add(
                                 Kind.RELOAD,
                                 error != null,
-                                error == null ? "corosync.conf reloaded" : "Reload refused: " + error));
+                                error == null ? "corosync.conf reloaded" : "Reload rejected: " + error));
             }
         });
     }

@@ -49,7 +49,8 @@ public final class ViewFeed {
     private synchronized BlockingQueue<byte[]> open() {
         if (pages.size() == MAX_PAGES) {
             throw new ConsoleException(
-                    TOO_MANY_REQUESTS, "This node serves " + MAX_PAGES + " pages already; close one.");
+                    TOO_MANY_REQUESTS,
+                    "The limit of " + MAX_PAGES + " open pages on this node is reached. Close one and try again.");
         }
         BlockingQueue<byte[]> views = new ArrayBlockingQueue<>(1);
         pages.add(views);

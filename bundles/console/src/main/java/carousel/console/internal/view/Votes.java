@@ -8,6 +8,7 @@ import carousel.api.quorum.VotequorumInfo;
 import carousel.console.internal.support.Blocking;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.NodeServices;
+import com.google.gson.annotations.SerializedName;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -42,7 +43,8 @@ public record Votes(
     }
 
     /** A prediction. {@code danger} is whether quorum would or might be missing afterwards. */
-    public record Outcome(boolean danger, String sentence) {}
+    public record Outcome(
+            boolean danger, @SerializedName("sentence") String message) {}
 
     public static Votes of(NodeServices services, QuorumConfiguration rules) {
         if (rules.provider() == QuorumConfiguration.Provider.NONE) {
@@ -99,7 +101,7 @@ public record Votes(
 
     public Outcome unchanged() {
         return new Outcome(
-                false, "Quorum is not touched" + (basis == Basis.VOTES ? ": " + tally(present(), needed) : "") + ".");
+                false, "Quorum is not affected" + (basis == Basis.VOTES ? ": " + tally(present(), needed) : "") + ".");
     }
 
     /** Predicts the quorum of the remaining members if a member leaves. */
@@ -140,21 +142,21 @@ public record Votes(
         if (next.device() != null || next.expectedVotes() != null || next.expectedVotesTracking() || downscale) {
             return new Outcome(
                     true,
-                    "Quorum may change: the file has other votes or rules, and what is needed does not follow from its nodelist alone. Votes of the members by the file: "
-                            + here + ".");
+                    "Quorum may change. The new file has different votes or rules, and the required votes cannot be"
+                            + " derived from its nodelist. The current members' votes would total " + here + ".");
         }
         long all = next.nodeVotes().values().stream().mapToLong(Long::longValue).sum();
         long majority = next.twoNode() && next.nodeVotes().size() <= 2 ? 1 : all / 2 + 1;
         return new Outcome(
                 here < majority,
-                "By the file the members have " + (here < majority ? "too few" : "enough") + " for quorum: "
-                        + tally(here, majority) + ".");
+                "With the new file, quorum would " + (here < majority ? "be lost: " : "hold: ") + tally(here, majority)
+                        + ".");
     }
 
     private Outcome withoutCount() {
         return basis == Basis.NO_PROVIDER
-                ? new Outcome(false, "There is no quorum provider: every node goes on.")
-                : new Outcome(true, "Quorum cannot be foretold: this node counts no votes.");
+                ? new Outcome(false, "No quorum provider is configured, so every node is always quorate.")
+                : new Outcome(true, "Quorum cannot be predicted because this node does not count votes.");
     }
 
     private static String tally(long votes, long needed) {

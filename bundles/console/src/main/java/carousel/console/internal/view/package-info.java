@@ -1,3 +1,4 @@
+/** Samples the nodes and builds the view that open pages display. */
 @NullMarked
 package carousel.console.internal.view;
 

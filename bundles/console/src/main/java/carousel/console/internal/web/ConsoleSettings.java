@@ -14,11 +14,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code etc/carousel.console.cfg}.
+ * The settings in {@code etc/carousel.console.cfg}.
  *
- * @param port 0 for any that is free
+ * @param port 0 for any free port
  * @param keystore null for plain HTTP
- * @param anonymous whether the page may be read without a login
+ * @param anonymous whether the page can be viewed without a login
  */
 public record ConsoleSettings(
         boolean enabled,
@@ -38,10 +38,11 @@ public record ConsoleSettings(
     private static final Pattern ACCOUNT = Pattern.compile("(viewer|operator):([0-9a-f]{64})");
 
     /**
-     * Reads it.
+     * Parses the settings.
      *
-     * @param etc where a relative name of a keystore begins
-     * @throws ConsoleException for any mistake: half of what was meant may be open to more people than the whole
+     * @param etc the base directory for a relative keystore path
+     * @throws ConsoleException for any invalid setting, because applying only the valid ones could grant more access
+     *     than intended
      */
     public static ConsoleSettings of(Map<String, ?> properties, Path etc) {
         Map<String, String> values = SettingsFile.texts(properties);
@@ -58,7 +59,7 @@ public record ConsoleSettings(
         boolean anonymous = flag(values, "anonymous", address.isLoopbackAddress());
         if (!address.isLoopbackAddress() && (keystore.isEmpty() || anonymous)) {
             throw invalid("http.address " + address.getHostAddress()
-                    + " is open to the network, which needs tls.keystore and does not go with anonymous");
+                    + " is reachable from the network, so tls.keystore must be set and anonymous must be false");
         }
         String port = values.getOrDefault("http.port", "9665");
         if (!port.matches("[0-9]{1,5}") || Integer.parseInt(port) > MAX_PORT) {
@@ -77,7 +78,7 @@ public record ConsoleSettings(
     private static Logins.Account account(String key, String text) {
         Matcher parts = ACCOUNT.matcher(text.toLowerCase(Locale.ROOT));
         if (!parts.matches()) {
-            throw invalid(key + " is not as \"carousel:console user NAME ROLE\" prints it");
+            throw invalid(key + " is invalid; generate the line with \"carousel console user NAME viewer|operator\"");
         }
         return new Logins.Account(parts.group(1).equals("operator"), parts.group(2));
     }

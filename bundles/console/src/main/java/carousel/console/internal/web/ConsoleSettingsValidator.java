@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Validates {@code etc/carousel.console.cfg} and its keystore for {@code carousel check}. Like the console, it stops at the first mistake. */
+/**
+ * Validates {@code etc/carousel.console.cfg} and its keystore for {@code carousel check}. Like the console, it stops at
+ * the first mistake.
+ */
 public final class ConsoleSettingsValidator implements SettingsValidator {
     @Override
     public String pid() {

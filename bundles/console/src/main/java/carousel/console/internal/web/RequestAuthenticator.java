@@ -1,20 +1,22 @@
 package carousel.console.internal.web;
 
 import carousel.console.internal.support.ConsoleException;
+import carousel.text.log.LogLimiter;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import java.time.InstantSource;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whom a request comes from. A session is a token that the page puts into a header, and no cookie: a browser would add that to requests of other sites, and
- * hand it to every other port of the same host, where any local user may listen.
+ * Authenticates and authorizes HTTP requests.
+ *
+ * <p>A session is a token that the page sends in a header. A cookie would be unsafe: browsers attach it to requests
+ * from other sites, and send it to every port of the same host, where any local user can listen.
  */
 public final class RequestAuthenticator {
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
@@ -30,25 +32,24 @@ public final class RequestAuthenticator {
     private final ConsoleSettings settings;
     private final ServerNames names;
     private final Logins logins;
-    private final InstantSource clock;
-    private final AtomicLong warnedSecond = new AtomicLong();
+    private final LogLimiter warnings = LogLimiter.every(Duration.ofSeconds(1));
 
-    public RequestAuthenticator(ConsoleSettings settings, ServerNames names, Logins logins, InstantSource clock) {
+    public RequestAuthenticator(ConsoleSettings settings, ServerNames names, Logins logins) {
         this.settings = settings;
         this.names = names;
         this.logins = logins;
-        this.clock = clock;
     }
 
-    /** Another site can have its own name resolve to the console's address. */
+    /** Rejects cross-site requests, and unknown host names, which may be attempts at DNS rebinding. */
     public void requireSameOrigin(HttpServletRequest request) {
         String host = String.valueOf(request.getHeader("Host"));
         if (!names.allows(host)) {
             throw new ConsoleException(
                     HttpServletResponse.SC_FORBIDDEN,
                     names.hasTls()
-                            ? "This host name is not in the certificate. Use one that is, or an IP address."
-                            : "Without TLS the console is called localhost, or by its loopback address.");
+                            ? "This host name is not in the certificate."
+                                    + " Use a name from the certificate or an IP address."
+                            : "This host name is not allowed without TLS. Use localhost or configure tls.keystore.");
         }
         String origin = request.getHeader("Origin");
         String site = request.getHeader("Sec-Fetch-Site");
@@ -56,11 +57,11 @@ public final class RequestAuthenticator {
                 && site.endsWith("-site")
                 && request.getRequestURI().startsWith("/api/");
         if (isCrossSite || (origin != null && !origin.equalsIgnoreCase(request.getScheme() + "://" + host))) {
-            throw new ConsoleException(HttpServletResponse.SC_FORBIDDEN, "Requests of other sites are refused.");
+            throw new ConsoleException(HttpServletResponse.SC_FORBIDDEN, "Cross-site requests are not allowed.");
         }
     }
 
-    /** Answers the session's token. */
+    /** Checks the credentials, starts a session and returns its token. */
     public String logIn(HttpServletRequest request, Credentials credentials) {
         Optional<Logins.User> user = credentials.ticket() != null
                 ? logins.byTicket(credentials.ticket())
@@ -68,12 +69,13 @@ public final class RequestAuthenticator {
                         Objects.toString(credentials.name(), "").strip(),
                         Objects.toString(credentials.password(), "").strip());
         if (user.isEmpty()) {
-            warn("A login from " + request.getRemoteAddr() + " is refused");
+            warn("Rejected a login from " + request.getRemoteAddr() + ": invalid credentials");
             throw new ConsoleException(
                     HttpServletResponse.SC_UNAUTHORIZED,
                     credentials.ticket() != null
-                            ? "This link was used already, or is too old."
-                            : "The name or the password is wrong.");
+                            ? "This login link has expired or was already used."
+                                    + " Run \"carousel console login\" for a new one."
+                            : "Wrong user name or password.");
         }
         LOG.info("Login of {}", describe(user.get(), request));
         return logins.logIn(user.get());
@@ -92,24 +94,24 @@ public final class RequestAuthenticator {
                 .orElseThrow(() -> new ConsoleException(HttpServletResponse.SC_UNAUTHORIZED, "Log in first."));
     }
 
-    /** Whether the viewer of a request may still look. */
+    /** Returns a check for whether the request's session is still valid. */
     public BooleanSupplier sessionCheck(HttpServletRequest request) {
         return requireViewer(request).equals(ANONYMOUS) ? () -> true : logins.sessionCheck(token(request));
     }
 
-    /** Answers who it is and from where, for the log. */
+    /** Requires an operator, and returns the user's name and address for the log. */
     public String requireOperator(HttpServletRequest request) {
         Logins.User user = requireViewer(request);
         if (!user.operator()) {
-            warn(describe(user, request) + " is no operator: " + request.getRequestURI() + " is refused");
+            warn("Denied " + request.getRequestURI() + " to " + describe(user, request) + ": not an operator");
             throw new ConsoleException(
-                    HttpServletResponse.SC_FORBIDDEN, "You may only look. This needs the login of an operator.");
+                    HttpServletResponse.SC_FORBIDDEN, "You have read-only access. Log in as an operator to do this.");
         }
         return describe(user, request);
     }
 
     private static String describe(Logins.User user, HttpServletRequest request) {
-        return (user.equals(ANONYMOUS) ? "somebody" : user.name()) + " from " + request.getRemoteAddr();
+        return (user.equals(ANONYMOUS) ? "anonymous user" : user.name()) + " from " + request.getRemoteAddr();
     }
 
     private static String token(HttpServletRequest request) {
@@ -117,11 +119,10 @@ public final class RequestAuthenticator {
         return header != null && header.startsWith(BEARER) ? header.substring(BEARER.length()) : "";
     }
 
-    /** Once a second at most, or strangers could push everything else out of the log. */
-    private void warn(String line) {
-        long second = clock.instant().getEpochSecond();
-        if (warnedSecond.getAndSet(second) != second) {
-            LOG.warn("{}", line);
+    /** Logs at most one warning per second, so that unauthenticated clients cannot flood the log. */
+    private synchronized void warn(String line) {
+        if (warnings.tryAcquire(System.nanoTime())) {
+            LOG.warn("{}{}", line, warnings.takeSuffix());
         }
     }
 }

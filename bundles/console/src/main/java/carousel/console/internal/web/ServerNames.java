@@ -81,7 +81,10 @@ public record ServerNames(boolean hasTls, List<String> certified) {
         return names;
     }
 
-    /** Returns whether a {@code Host} header names this server. Any other name may be that of a web page that attempts DNS rebinding. */
+    /**
+     * Returns whether a {@code Host} header names this server. Any other name may be that of a web page that attempts
+     * DNS rebinding.
+     */
     boolean allows(String hostHeader) {
         String host = hostHeader.toLowerCase(Locale.ROOT).replaceFirst(":\\d+$", "");
         return LOOPBACK.matcher(host).matches()
@@ -91,7 +94,8 @@ public record ServerNames(boolean hasTls, List<String> certified) {
     }
 
     /**
-     * Returns the host for the console's URL: the first name in the certificate that leads to the server, or else the server's address.
+     * Returns the host for the console's URL: the first name in the certificate that leads to the server, or else the
+     * server's address.
      *
      * @param resolver returns the addresses of a name, and none if it is unknown
      */

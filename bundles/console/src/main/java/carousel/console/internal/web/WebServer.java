@@ -17,15 +17,17 @@ import org.osgi.service.cm.ConfigurationException;
 import org.osgi.service.cm.ManagedServiceFactory;
 
 /**
- * A server of Felix HTTP with one servlet on its whiteboard. Its factory is called directly: Configuration Admin would store the keystore's password, and after a crash
- * open the port by settings that no longer hold.
+ * A Felix HTTP server with one whiteboard servlet.
+ *
+ * <p>The server's factory is called directly. Configuration Admin would persist the keystore password, and after a
+ * crash it would open the port with outdated settings.
  */
 public final class WebServer implements AutoCloseable {
     private static final String NAME = "carousel.console";
     private static final String OWN_SERVER = "(" + NAME + "=true)";
     private static final String HTTP = "org.apache.felix.http.";
     private static final String HTTPS = "org.apache.felix.https.";
-    /** Each open page has a thread; these are for all other requests. */
+    /** The threads for ordinary requests. Each open page needs one more. */
     private static final int SPARE_THREADS = 16;
 
     private static final int IDLE_MILLIS = 30_000;
@@ -35,7 +37,7 @@ public final class WebServer implements AutoCloseable {
     private final ServiceRegistration<ConnectorFactory> connectionLimiter;
     private final String url;
 
-    /** @throws ConsoleException when it cannot listen */
+    /** Starts the server. Throws {@link ConsoleException} if it cannot listen. */
     public WebServer(
             BundleContext context,
             ManagedServiceFactory servers,
@@ -55,17 +57,20 @@ public final class WebServer implements AutoCloseable {
         try {
             servers.updated(NAME, FrameworkUtil.asDictionary(properties));
             if (context.getAllServiceReferences(null, OWN_SERVER) == null) {
-                throw new ConsoleException("the log says why.");
+                throw new ConsoleException("see the log for the reason.");
             }
         } catch (ConfigurationException | InvalidSyntaxException | RuntimeException e) {
             stop();
-            throw new ConsoleException("Jetty does not listen at " + url + ": " + e.getMessage());
+            throw new ConsoleException("Jetty cannot listen at " + url + ": " + e.getMessage());
         }
-        // Only now: Felix HTTP takes a server with any connector for one that listens.
+        // Register this only after the check above: Felix HTTP reports a server with any connector as listening.
         connectionLimiter = context.registerService(ConnectorFactory.class, new ConnectionLimiter(port), null);
     }
 
-    /** Tried first: of several nodes on a machine all but one find the port taken, and need not load Jetty to learn it. */
+    /**
+     * Checks that the port is free and returns its number. If several nodes run on one machine, all but one fail here
+     * without loading Jetty.
+     */
     private static int freePort(ConsoleSettings settings) {
         try (ServerSocket probe = new ServerSocket(settings.port(), 1, settings.address())) {
             return probe.getLocalPort();
@@ -73,7 +78,7 @@ public final class WebServer implements AutoCloseable {
             throw new ConsoleException(
                     "cannot listen at " + ServerNames.hostOf(settings.address()) + ":" + settings.port()
                             + " (http.address and http.port in " + ConsoleSettings.FILE + "): " + e.getMessage()
-                            + ". The pages of other nodes show this one, too.");
+                            + ". The consoles of other nodes still show this node.");
         }
     }
 
@@ -93,7 +98,8 @@ public final class WebServer implements AutoCloseable {
         if (keystore == null) {
             properties.put("org.osgi.service.http.port", port);
         } else {
-            // The gate checks the host instead. Jetty would reject IP addresses and localhost, which a tunnel needs.
+            // RequestAuthenticator checks the host instead. Jetty would reject IP addresses and localhost, which an SSH
+            // tunnel needs.
             properties.put(HTTPS + "ssl.sni.hostCheck", false);
             properties.put("org.osgi.service.http.port.secure", port);
             properties.put(HTTPS + "keystore", keystore.toString());

@@ -1,3 +1,4 @@
+/** The web server, its settings and its access control. */
 @NullMarked
 package carousel.console.internal.web;
 

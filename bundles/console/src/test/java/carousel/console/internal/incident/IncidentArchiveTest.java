@@ -52,7 +52,8 @@ class IncidentArchiveTest {
                         : Arrays.copyOfRange(good, offset, Math.min(good.length, offset + NodeDiagnostics.CHUNK_BYTES)),
                 file);
 
-        assertEquals("Nodes: two\nMissing: one: It sends files that no console has.\n", summary.text());
+        assertEquals(
+                "Nodes: two\nMissing: one: The node sent too many files or an invalid file name.\n", summary.text());
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
         try (ZipFile archive = new ZipFile(file.toFile())) {
             assertArrayEquals(

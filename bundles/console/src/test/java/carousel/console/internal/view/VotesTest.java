@@ -53,7 +53,7 @@ class VotesTest {
         assertFalse(quorate(TWO, 0, 2, 2, 0).under(next).danger());
         next.nodeVotes().put(4, 1L);
         assertEquals(
-                new Outcome(true, "By the file the members have too few for quorum: 2 votes, 3 needed."),
+                new Outcome(true, "With the new file, quorum would be lost: 2 votes, 3 needed."),
                 quorate(TWO, 0, 2, 2, 0).under(next));
     }
 }
