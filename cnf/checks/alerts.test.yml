@@ -1,4 +1,4 @@
-# What the alarms in docs/monitoring/alerts.yml say of a cluster in which things go wrong; promtool runs it.
+# Tests the rules in docs/monitoring/alerts.yml against a cluster with several faults. Run it with check-alerts.
 rule_files: [../../docs/monitoring/alerts.yml]
 evaluation_interval: 10s
 tests:
@@ -35,14 +35,14 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: a}
             exp_annotations:
-              summary: "a is not quorate: its services stand still"
-              description: "Look at the members (carousel:quorumtool) and at the links between them (carousel:links)."
+              summary: "a has lost quorum"
+              description: "Check the members with carousel quorumtool, and the links with carousel links."
       - eval_time: 6m
         alertname: NoVoteToSpare
         exp_alerts:
           - exp_labels: {severity: warning, instance: b}
             exp_annotations:
-              summary: "b: one more node less, and quorum is lost"
+              summary: "b: losing one more vote would lose quorum"
       - eval_time: 3m
         alertname: NodeLeft
         exp_alerts:
@@ -54,18 +54,18 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: b, node: "1", link: "0"}
             exp_annotations:
-              summary: "b: node 1 does not answer on link 0"
+              summary: "b: node 1 does not respond on link 0"
       - eval_time: 10m
         alertname: RingUnstable
         exp_alerts:
           - exp_labels: {severity: warning, instance: b, state: gather}
             exp_annotations:
-              summary: "b: the ring was formed anew 60 times within ten minutes"
-              description: "Tokens come too late: an overloaded machine, a bad network, or totem.token too short for them."
+              summary: "b: the ring re-formed 60 times in ten minutes"
+              description: "The token is timing out. Check for an overloaded node, packet loss, or a low totem.token."
       - {eval_time: 4m, alertname: AddressWithoutBackend}
       - eval_time: 8m
         alertname: AddressWithoutBackend
         exp_alerts:
           - exp_labels: {severity: critical, instance: b, address: web, reason: no_backend}
             exp_annotations:
-              summary: "Nobody serves web"
+              summary: "No backend is available for web"

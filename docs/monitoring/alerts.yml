@@ -1,4 +1,5 @@
-# Alarms for Prometheus on the metrics of a node: "rule_files: [alerts.yml]" in prometheus.yml. Times and limits are for a cluster in one place.
+# Prometheus alerting rules for Carousel. Load them with "rule_files: [alerts.yml]" in prometheus.yml.
+# The durations and thresholds assume that all nodes are at one site.
 groups:
   - name: cluster
     rules:
@@ -7,14 +8,14 @@ groups:
         for: 10s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} is not quorate: its services stand still"
-          description: "Look at the members (carousel:quorumtool) and at the links between them (carousel:links)."
+          summary: "{{ $labels.instance }} has lost quorum"
+          description: "Check the members with carousel quorumtool, and the links with carousel links."
       - alert: NoVoteToSpare
         expr: corosync_quorum_votes{kind="present"} - ignoring(kind) corosync_quorum_votes{kind="needed"} == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: one more node less, and quorum is lost"
+          summary: "{{ $labels.instance }}: losing one more vote would lose quorum"
       - alert: NodeLeft
         expr: corosync_member_joined == 0
         for: 1m
@@ -26,32 +27,32 @@ groups:
         for: 30s
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: node {{ $labels.node }} does not answer on link {{ $labels.link }}"
+          summary: "{{ $labels.instance }}: node {{ $labels.node }} does not respond on link {{ $labels.link }}"
       - alert: RingUnstable
         expr: increase(corosync_totem_state_entered_total{state="gather"}[10m]) > 5
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: the ring was formed anew {{ $value | humanize }} times within ten minutes"
-          description: "Tokens come too late: an overloaded machine, a bad network, or totem.token too short for them."
+          summary: "{{ $labels.instance }}: the ring re-formed {{ $value | humanize }} times in ten minutes"
+          description: "The token is timing out. Check for an overloaded node, packet loss, or a low totem.token."
       - alert: MessagesLost
         expr: rate(corosync_totem_retransmissions_total[5m]) > 10
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} sends {{ $value | humanize }} messages a second again"
+          summary: "{{ $labels.instance }} retransmits {{ $value | humanize }} messages per second"
       - alert: FirewallOrNetworkCard
         expr: corosync_totem_firewall_or_nic_failure == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} hears nobody, and nobody hears it"
+          summary: "{{ $labels.instance }} cannot form a ring; check its firewall and network interface"
   - name: applications
     rules:
       - alert: ApplicationFailing
         expr: increase(carousel_sam_restarts_total[10m]) > 3
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: {{ $labels.application }} was started again {{ $value | humanize }} times within ten minutes"
+          summary: "{{ $labels.instance }}: {{ $labels.application }} restarted {{ $value | humanize }} times in ten minutes"
   - name: load-balancing
     rules:
       - alert: BackendDown
@@ -59,9 +60,9 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Backend {{ $labels.backend }} of pool {{ $labels.pool }} gets no new flows"
+          summary: "Backend {{ $labels.backend }} of pool {{ $labels.pool }} receives no new flows"
       - alert: AddressWithoutBackend
         expr: rate(carousel_maglev_address_dropped_total{reason="no_backend"}[1m]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "Nobody serves {{ $labels.address }}"
+          summary: "No backend is available for {{ $labels.address }}"

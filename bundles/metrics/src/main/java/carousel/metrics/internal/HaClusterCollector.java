@@ -26,7 +26,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What ClusterLabs' {@code ha_cluster_exporter} tells of Corosync, under its names: dashboards and alarms for it work with a node. */
+/**
+ * Exports the Corosync metrics of ClusterLabs' {@code ha_cluster_exporter} under the same names, so that existing
+ * dashboards and alerts keep working.
+ */
 final class HaClusterCollector implements MultiCollector {
     private static final Pattern NODE_KEY = Pattern.compile("nodelist\\.node\\.(\\d+)\\.(nodeid|name)");
     private static final Pattern ADDRESS = Pattern.compile("r\\((\\d+)\\) ip\\(([^)]*)\\)");
@@ -87,7 +90,7 @@ final class HaClusterCollector implements MultiCollector {
         int localId = info.node().nodeId();
         Map<String, String> names = names();
         GaugeSnapshot.Builder members =
-                gauge("ha_cluster_corosync_member_votes", "Votes that each member has brought to the quorum");
+                gauge("ha_cluster_corosync_member_votes", "Votes that each member contributes to the quorum");
         for (NodeVotes node : nodes) {
             if (node.state() == NodeVotes.State.MEMBER) {
                 String id = Integer.toUnsignedString(node.nodeId());
@@ -108,7 +111,7 @@ final class HaClusterCollector implements MultiCollector {
         return members.build();
     }
 
-    /** Names by node id. */
+    /** Returns the node names by node id. */
     private Map<String, String> names() {
         Map<String, String> ids = new HashMap<>();
         Map<String, String> names = new HashMap<>();
@@ -128,7 +131,7 @@ final class HaClusterCollector implements MultiCollector {
         return entries == null ? new TreeMap<>() : entries;
     }
 
-    /** Returns the links that fail to reach a peer that another link reaches. A node that is off says nothing about a link. */
+    /** Returns the links that fail to reach a peer that another link reaches. Unreachable peers are ignored. */
     private Set<Integer> faultyLinks(String localId) {
         Set<String> reachable = new HashSet<>();
         Map<Integer, Set<String>> unreached = new HashMap<>();
@@ -149,7 +152,7 @@ final class HaClusterCollector implements MultiCollector {
         return unreached.keySet();
     }
 
-    /** A ring is what knet calls a link. */
+    /** Adds the link metrics. The exporter calls a link a ring. */
     private void addRings(MetricSnapshots.Builder snapshots, int localId, String ringId) {
         String local = Integer.toUnsignedString(localId);
         Set<Integer> faulty = faultyLinks(local);

@@ -1,5 +1,6 @@
 package carousel.metrics.internal;
 
+import carousel.text.log.LogLimiter;
 import com.sun.net.httpserver.Authenticator;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
@@ -7,20 +8,21 @@ import com.sun.net.httpserver.HttpPrincipal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Protects against DNS rebinding, in which a web page makes its own name resolve to this server and then reads the metrics through a visitor's browser.
+ * Protects against DNS rebinding, in which a web page makes its own name resolve to this server and then reads the
+ * metrics through a visitor's browser.
  *
- * <p>Scrapers use aliases and proxies whose names the node cannot know. Unless {@code http.hosts} lists the names, a request for an unknown name is therefore
- * still served if it cannot have come from a browser.
+ * <p>Scrapers use aliases and proxies whose names the node cannot know. Unless {@code http.hosts} lists the names, a
+ * request for an unknown name is therefore still served if it cannot have come from a browser.
  */
 final class HostCheck extends Authenticator {
     private static final Logger LOG = LoggerFactory.getLogger("METRICS");
@@ -29,14 +31,13 @@ final class HostCheck extends Authenticator {
     private static final List<String> BROWSER_HEADERS =
             List.of("Accept-Language", "Origin", "Referer", "Sec-Fetch-Site");
     private static final int FORBIDDEN = 403;
-    private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Set<String> names = new HashSet<>();
     private final String shortMachineName;
     private final boolean isStrict;
 
     // Guarded by this.
-    private long warnedNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
+    private final LogLimiter warnings = LogLimiter.every(Duration.ofMinutes(1));
 
     /** @param configuredNames {@code http.hosts} */
     HostCheck(String listenAddress, List<String> configuredNames) {
@@ -97,13 +98,13 @@ final class HostCheck extends Authenticator {
     }
 
     private synchronized void warn(String client, String host) {
-        long nowNanos = System.nanoTime();
-        if (nowNanos - warnedNanos >= WARNING_INTERVAL_NANOS) {
-            warnedNanos = nowNanos;
+        if (warnings.tryAcquire(System.nanoTime())) {
             LOG.warn(
-                    "Rejected a request from {} for the host \"{}\". If that is a name of this node, add it to http.hosts in etc/carousel.metrics.cfg.",
+                    "Rejected a request from {} for the host \"{}\". If that is a name of this node, add it to"
+                            + " http.hosts in etc/carousel.metrics.cfg.{}",
                     client,
-                    normalize(host).replaceAll("[^\\w.-]", "?").replaceFirst("^(.{253}).*", "$1"));
+                    normalize(host).replaceAll("[^\\w.-]", "?").replaceFirst("^(.{253}).*", "$1"),
+                    warnings.takeSuffix());
         }
     }
 }

@@ -9,19 +9,19 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The web server: {@code /metrics} in the format that is asked for, {@code /-/healthy}, and {@link NodePages}. */
+/** The HTTP server for {@code /metrics}, {@code /-/healthy} and the {@link NodePages}. */
 final class HttpExporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("METRICS");
 
     private final HTTPServer server;
 
     /**
-     * Begins to serve.
+     * Starts the server.
      *
-     * @param address where to listen, a name or number
-     * @param port 0 for any that is free
-     * @param hosts further names that requests may use
-     * @throws IOException when it cannot listen there, for instance because another does
+     * @param address the host name or IP address to listen on
+     * @param port 0 for any free port
+     * @param hosts further host names that requests may use
+     * @throws IOException if it cannot listen, for example because the port is in use
      */
     HttpExporter(
             List<MultiCollector> collectors, ReadinessCheck readiness, String address, int port, List<String> hosts)
@@ -38,7 +38,7 @@ final class HttpExporter implements AutoCloseable {
         LOG.info("Metrics are served at http://{}:{}/metrics", address, server.getPort());
     }
 
-    /** Starts a server on each port that is free. Metrics are not worth a node, so a failure is only logged. */
+    /** Starts a server on each configured port. A failure is logged and does not stop the node. */
     static List<HttpExporter> startAll(
             List<MultiCollector> collectors, ReadinessCheck readiness, MetricsSettings settings) {
         List<HttpExporter> started = new ArrayList<>();
@@ -49,7 +49,8 @@ final class HttpExporter implements AutoCloseable {
             } catch (IOException | RuntimeException e) {
                 if (port == settings.httpPorts().get(0)) {
                     LOG.error(
-                            "No metrics by HTTP: cannot listen at {}:{} (http.address and http.port in etc/carousel.metrics.cfg): {}",
+                            "Cannot serve metrics at {}:{} (http.address and http.port in"
+                                    + " etc/carousel.metrics.cfg): {}",
                             address,
                             port,
                             e.getMessage());

@@ -21,70 +21,84 @@ final class MaglevMetrics {
     private static final String IO = PREFIX + "io\\.";
 
     static final List<MetricRule> RULES = List.of(
-            counter(VIP + "packets", "address_packets", "Packets that went to backends", "address"),
-            counter(VIP + "bytes", "address", "Bytes that went to backends, without tunnels", "address")
+            counter(VIP + "packets", "address_packets", "Packets forwarded to backends", "address"),
+            counter(VIP + "bytes", "address", "Bytes forwarded to backends, before encapsulation", "address")
                     .in(Unit.BYTES, 1),
             counter(
                     VIP + "(new_flows|conn_hit|conn_miss|conn_full|conn_expired|flood_bypass)",
                     "address_flows",
-                    "Packets by what was known of their flow",
+                    "Flow table lookups and events, by kind",
                     "address",
                     "kind"),
             counter(
                     VIP + "(frag_\\w+|icmp_\\w+|ptb_sent)",
                     "address_unusual",
-                    "Fragments and ICMP messages by what became of them",
+                    "Fragments and ICMP messages, by outcome",
                     "address",
                     "kind"),
-            counter(
-                    VIP + "drop\\.(\\w+)",
-                    "address_dropped",
-                    "Packets that were dropped, by reason",
-                    "address",
-                    "reason"),
+            counter(VIP + "drop\\.(\\w+)", "address_dropped", "Dropped packets, by reason", "address", "reason"),
             counter(
                     PREFIX + "drop\\.(\\w+)",
                     "dropped",
-                    "Packets that were dropped before their address was known, by reason",
+                    "Packets dropped before their service address was identified",
                     "reason"),
-            counter(BACKEND + "packets", "backend_packets", "Packets that went to the backend", "pool", "backend"),
-            counter(BACKEND + "bytes", "backend", "Bytes that went to the backend, without tunnels", "pool", "backend")
+            counter(BACKEND + "packets", "backend_packets", "Packets forwarded to the backend", "pool", "backend"),
+            counter(
+                            BACKEND + "bytes",
+                            "backend",
+                            "Bytes forwarded to the backend, before encapsulation",
+                            "pool",
+                            "backend")
                     .in(Unit.BYTES, 1),
-            counter(BACKEND + "new_flows", "backend_flows", "Flows that the backend got", "pool", "backend"),
+            counter(BACKEND + "new_flows", "backend_flows", "New flows assigned to the backend", "pool", "backend"),
             counter(
                     BACKEND + "passive_signals",
                     "backend_unreachable",
-                    "Routers that said the backend cannot be reached",
+                    "ICMP errors that reported the backend as unreachable",
                     "pool",
                     "backend"),
-            gauge(BACKEND + "active_flows", "backend_known_flows", "Flows that are remembered", "pool", "backend"),
-            gauge(BACKEND + "weight", "backend_weight", "Share of new flows", "pool", "backend"),
-            gauge(BACKEND + "state", "backend_up", "1 when the backend gets new flows", "pool", "backend")
+            gauge(
+                    BACKEND + "active_flows",
+                    "backend_known_flows",
+                    "Flows to the backend in the flow table",
+                    "pool",
+                    "backend"),
+            gauge(BACKEND + "weight", "backend_weight", "Relative share of new flows", "pool", "backend"),
+            gauge(BACKEND + "state", "backend_up", "1 if the backend receives new flows", "pool", "backend")
                     .withStringValues(Map.of("up", 1.0, "draining", 0.0, "down", 0.0)),
             counter(
                     CHECK + "probe_(ok|fail)",
                     "probes",
-                    "Answers of backends to this node's health checks",
+                    "Health checks by this node, by result",
                     "check",
                     "backend",
                     "result"),
-            gauge(CHECK + "probe_rtt_us", "probe", "How long the last good answer took", "check", "backend")
+            gauge(CHECK + "probe_rtt_us", "probe", "Duration of the last successful health check", "check", "backend")
                     .in(Unit.SECONDS, MICROS),
-            gauge(POOL + "(min|max)_slots", "pool_slots", "Fewest and most slots of a backend", "pool", "kind"),
-            gauge(POOL + "changed_slots_last", "pool_changed_slots", "Slots that the last change moved", "pool"),
-            counter(POOL + "rebuilds", "pool_tables", "How often the table was filled", "pool"),
-            gauge(POOL + "build_us", "pool_fill", "How long the last filling took", "pool")
+            gauge(
+                    POOL + "(min|max)_slots",
+                    "pool_slots",
+                    "Minimum and maximum number of lookup table slots per backend",
+                    "pool",
+                    "kind"),
+            gauge(
+                    POOL + "changed_slots_last",
+                    "pool_changed_slots",
+                    "Lookup table slots reassigned by the last change",
+                    "pool"),
+            counter(POOL + "rebuilds", "pool_tables", "Rebuilds of the lookup table", "pool"),
+            gauge(POOL + "build_us", "pool_fill", "Duration of the last lookup table rebuild", "pool")
                     .in(Unit.SECONDS, MICROS),
-            counter(IO + "(rx|tx)_packets", "packets", "Packets of the data planes", "direction"),
-            counter(IO + "(rx|tx)_bytes", "traffic", "Bytes of the data planes", "direction")
+            counter(IO + "(rx|tx)_packets", "packets", "Packets received and sent by the data planes", "direction"),
+            counter(IO + "(rx|tx)_bytes", "traffic", "Bytes received and sent by the data planes", "direction")
                     .in(Unit.BYTES, 1),
             counter(
                     IO + "(rx|tx)_errors",
                     "io_errors",
-                    "Packets that came too fast, and those that the system did not take",
+                    "Packets lost to receive overruns or send failures",
                     "direction"),
-            counter(IO + "batches", "batches", "How often packets were read without a pause between"),
-            gauge(PREFIX + "epoch", "epoch", "Changes that the nodes have agreed on"));
+            counter(IO + "batches", "batches", "Batches of packets read"),
+            gauge(PREFIX + "epoch", "epoch", "Number of state changes that the nodes have agreed on"));
 
     private MaglevMetrics() {}
 

@@ -42,31 +42,31 @@ final class MetricTable {
                     STATS,
                     SRP + "(?:orf_)?(\\w+?)_(tx|rx)",
                     "corosync_totem_messages",
-                    "Messages of the ring protocol by type; tokens are counted where they are made, not where they are passed on",
+                    "Ring protocol messages by type; tx excludes forwarded tokens",
                     "type",
                     DIRECTION),
             MetricRule.counter(
                     STATS,
                     SRP + "mcast_retx",
                     "corosync_totem_retransmissions",
-                    "Messages sent again for other members"),
+                    "Messages retransmitted for other members"),
             MetricRule.counter(
                     STATS,
                     SRP + "(operational|gather|commit|recovery)_entered",
                     "corosync_totem_state_entered",
-                    "How often the ring member came into a state",
+                    "Transitions into each membership protocol state",
                     "state"),
             MetricRule.counter(
                     STATS,
                     SRP + "(operational|gather|commit|recovery)_token_lost",
                     "corosync_totem_token_lost",
-                    "How often the token did not come in time, by the state the member was in",
+                    "Token timeouts, by membership protocol state",
                     "state"),
             MetricRule.counter(
                     STATS,
                     SRP + "consensus_timeouts",
                     "corosync_totem_consensus_timeouts",
-                    "How often members did not agree in time"),
+                    "Timeouts while agreeing on a new membership"),
             MetricRule.counter(
                     STATS,
                     SRP + "rx_msg_dropped",
@@ -76,71 +76,73 @@ final class MetricTable {
                             STATS,
                             SRP + "time_since_token_last_received",
                             "corosync_totem_token_age",
-                            "Time since the token was here last")
+                            "Time since the token was last received")
                     .in(Unit.SECONDS, MILLIS),
-            MetricRule.gauge(
-                            STATS,
-                            SRP + "mtt_rx_token",
-                            "corosync_totem_token_rotation",
-                            "Mean time between two visits of the token")
+            MetricRule.gauge(STATS, SRP + "mtt_rx_token", "corosync_totem_token_rotation", "Mean token rotation time")
                     .in(Unit.SECONDS, MILLIS),
             MetricRule.gauge(
                             STATS,
                             SRP + "avg_token_workload",
                             "corosync_totem_token_hold",
-                            "Mean time that the token stays at a visit")
+                            "Mean time that this node holds the token")
                     .in(Unit.SECONDS, MILLIS),
             MetricRule.gauge(
                     STATS,
                     SRP + "avg_backlog_calc",
                     "corosync_totem_backlog",
-                    "Mean of the messages that wait for the token"),
+                    "Mean number of messages waiting for the token"),
             MetricRule.gauge(
                     STATS,
                     SRP + "continuous_gather",
                     "corosync_totem_continuous_gather",
-                    "Rounds of gathering without a ring so far; many mean a broken network"),
+                    "Consecutive gather rounds that formed no ring"),
             MetricRule.gauge(
                     STATS,
                     SRP + "continuous_sendmsg_failures",
                     "corosync_totem_continuous_send_failures",
-                    "Failures to send in a row"),
+                    "Consecutive send failures"),
             MetricRule.gauge(
                     STATS,
                     SRP + "firewall_enabled_or_nic_failure",
                     "corosync_totem_firewall_or_nic_failure",
-                    "1 when members are gathered again and again in vain"),
+                    "1 if the node repeatedly fails to form a ring"),
             MetricRule.gauge(
                     STATS,
                     "stats\\.pg\\.msg_queue_avail",
                     "corosync_totem_queue_free",
-                    "Messages that the send queue takes now"),
+                    "Free capacity of the send queue, in messages"),
             MetricRule.gauge(
                     STATS,
                     "stats\\.pg\\.msg_reserved",
                     "corosync_totem_queue_reserved",
-                    "Messages that are reserved in the send queue"),
+                    "Reserved capacity of the send queue, in messages"),
             MetricRule.gauge(
                     STATS,
                     LINK + "enabled",
                     "corosync_knet_link_enabled",
-                    "1 when the link is configured and usable",
+                    "1 if the link is configured and enabled",
                     "node",
                     "link"),
             MetricRule.gauge(
                     STATS,
                     LINK + "connected",
                     "corosync_knet_link_connected",
-                    "1 when the peer answers on the link",
+                    "1 if the peer responds on the link",
                     "node",
                     "link"),
-            MetricRule.gauge(STATS, LINK + "mtu", "corosync_knet_link_mtu", "Bytes of data in a packet", "node", "link")
+            MetricRule.gauge(
+                            STATS,
+                            LINK + "mtu",
+                            "corosync_knet_link_mtu",
+                            "Maximum payload of a packet",
+                            "node",
+                            "link")
                     .in(Unit.BYTES, 1),
             MetricRule.gauge(
                             STATS,
                             LINK + "latency_ave",
                             "corosync_knet_link_latency",
-                            "Running mean of the round trips",
+                            "Running mean of the round-trip time",
                             "node",
                             "link")
                     .in(Unit.SECONDS, MICROS),
@@ -148,7 +150,7 @@ final class MetricTable {
                             STATS,
                             LINK + "latency_min",
                             "corosync_knet_link_latency_min",
-                            "Smallest mean so far",
+                            "Minimum of the mean round-trip time",
                             "node",
                             "link")
                     .in(Unit.SECONDS, MICROS),
@@ -156,7 +158,7 @@ final class MetricTable {
                             STATS,
                             LINK + "latency_max",
                             "corosync_knet_link_latency_max",
-                            "Largest mean so far",
+                            "Maximum of the mean round-trip time",
                             "node",
                             "link")
                     .in(Unit.SECONDS, MICROS),
@@ -164,14 +166,14 @@ final class MetricTable {
                     STATS,
                     LINK + "latency_samples",
                     "corosync_knet_link_latency_samples",
-                    "Round trips in the mean",
+                    "Samples in the mean round-trip time",
                     "node",
                     "link"),
             MetricRule.counter(
                     STATS,
                     LINK + "(up|down)_count",
                     "corosync_knet_link_changes",
-                    "How often the link came up or went down",
+                    "Transitions of the link to up or down",
                     "node",
                     "link",
                     "to"),
@@ -188,7 +190,7 @@ final class MetricTable {
                             STATS,
                             LINK + "(tx|rx)_(data|ping|pong|pmtu)_bytes",
                             "corosync_knet_link",
-                            "Bytes by type; sent ones as they are on the wire, received ones without encryption",
+                            "Bytes by type; only tx includes encryption overhead",
                             "node",
                             "link",
                             DIRECTION,
@@ -206,7 +208,7 @@ final class MetricTable {
                     STATS,
                     LINK + "tx_(data|ping|pong|pmtu)_retries",
                     "corosync_knet_link_send_retries",
-                    "Packets that were sent at a second try",
+                    "Retried attempts to send a packet",
                     "node",
                     "link",
                     "type"),
@@ -214,7 +216,7 @@ final class MetricTable {
                     STATS,
                     HANDLE + "(tx|rx)_(compressed|uncompressed|crypt)_packets",
                     "corosync_knet_packets",
-                    "Packets by what was done with them",
+                    "Packets that were compressed, left uncompressed or encrypted",
                     DIRECTION,
                     "kind"),
             MetricRule.counter(
@@ -228,20 +230,20 @@ final class MetricTable {
                             STATS,
                             HANDLE + "(tx|rx)_compressed_size_bytes",
                             "corosync_knet_compression_compressed",
-                            "Bytes behind compression",
+                            "Bytes after compression",
                             DIRECTION)
                     .in(Unit.BYTES, 1),
             MetricRule.counter(
                             STATS,
                             HANDLE + "tx_crypt_byte_overhead",
                             "corosync_knet_crypto_overhead",
-                            "Bytes that encryption added")
+                            "Bytes added by encryption")
                     .in(Unit.BYTES, 1),
             MetricRule.gauge(
                             STATS,
                             HANDLE + "(tx|rx)_(compress|crypt)_time_ave",
                             "corosync_knet_work",
-                            "Mean time for a packet",
+                            "Mean compression or encryption time per packet",
                             DIRECTION,
                             "kind")
                     .in(Unit.SECONDS, NANOS),
@@ -249,7 +251,7 @@ final class MetricTable {
                             STATS,
                             HANDLE + "(tx|rx)_(compress|crypt)_time_min",
                             "corosync_knet_work_min",
-                            "Smallest time for a packet",
+                            "Minimum compression or encryption time per packet",
                             DIRECTION,
                             "kind")
                     .in(Unit.SECONDS, NANOS),
@@ -257,22 +259,22 @@ final class MetricTable {
                             STATS,
                             HANDLE + "(tx|rx)_(compress|crypt)_time_max",
                             "corosync_knet_work_max",
-                            "Largest time for a packet",
+                            "Maximum compression or encryption time per packet",
                             DIRECTION,
                             "kind")
                     .in(Unit.SECONDS, NANOS),
             MetricRule.gauge(
-                    STATS, "stats\\.ipcs\\.global\\.active", "corosync_ipc_connections", "Programs that are connected"),
+                    STATS, "stats\\.ipcs\\.global\\.active", "corosync_ipc_connections", "Open client connections"),
             MetricRule.counter(
                     STATS,
                     "stats\\.ipcs\\.global\\.closed",
                     "corosync_ipc_connections_closed",
-                    "Programs that were connected"),
+                    "Closed client connections"),
             MetricRule.gauge(
                             STATS,
                             "stats\\.sam\\.(.+)\\.state",
                             "carousel_sam_running",
-                            "1 when the application works",
+                            "1 if the supervised application is running",
                             "application")
                     .withStringValues(Map.of(
                             "running", 1.0,
@@ -286,13 +288,13 @@ final class MetricTable {
                     STATS,
                     "stats\\.sam\\.(.+)\\.restarts",
                     "carousel_sam_restarts",
-                    "How often the application was started again after a failure",
+                    "Restarts of the application after a failure",
                     "application"),
             MetricRule.counter(
                     ICMAP,
                     "runtime\\.services\\.(\\w+)\\.(\\d+)\\.(tx|rx)",
                     "corosync_service_messages",
-                    "Ordered messages of a service by the number of its function",
+                    "Ring messages by service and function number",
                     "service",
                     "function",
                     DIRECTION),
@@ -300,26 +302,22 @@ final class MetricTable {
                             ICMAP,
                             "runtime\\.members\\.(\\d+)\\.status",
                             "corosync_member_joined",
-                            "1 when the node is in this node's ring, 0 when it has left",
+                            "1 if the node is in this node's ring, 0 if it has left",
                             "node")
                     .withStringValues(Map.of("joined", 1.0, "left", 0.0)),
             MetricRule.counter(
                     ICMAP,
                     "runtime\\.members\\.(\\d+)\\.join_count",
                     "corosync_member_joins",
-                    "How often the node came into this node's ring",
+                    "Number of times the node joined this node's ring",
                     "node"),
-            MetricRule.gauge(ICMAP, VOTES + "this_node_id", "corosync_node_id", "The node's own id"),
-            MetricRule.gauge(
-                    ICMAP,
-                    VOTES + "two_node",
-                    "corosync_votequorum_two_node",
-                    "1 when one of two nodes may go on alone"),
+            MetricRule.gauge(ICMAP, VOTES + "this_node_id", "corosync_node_id", "Id of this node"),
+            MetricRule.gauge(ICMAP, VOTES + "two_node", "corosync_votequorum_two_node", "1 if two_node is in effect"),
             MetricRule.gauge(
                     ICMAP,
                     VOTES + "wait_for_all_status",
                     "corosync_votequorum_waits_for_all",
-                    "1 while all nodes are waited for"),
+                    "1 while wait_for_all withholds quorum"),
             MetricRule.gauge(
                     ICMAP,
                     VOTES + "lowest_node_id",
@@ -334,12 +332,12 @@ final class MetricTable {
                     ICMAP,
                     VOTES + "ev_barrier",
                     "corosync_votequorum_expected_votes_barrier",
-                    "Expected votes never fall below"),
+                    "Lower bound of the expected votes"),
             MetricRule.gauge(
                     ICMAP,
                     "quorum\\.expected_votes",
                     "corosync_votequorum_expected_votes_configured",
-                    "quorum.expected_votes of the configuration"));
+                    "Value of quorum.expected_votes"));
 
     static final List<MetricRule> ALL =
             Stream.concat(RULES.stream(), MaglevMetrics.RULES.stream()).toList();

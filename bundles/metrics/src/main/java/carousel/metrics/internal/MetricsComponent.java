@@ -8,6 +8,7 @@ import io.prometheus.metrics.model.registry.MultiCollector;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -20,7 +21,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Offers what monitoring asks for, as {@code etc/carousel.metrics.cfg} says; a change of the file is followed. */
+/** Runs the exporters with the settings in {@code etc/carousel.metrics.cfg}, and restarts them when it changes. */
 @Component(
         service = {},
         immediate = true,
@@ -43,16 +44,13 @@ public final class MetricsComponent {
     private final List<HttpExporter> exporters;
     private final @Nullable StatisticsBeans beans;
 
-    /** Called by DS, while a node runs: without one there is nothing to measure. */
+    /** Starts the exporters. The component is active only while a node is running. */
     @Activate
     public MetricsComponent(
             BundleContext bundle, Map<String, Object> properties, @Reference Cmap cmap, @Reference Node node) {
         MetricsSettings settings =
                 MetricsSettings.of(properties, problem -> LOG.error("etc/carousel.metrics.cfg: {}.", problem));
-        List<MultiCollector> collectors = List.of(
-                new MapCollector(cmap),
-                new QuorumCollector(() -> quorum, () -> votequorum),
-                new HaClusterCollector(cmap, () -> quorum, () -> votequorum));
+        List<MultiCollector> collectors = collectors(cmap, () -> quorum, () -> votequorum);
         exporters = HttpExporter.startAll(collectors, new ReadinessCheck(node, () -> quorum), settings);
         String name = bundle.getProperty("carousel.node");
         beans = settings.isJmxEnabled()
@@ -60,7 +58,14 @@ public final class MetricsComponent {
                 : null;
     }
 
-    /** Called by DS. */
+    static List<MultiCollector> collectors(
+            Cmap cmap, Supplier<@Nullable Quorum> quorum, Supplier<@Nullable Votequorum> votequorum) {
+        return List.of(
+                new MapCollector(cmap),
+                new QuorumCollector(quorum, votequorum),
+                new HaClusterCollector(cmap, quorum, votequorum));
+    }
+
     @Deactivate
     void deactivate() {
         exporters.forEach(HttpExporter::close);

@@ -11,7 +11,8 @@ import java.util.function.Consumer;
  * The settings in {@code etc/carousel.metrics.cfg}.
  *
  * @param httpAddress {@code http.address}: where the web server listens
- * @param httpPorts {@code http.port}, where 0 is any free port, or the two default ports; empty if there is no web server
+ * @param httpPorts {@code http.port}, where 0 is any free port, or the two default ports; empty if there is no web
+ *     server
  * @param httpHosts {@code http.hosts}: further names of the web server, in lower case
  * @param isJmxEnabled {@code jmx.enabled}: whether there are JMX beans
  */
@@ -54,7 +55,7 @@ record MetricsSettings(String httpAddress, List<Integer> httpPorts, List<String>
             return List.of(Integer.parseInt(text));
         }
         problems.accept("http.port is " + text + ", expected a number from 0 to " + MAX_PORT
-                + "; metrics are not served by HTTP");
+                + "; metrics are not served over HTTP");
         return List.of();
     }
 

@@ -31,7 +31,7 @@ final class NodePages implements HttpHandler {
                     String reason = readiness.reasonNotReady();
                     respond(exchange, reason == null ? OK : UNAVAILABLE, (reason == null ? "ready" : reason) + "\n");
                 }
-                default -> respond(exchange, NOT_FOUND, "There is no such page. There are:\n" + ENDPOINTS);
+                default -> respond(exchange, NOT_FOUND, "Page not found. The available pages are:\n" + ENDPOINTS);
             }
         }
     }

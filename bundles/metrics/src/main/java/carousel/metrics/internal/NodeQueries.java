@@ -25,9 +25,9 @@ final class NodeQueries {
         try {
             return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
-            LOG.debug("No {}", subject, e.getCause());
+            LOG.debug("Cannot read the node's {}", subject, e.getCause());
         } catch (TimeoutException e) {
-            LOG.warn("The node did not tell its {} within {} seconds.", subject, TIMEOUT_SECONDS);
+            LOG.warn("Cannot read the node's {}: no response within {} seconds.", subject, TIMEOUT_SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

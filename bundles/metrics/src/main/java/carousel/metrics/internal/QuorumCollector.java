@@ -32,7 +32,7 @@ final class QuorumCollector implements MultiCollector {
         if (present != null) {
             snapshots.metricSnapshot(GaugeSnapshot.builder()
                     .name("corosync_quorate")
-                    .help("1 when this node may go on")
+                    .help("1 if this node is quorate")
                     .dataPoint(point(Labels.EMPTY, present.state().quorate() ? 1 : 0))
                     .build());
         }
@@ -41,7 +41,7 @@ final class QuorumCollector implements MultiCollector {
         if (info != null) {
             snapshots.metricSnapshot(GaugeSnapshot.builder()
                     .name("corosync_quorum_votes")
-                    .help("Votes of the cluster: expected, present and needed to go on")
+                    .help("Votes that are expected, present, and needed for quorum")
                     .dataPoint(point(Labels.of(KIND, "expected"), info.highestExpected()))
                     .dataPoint(point(Labels.of(KIND, "present"), info.totalVotes()))
                     .dataPoint(point(Labels.of(KIND, "needed"), info.quorum()))

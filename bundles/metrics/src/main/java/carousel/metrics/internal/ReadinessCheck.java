@@ -29,21 +29,21 @@ final class ReadinessCheck {
         try {
             return reasonNotReady(node.status().get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         } catch (TimeoutException e) {
-            return "the node did not answer within " + TIMEOUT_SECONDS + " s";
+            return "the node did not respond within " + TIMEOUT_SECONDS + " s";
         } catch (ExecutionException e) {
             return "the node has stopped";
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return "the node is being stopped";
+            return "the node is stopping";
         }
     }
 
     private @Nullable String reasonNotReady(NodeStatus status) {
         if (status.ring().ring().equals(RingId.NONE)) {
-            return "the node is in no ring yet";
+            return "the node has not joined a ring yet";
         }
         if (!status.synchronised()) {
-            return "the ring is being formed anew";
+            return "a new ring is forming";
         }
         Quorum present = quorum.get();
         QuorumState state = present == null ? null : present.state();

@@ -66,7 +66,7 @@ final class StatisticsBean implements DynamicMBean {
         try {
             return cmap.entries(CmapMap.STATS, prefix).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            throw new MBeanException(e, "The node does not tell its statistics: " + e.getMessage());
+            throw new MBeanException(e, "Cannot read the node's statistics: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new MBeanException(e);

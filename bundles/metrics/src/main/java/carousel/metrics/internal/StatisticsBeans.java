@@ -90,7 +90,7 @@ final class StatisticsBeans implements AutoCloseable {
             try {
                 server.registerMBean(bean, name(section));
             } catch (JMException e) {
-                LOG.warn("No JMX bean for {}: {}", section.prefix(), e.getMessage());
+                LOG.warn("Cannot register the JMX bean for {}: {}", section.prefix(), e.getMessage());
             }
         }
         bean.add(key);
@@ -113,7 +113,7 @@ final class StatisticsBeans implements AutoCloseable {
         try {
             server.unregisterMBean(name(section));
         } catch (JMException e) {
-            LOG.debug("The JMX bean for {} was gone already", section.prefix(), e);
+            LOG.debug("The JMX bean for {} was already unregistered", section.prefix(), e);
         }
     }
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** A node whose place in the ring is what a test says. */
+/** A node with a fixed ring status. */
 final class FixedNode implements Node {
     RingId ring = RingId.NONE;
     boolean synchronised;

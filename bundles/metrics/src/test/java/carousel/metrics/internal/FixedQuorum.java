@@ -17,10 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node whose quorum does not change.
+ * A quorum service with a fixed state.
  *
- * @param votes null when no votes are counted
- * @param quorate whether it may go on
+ * @param votes null if no votes are counted
  */
 record FixedQuorum(@Nullable VotequorumInfo votes, boolean quorate) implements Quorum, Votequorum {
     FixedQuorum(@Nullable VotequorumInfo votes) {
@@ -41,7 +40,7 @@ record FixedQuorum(@Nullable VotequorumInfo votes, boolean quorate) implements Q
 
     @Override
     public QuorumTrack track(QuorumListener listener) {
-        throw new AssertionError("not followed");
+        throw new AssertionError("unexpected call");
     }
 
     @Override
@@ -54,26 +53,26 @@ record FixedQuorum(@Nullable VotequorumInfo votes, boolean quorate) implements Q
 
     @Override
     public CompletableFuture<Void> setExpectedVotes(long expectedVotes) {
-        throw new AssertionError("not asked for");
+        throw new AssertionError("unexpected call");
     }
 
     @Override
     public CompletableFuture<Void> setVotes(int nodeId, long newVotes) {
-        throw new AssertionError("not asked for");
+        throw new AssertionError("unexpected call");
     }
 
     @Override
     public CompletableFuture<Void> cancelWaitForAll() {
-        throw new AssertionError("not asked for");
+        throw new AssertionError("unexpected call");
     }
 
     @Override
     public QuorumDevice device() {
-        throw new AssertionError("not asked for");
+        throw new AssertionError("unexpected call");
     }
 
     @Override
     public QuorumTrack track(VotequorumListener listener) {
-        throw new AssertionError("not followed");
+        throw new AssertionError("unexpected call");
     }
 }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What a Prometheus server is told. */
+/** Tests the metrics as Prometheus scrapes them. */
 class HttpExporterTest {
     private static final String OPEN_METRICS = "application/openmetrics-text; version=1.0.0; charset=utf-8";
 
@@ -111,7 +111,7 @@ class HttpExporterTest {
         assertEquals(List.of("corosync_quorate 1.0"), samples(), "without votes");
     }
 
-    /** As the exporter's own specification has them. */
+    /** The expected names and labels come from that exporter's specification. */
     @Test
     void exportsTheMetricsOfClusterLabsExporter() throws Exception {
         quorum = new FixedQuorum(new VotequorumInfo(
@@ -251,7 +251,7 @@ class HttpExporterTest {
 
     @Test
     void exportsNothingWithoutANode() throws Exception {
-        keys.isNodeThere = false;
+        keys.isNodeRunning = false;
         assertEquals(List.of(), samples());
     }
 
@@ -265,9 +265,9 @@ class HttpExporterTest {
     @Test
     void isReadyOnlyInASynchronisedQuorateRing() throws Exception {
         try (HttpExporter exporter = new HttpExporter(collectors, readiness, "127.0.0.1", 0, List.of())) {
-            assertEquals("503 the node is in no ring yet", get(exporter, "/-/ready"));
+            assertEquals("503 the node has not joined a ring yet", get(exporter, "/-/ready"));
             node.ring = new RingId(1, 4);
-            assertEquals("503 the ring is being formed anew", get(exporter, "/-/ready"));
+            assertEquals("503 a new ring is forming", get(exporter, "/-/ready"));
             node.synchronised = true;
             assertEquals("200 ready", get(exporter, "/-/ready"), "nobody counts votes");
             quorum = new FixedQuorum(null, false);
@@ -283,7 +283,7 @@ class HttpExporterTest {
     @Test
     void unknownPagesAreNotFound() throws Exception {
         try (HttpExporter exporter = new HttpExporter(collectors, readiness, "127.0.0.1", 0, List.of())) {
-            assertEquals("404 There is no such page. There are:", get(exporter, "/health"));
+            assertEquals("404 Page not found. The available pages are:", get(exporter, "/health"));
             assertTrue(get(exporter, "/").startsWith("200 /metrics"));
         }
     }

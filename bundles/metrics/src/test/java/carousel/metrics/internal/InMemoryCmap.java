@@ -15,12 +15,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The two maps of a node, in memory; one listener follows. */
+/** The two maps of a node, in memory. Supports one listener. */
 final class InMemoryCmap implements Cmap {
     private final NavigableMap<String, CmapValue> statistics = new TreeMap<>();
     private final NavigableMap<String, CmapValue> state = new TreeMap<>();
     private @Nullable CmapListener listener;
-    boolean isNodeThere = true;
+    boolean isNodeRunning = true;
 
     InMemoryCmap with(String key, CmapValue value) {
         boolean isNew =
@@ -50,7 +50,7 @@ final class InMemoryCmap implements Cmap {
     public CompletableFuture<NavigableMap<String, CmapValue>> entries(CmapMap map, String prefix) {
         NavigableMap<String, CmapValue> found = new TreeMap<>(of(map));
         found.keySet().removeIf(key -> !key.startsWith(prefix));
-        return isNodeThere
+        return isNodeRunning
                 ? CompletableFuture.completedFuture(found)
                 : CompletableFuture.failedFuture(new CorosyncException(CorosyncStatus.LIBRARY, "No node runs."));
     }

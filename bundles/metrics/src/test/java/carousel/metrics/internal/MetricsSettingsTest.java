@@ -39,7 +39,7 @@ class MetricsSettingsTest {
         assertEquals(List.of(), read(Map.of("http.hosts", "a:80")).httpHosts());
         assertEquals(
                 List.of(
-                        "http.port is 97x, expected a number from 0 to 65535; metrics are not served by HTTP",
+                        "http.port is 97x, expected a number from 0 to 65535; metrics are not served over HTTP",
                         "the key \"http.prot\" is unknown; the keys are http.address, http.enabled, http.hosts,"
                                 + " http.port, jmx.enabled",
                         "http.enabled is \"flase\", expected true or false",

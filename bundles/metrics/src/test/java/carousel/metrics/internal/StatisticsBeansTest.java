@@ -16,7 +16,6 @@ import javax.management.ObjectName;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a JMX console shows. */
 class StatisticsBeansTest {
     private static final String LINK = "carousel:node=\"node1\",type=Link,peer=2,link=0";
     private static final String TOTEM = "carousel:node=\"node1\",type=Totem";
@@ -69,7 +68,7 @@ class StatisticsBeansTest {
 
     @Test
     void readFailsWithoutANode() {
-        keys.isNodeThere = false;
+        keys.isNodeRunning = false;
         assertThrows(MBeanException.class, () -> attribute(TOTEM, "OrfTokenRx"));
     }
 
