@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node tells outside beside what {@code corosync-notifyd} tells at the same node: the same lines and traps, in the same order. */
+/** Compares a node's notifications with those of {@code corosync-notifyd} on the same node: lines, traps and order. */
 class EventsIT {
     private static final int NODE = 3;
     private static final int ORIGINAL_PORT = 162;
@@ -56,9 +56,9 @@ class EventsIT {
         signals.awaitText("NameAcquired");
         original = clients.begin(NODE, "corosync-notifyd", "-f", "-o", "-n", "-s", "-m", "127.0.0.1");
         original.awaitText("corosync-notify is now disconnected");
-        Path program = Files.writeString(folder.resolve("told"), "#!/bin/sh\necho \"$1\" >> " + told() + "\n");
+        Path program = Files.writeString(folder.resolve("told"), "#!/bin/sh\necho \"$1\" >> " + reported() + "\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
-        Files.createFile(told());
+        Files.createFile(reported());
         NodeProcess node = clients.ring().node(NODE);
         Files.writeString(node.deploy().resolveSibling("etc").resolve("carousel.notify.cfg"), """
                 snmp.managers=127.0.0.1:%d
@@ -98,18 +98,18 @@ class EventsIT {
         }
     }
 
-    private Path told() {
+    private Path reported() {
         return folder.resolve("told.txt");
     }
 
     private List<String> lines() throws IOException {
-        return Files.readAllLines(told()).stream()
-                .filter(EventsIT::isOfTheCluster)
+        return Files.readAllLines(reported()).stream()
+                .filter(EventsIT::isClusterEvent)
                 .toList();
     }
 
     @Test
-    void sameEventsInTheSameWords() throws Exception {
+    void reportsTheSameEventsAsCorosyncNotifyd() throws Exception {
         int known = lines().size();
         int knownToOriginal = notices(original.output()).size();
         clients.ring().cluster().run("partition", "1,2", "" + NODE);
@@ -154,7 +154,7 @@ class EventsIT {
         return line.endsWith("has lost quorum") ? "not quorate" : line.substring(line.lastIndexOf(' ') + 1);
     }
 
-    /** The state of each signal about the cluster, in their order. */
+    /** Returns the state of each cluster signal, in order. */
     private List<String> signalledStates() throws IOException {
         return Pattern.compile(
                         "(?s)member=(?:Node|Quorum|Link)StateChange.*?\"(joined|left|quorate|not quorate|operational|disconnected)\"")
@@ -164,19 +164,19 @@ class EventsIT {
                 .toList();
     }
 
-    /** Programs come and go by themselves. */
-    private static boolean isOfTheCluster(String line) {
+    /** Excludes client connections, which occur independently of the test. */
+    private static boolean isClusterEvent(String line) {
         return !line.endsWith(" corosync");
     }
 
     private static List<String> notices(String output) {
         return output.lines()
-                .filter(line -> line.startsWith("[notice] ") && isOfTheCluster(line))
+                .filter(line -> line.startsWith("[notice] ") && isClusterEvent(line))
                 .map(line -> line.substring("[notice] ".length()))
                 .toList();
     }
 
-    /** Version, community, and the objects with their types; without the time that the sender is up. */
+    /** Returns the version, community and typed objects of each trap, without the sender's uptime. */
     private static List<String> traps(BackgroundRun manager) throws IOException {
         return manager.output()
                 .lines()
@@ -185,7 +185,9 @@ class EventsIT {
                 .toList();
     }
 
-    /** The original hears of members, quorum and links on connections of their own, so only within each is there an order. */
+    /**
+     * Groups events by source. {@code corosync-notifyd} uses one connection per source and keeps no order across them.
+     */
     private static Map<String, List<String>> bySource(Stream<String> events) {
         return events.collect(Collectors.groupingBy(event -> {
             if (event.contains("quor")) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node's flight data in the hands of libqb's own tool (logging reference 7). */
+/** Reads a node's flight data with libqb's own tool (logging reference 7). */
 @Timeout(120)
 class FlightRecorderIT {
     private static final Path DISTRIBUTION = Path.of(System.getProperty("standard.dir"));
@@ -106,7 +106,7 @@ class FlightRecorderIT {
     }
 
     @Test
-    void flightDataAreReadByTheToolOfLibqbAsSoonAsTheAnswerIsThere() throws Exception {
+    void libqbReadsTheFlightDataAsSoonAsTheDumpIsConfirmed() throws Exception {
         node.awaitMembers(NamespaceRing.PATIENCE, 1);
         set("runtime.blackbox.dump_flight_data", "first");
         String first = replay();
@@ -147,9 +147,9 @@ class FlightRecorderIT {
         assertEquals(newest, Files.readSymbolicLink(kept.resolve("fdata")), "nothing newer was recorded");
     }
 
-    /** A daemon writes them itself before it dies by the signal; a virtual machine cannot, so the next process does. */
+    /** A daemon writes its flight data in the signal handler. A JVM cannot, so the next process writes it. */
     @Test
-    void flightDataOfANodeThatDiedByASignalAreWrittenByTheNext() throws Exception {
+    void nextProcessWritesTheFlightDataOfAKilledNode() throws Exception {
         node.awaitMembers(NamespaceRing.PATIENCE, 1);
         set("runtime.blackbox.dump_state", "last words");
         Path state = node.state();
@@ -164,7 +164,7 @@ class FlightRecorderIT {
                 "the next process tells",
                 NamespaceRing.PATIENCE,
                 () -> node.log()
-                        .contains("Process " + dead + " did not end in order; its flight data are in " + state));
+                        .contains("Process " + dead + " did not exit cleanly. Its flight data is in " + state));
         String text = replay(state.resolve("fdata"));
         assertTrue(text.contains("starting up"), text);
         assertTrue(text.contains("Completed service synchronization"), text);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The distribution {@code full}: a node that Prometheus can ask. */
+/** Scrapes a node of the distribution {@code full}. */
 class MetricsIT {
     private static final Pattern SERVED = Pattern.compile("Metrics are served at (http://[^ ]+/metrics)");
 
@@ -37,7 +37,7 @@ class MetricsIT {
         node.close();
     }
 
-    /** Where the newest line says that metrics are served. */
+    /** Returns the metrics URL that the node logged last. */
     private String address() {
         Matcher served = SERVED.matcher(node.console());
         String address = "";
@@ -54,9 +54,9 @@ class MetricsIT {
     }
 
     @Test
-    void nodeIsMeasuredWhereItsFileOfSettingsSays() throws Exception {
+    void servesMetricsAtTheConfiguredAddress() throws Exception {
         Path settings = node.home().resolve("etc/carousel.metrics.cfg");
-        Files.writeString(settings, "http.port = 0\n"); // the usual one may be in use on a test machine
+        Files.writeString(settings, "http.port = 0\n"); // the default port may be in use on a test machine
         node.await(
                 "the new port is told",
                 () -> address().matches("http://127\\.0\\.0\\.1:\\d+/metrics")

@@ -116,7 +116,7 @@ class NotificationsIT {
         }
     }
 
-    /** A node that has new settings begins with an event about its quorum. */
+    /** After a settings change, the node's first event reports its quorum. */
     private static void configure(String settings) throws IOException {
         Files.writeString(folder.resolve("node/etc/carousel.notify.cfg"), settings);
     }

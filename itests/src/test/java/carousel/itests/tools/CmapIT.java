@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real daemon (node 1) and a Carousel node (node 2) in one ring: their maps and tools against each other. */
+/** Compares the maps and tools of a Corosync daemon (node 1) and a Carousel node (node 2) in one ring. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CmapIT {
     @TempDir
@@ -85,14 +85,14 @@ class CmapIT {
 
     @Test
     @Order(1)
-    void everyKeyOfTheConfigurationMapIsThatOfADaemon() throws Exception {
+    void configurationMapMatchesTheDaemons() throws Exception {
         KnownDifferences.assertNoOthers(
                 MapText.of(real("corosync-cmapctl")), MapText.of(output("carousel:cmapctl")), 51);
     }
 
     @Test
     @Order(2)
-    void everyKeyOfTheStatisticsMapIsThatOfADaemon() throws Exception {
+    void statisticsMapMatchesTheDaemons() throws Exception {
         MapText daemon = MapText.of(real("corosync-cmapctl", "-m", "stats")).ofStatistics(1);
         MapText node = MapText.of(output("carousel:cmapctl -m stats")).ofStatistics(2);
         KnownDifferences.assertNoOthers(daemon, node, 51);
@@ -121,7 +121,7 @@ class CmapIT {
         fails("carousel:cfgtool -a 9", "Could not get node address for nodeid 9");
     }
 
-    /** What one node says of the other, the other way round. */
+    /** Exchanges the two nodes' roles in a tool's output. */
     private static String swapped(String text) {
         return text.replace("ID 1", "ID 2")
                 .replace("nodeid: 2", "nodeid: 1")
@@ -130,7 +130,7 @@ class CmapIT {
 
     @Test
     @Order(4)
-    void aKeyActsAtOnceOrNotAtAll() throws Exception {
+    void keyChangeTakesEffectImmediatelyOrIsRejected() throws Exception {
         String ringBefore = ringId();
         output("carousel:cmapctl -s logging.debug str on");
         output("carousel:cmapctl -s totem.token u32 2500");
@@ -177,7 +177,7 @@ class CmapIT {
         edit(text -> text.replaceFirst("totem \\{", "totem {\n\twindow_size: 77"));
         assertEquals("Reloading corosync.conf...\nDone\n", output("carousel:cfgtool -R"));
         awaitWindow(77);
-        // a daemon loses lines of its log file while it takes new settings for it, but none of its flight data
+        // while it applies new log settings, a daemon loses lines of its log file but not of its flight data
         assertTrue(real("corosync-blackbox").contains("Config reload requested by node 2"));
         assertEquals("""
                 config.reload_in_progress (u8) = 0
@@ -217,7 +217,7 @@ class CmapIT {
 
     @Test
     @Order(6)
-    void countersBeginAgainWhenTheyAreCleared() throws Exception {
+    void clearResetsTheCounters() throws Exception {
         assertTrue(counter("stats.srp.memb_join_tx") > 0);
         assertTrue(counter("stats.knet.node1.link0.up_count") > 0);
         output("carousel:cmapctl -C totem");
@@ -233,10 +233,10 @@ class CmapIT {
 
     @Test
     @Order(7)
-    void theProgramFollowsKeysOfItsNodeAlone() throws Exception {
+    void cmapctlTracksOnlyLocalKeys() throws Exception {
         assertEquals(
                 "Type \"q\" to finish\ncreate> demo.a (u32) = 1\nmodify> demo.a (u32) = 2\ndelete> demo.a (u32) = 2\n",
-                followed(List.of("-T", "demo."), 4, () -> {
+                tracked(List.of("-T", "demo."), 4, () -> {
                     real("corosync-cmapctl", "-s", "demo.a", "u32", "9");
                     output("carousel:cmapctl -s demo.a u32 1");
                     output("carousel:cmapctl -s demo.a u32 2");
@@ -244,7 +244,7 @@ class CmapIT {
                     output("carousel:cmapctl -d demo.a");
                 }));
         String key = "stats.srp.orf_token_rx";
-        String text = followed(List.of("-m", "stats", "-t", key), 3, () -> {});
+        String text = tracked(List.of("-m", "stats", "-t", key), 3, () -> {});
         assertTrue(
                 text.matches("Type \"q\" to finish\n(modify> stats\\.srp\\.orf_token_rx \\(u64\\) = [0-9]+\n){2,}"),
                 text);
@@ -254,8 +254,8 @@ class CmapIT {
         void run() throws Exception;
     }
 
-    /** What cmapctl prints from outside until it has printed so many lines; then it is told to quit, with status 0. */
-    private static String followed(List<String> arguments, int lines, Change change) throws Exception {
+    /** Runs the standalone cmapctl until it has printed the given number of lines, and quits it with status 0. */
+    private static String tracked(List<String> arguments, int lines, Change change) throws Exception {
         Path home = ring.node(2).state().getParent();
         List<String> command = new ArrayList<>(List.of(
                 home.resolve("bin/carousel-shell").toString(),
@@ -294,7 +294,7 @@ class CmapIT {
 
     @Test
     @Order(8)
-    void membersComeAndGo() throws Exception {
+    void memberKeysReflectJoinsAndLeaves() throws Exception {
         long joins = joinsOf1();
         ring.kill(1);
         Await.until(
@@ -319,10 +319,10 @@ class CmapIT {
                 output("carousel:cmapctl -q -g runtime.members.1.join_count").strip());
     }
 
-    /** Who publishes keys writes them again when the map comes back. */
+    /** Services publish their keys again when the cmap bundle restarts. */
     @Test
     @Order(9)
-    void theMapComesBackWithItsBundle() throws Exception {
+    void mapIsRestoredWhenItsBundleRestarts() throws Exception {
         assertEquals("Reloading corosync.conf...\nDone\n", output("carousel:cfgtool -R"));
         TreeSet<String> before =
                 new TreeSet<>(MapText.of(output("carousel:cmapctl")).keys());

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The program of a distribution, without a node, beside corosync-keygen. */
+/** Compares the standalone {@code carousel-keygen} with corosync-keygen. */
 @Essential
 class KeygenIT {
     private static final Path REAL = Path.of("/usr/sbin/corosync-keygen");
@@ -24,7 +24,7 @@ class KeygenIT {
     @TempDir
     Path folder;
 
-    /** What both leave behind: files with modes and sizes. */
+    /** Lists the files that a run created, with their modes and sizes. */
     private static List<String> files(Path folder) throws IOException {
         List<String> files = new ArrayList<>();
         try (Stream<Path> all = Files.list(folder)) {
@@ -52,7 +52,7 @@ class KeygenIT {
     }
 
     @Test
-    void textsStatusesAndFilesAreThoseOfTheOriginal() throws Exception {
+    void outputStatusAndFilesMatchCorosyncKeygen() throws Exception {
         assumeTrue(Files.isExecutable(REAL), "skipped: corosync-keygen is not installed (.ci/run installs it)");
         Path real = folder.resolve("real");
         Path carousel = folder.resolve("carousel");

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** The table of docs/cmap.md: keys, with {@code *} for any characters, how they differ, and why. */
+/** The table of differences in docs/cmap.md. In its keys, {@code *} matches any characters. */
 record KnownDifferences(List<Row> rows) {
     private static final Path DOCUMENT = Path.of(System.getProperty("docs.dir")).resolve("cmap.md");
     private static final Pattern CELLS = Pattern.compile("\\| `([^`]+)` \\| (missing|added|type|value) \\| (.+) \\|");
@@ -40,7 +40,7 @@ record KnownDifferences(List<Row> rows) {
                         && row.key.matcher(key).matches());
     }
 
-    /** Two maps of at least so many keys differ by these, and by nothing else. */
+    /** Asserts that two maps have a minimum size and differ only as documented. */
     static void assertNoOthers(MapText daemon, MapText node, int least) throws IOException {
         KnownDifferences known = read();
         TreeSet<String> keys = new TreeSet<>(daemon.keys());

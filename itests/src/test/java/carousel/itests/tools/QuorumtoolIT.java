@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two real daemons (1 and 2) and a Carousel node (3) in one ring, and what their tools say of it. */
+/** Compares the quorum tools of two Corosync daemons (1 and 2) and a Carousel node (3) in one ring. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class QuorumtoolIT {
     @TempDir
@@ -64,7 +64,7 @@ class QuorumtoolIT {
         }
     }
 
-    /** Without what differs between two nodes at two times. */
+    /** Removes the parts that depend on the node and the time. */
     private static ProgramRun common(ProgramRun run) {
         return new ProgramRun(
                 run.status(),
@@ -77,7 +77,7 @@ class QuorumtoolIT {
 
     @Test
     @Order(1)
-    void textsAndStatusesAreThoseOfTheOriginal() throws Exception {
+    void outputAndStatusMatchCorosyncQuorumtool() throws Exception {
         for (String arguments : List.of(
                 "-s",
                 "-l",

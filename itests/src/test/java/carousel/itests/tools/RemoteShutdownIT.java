@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Daemons and Carousel nodes end each other, and themselves, by the service cfg (tools 2). */
+/** Corosync daemons and Carousel nodes kill each other and shut down through the cfg service. */
 class RemoteShutdownIT {
     @TempDir
     Path folder;
@@ -58,7 +58,7 @@ class RemoteShutdownIT {
     }
 
     @Test
-    void eachKindShutsItselfDownAndTheOthersHearOfIt() throws Exception {
+    void eachKindShutsDownAndNotifiesTheOthers() throws Exception {
         start(1, 2);
         ring.node(3).shell("carousel:shutdown");
         assertEquals(0, ring.node(3).awaitExit(), () -> ring.node(3).log());

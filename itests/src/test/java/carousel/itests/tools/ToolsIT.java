@@ -31,8 +31,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Corosync's own tools with all their options, at a real daemon (1) and at a Carousel node (3) of one ring. What they say at the
- * daemon is what they must say at the node.
+ * Runs Corosync's tools with all their options against a daemon (1) and a Carousel node (3) in one ring. The output
+ * must be the same.
  */
 @Essential
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -63,7 +63,7 @@ class ToolsIT {
         return clients.run(node, words);
     }
 
-    /** Runs it at both, which must say the same; answers what the node says. */
+    /** Runs a command on both nodes, asserts equal results, and returns the Carousel node's. */
     private static ProgramRun same(String... words) throws IOException, InterruptedException {
         ProgramRun node = run(NODE, words);
         assertEquals(ToolText.common(run(DAEMON, words)), ToolText.common(node), String.join(" ", words));
@@ -75,10 +75,10 @@ class ToolsIT {
         assertEquals(new ProgramRun(0, "", ""), node, String.join(" ", words));
     }
 
-    /** Whether they succeed, and what they say then, is the daemon's to decide; none of them may change anything that another sees. */
+    /** The daemon's results are the reference. None of these commands may change shared state. */
     @Test
     @Order(1)
-    void toolsSayWhatTheySayAtADaemon() throws Exception {
+    void toolsPrintTheSameAsWithADaemon() throws Exception {
         Path bytes = Files.write(folder.resolve("bytes"), new byte[] {'h', 'e', 'l', 'l', 'o', 0, 1, (byte) 200});
         List<String> lines = List.of(
                 "corosync-cmapctl nodelist.",
@@ -185,7 +185,7 @@ class ToolsIT {
         }
     }
 
-    /** All forms of lines that the manual page has. */
+    /** Uses every line format that the man page describes. */
     @Test
     @Order(2)
     void filesOfKeysAreLoaded() throws Exception {
@@ -228,7 +228,7 @@ class ToolsIT {
         assertSameOfAll(lines);
     }
 
-    /** What is told of keys that are made, changed and deleted by others, until it is to quit. */
+    /** Tracks keys that other clients create, modify and delete. */
     @Test
     @Order(3)
     void changesOfKeysAreTracked() throws Exception {
@@ -278,7 +278,7 @@ class ToolsIT {
                 """), told.get(6));
     }
 
-    /** Of the map of statistics a single key is told of, a while after it has changed. */
+    /** The statistics map supports tracking only single keys, and reports changes with a delay. */
     @Test
     @Order(4)
     void changesOfStatisticsAreTracked() throws Exception {
@@ -297,7 +297,7 @@ class ToolsIT {
         }
     }
 
-    /** Every key of both maps; where they may differ, docs/cmap.md says so. */
+    /** Compares all keys of both maps. docs/cmap.md lists the permitted differences. */
     @Test
     @Order(5)
     void mapsHaveTheSameKeys() throws Exception {
@@ -314,7 +314,7 @@ class ToolsIT {
         }
     }
 
-    /** Groups with members everywhere, one of whose names is not all letters; each daemon has them in an order of its own. */
+    /** Uses groups with members on all nodes, one with an unprintable name. The order of groups differs by node. */
     @Test
     @Order(6)
     void groupsAndTheirMembersAreShown() throws Exception {
@@ -364,7 +364,7 @@ class ToolsIT {
         }
     }
 
-    /** Links and nodes as each sees the other. */
+    /** Compares the links and nodes as each side sees the other. */
     @Test
     @Order(7)
     void cfgtoolShowsLinksThatAreUp() throws Exception {
@@ -409,7 +409,7 @@ class ToolsIT {
         }
     }
 
-    /** Sets it at one node and waits until both show it. */
+    /** Sets votes on one node and waits until both show them. */
     private static void setAndAwait(int setter, int other, String options, String text) throws Exception {
         assertEquals(
                 new ProgramRun(0, "", ""), run(setter, ("corosync-quorumtool " + options).split(" ", -1)), options);

@@ -41,7 +41,7 @@ final class FileSegmentStore implements SegmentStore {
                 storeInFile(number, segment, storedBytes);
                 return;
             } catch (IOException e) {
-                LOGGER.debug("Flight data are not kept in {}", file, e);
+                LOGGER.debug("Cannot write flight data to {}; keeping it in memory", file, e);
             }
         }
         overflow.store(number, segment, storedBytes);
@@ -53,7 +53,7 @@ final class FileSegmentStore implements SegmentStore {
             write(ByteBuffer.allocate(1), start + segment.capacity() - 1); // The reader expects whole segments.
             allocated.set(number);
         }
-        // The head comes last: it makes the new records count.
+        // Write the header last, because it makes the new records valid.
         write(segment.slice(storedBytes, segment.position() - storedBytes), start + storedBytes);
         write(segment.slice(0, FlightSegment.HEADER_BYTES), start);
     }
@@ -105,7 +105,7 @@ final class FileSegmentStore implements SegmentStore {
                 Files.deleteIfExists(file);
             }
         } catch (IOException e) {
-            LOGGER.debug("{} stays", file, e);
+            LOGGER.debug("Cannot delete {}", file, e);
         }
     }
 }

@@ -3,6 +3,7 @@ package carousel.recorder.internal;
 import carousel.api.log.FlightRecorder;
 import carousel.api.os.FileErrors;
 import carousel.logging.NodeLog;
+import carousel.text.log.Futures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,8 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records while the configuration says so ({@code logging.blackbox}); what was recorded before a pause is forgotten. The memory is a file in the
- * instance's folder: what a process left there that was killed or broke becomes flight data when the next one begins to record.
+ * Records the log while {@code logging.blackbox} is on. Turning it off discards the recording.
+ *
+ * <p>The recording is stored in a file in the state directory. If the process crashes or is killed, the next process
+ * converts that file to a flight data (blackbox) file.
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
@@ -33,16 +36,15 @@ public final class FlightRecorderComponent implements FlightRecorder {
     private final NodeLog log;
     private final @Nullable Path state;
 
-    /** Guarded by this; what is in it is for the log's thread. */
+    /** Guarded by this. Only the log thread uses the recording's contents. */
     private @Nullable FlightRecording recording;
 
-    /** Called by DS. */
     @Activate
     public FlightRecorderComponent(BundleContext context) {
         this(NodeLog.process(), directory(context.getProperty("carousel.state")));
     }
 
-    /** @param state the instance's folder, or null when what is recorded may end with the process */
+    /** @param state the state directory; null to record only in memory */
     FlightRecorderComponent(NodeLog log, @Nullable Path state) {
         this.log = log;
         this.state = state;
@@ -52,7 +54,7 @@ public final class FlightRecorderComponent implements FlightRecorder {
         return name == null ? null : Path.of(name);
     }
 
-    /** Begins to record, or ends and forgets; nothing happens when it is so already. */
+    /** Starts recording, or stops and discards the recording. Does nothing if already in that state. */
     synchronized CompletableFuture<Void> record(boolean enabled) {
         if (enabled == (recording != null)) {
             return CompletableFuture.completedFuture(null);
@@ -60,13 +62,16 @@ public final class FlightRecorderComponent implements FlightRecorder {
         FlightRecording before = recording;
         if (before != null) {
             recording = null;
-            var unused = log.record(null);
+            Futures.logFailure(log.record(null), LOGGER, "Stopping the flight recorder");
             return log.runAfterQueuedLines(before::close);
         }
         SegmentStore store = new MemorySegmentStore();
         Path directory = state;
         if (directory != null) {
-            var unused = log.runAfterQueuedLines(() -> recoverPreviousRecording(directory));
+            Futures.logFailure(
+                    log.runAfterQueuedLines(() -> recoverPreviousRecording(directory)),
+                    LOGGER,
+                    "Recovering the flight data of the previous process");
             store = new FileSegmentStore(directory.resolve(RECORDING_FILE));
         }
         FlightRecording started = new FlightRecording(store);
@@ -77,7 +82,7 @@ public final class FlightRecorderComponent implements FlightRecorder {
     private static void recoverPreviousRecording(Path directory) {
         Path previous = directory.resolve(RECORDING_FILE);
         if (!Files.exists(previous)) {
-            return; // the last process of this instance ended in order
+            return; // the previous process exited cleanly
         }
         try {
             RecoveredFlightData data = RecoveredFlightData.read(previous, FlightRecording.SEGMENT_BYTES);
@@ -85,12 +90,12 @@ public final class FlightRecorderComponent implements FlightRecorder {
                 LocalDateTime time =
                         LocalDateTime.ofInstant(Instant.ofEpochMilli(data.lastEpochMillis()), ZoneId.systemDefault());
                 Path file = FlightDataFile.write(directory, data, data.processId(), time);
-                LOGGER.info("Process {} did not end in order; its flight data are in {}", data.processId(), file);
+                LOGGER.info("Process {} did not exit cleanly. Its flight data is in {}", data.processId(), file);
             }
             Files.delete(previous);
         } catch (IOException e) {
             LOGGER.warn(
-                    "The flight data of a process that did not end in order cannot be written to {}: {}",
+                    "The previous process did not exit cleanly, and its flight data cannot be written to {}: {}",
                     directory,
                     FileErrors.numberedReason(e));
         }

@@ -9,11 +9,12 @@ import java.nio.channels.WritableByteChannel;
 import java.util.ArrayDeque;
 
 /**
- * The last lines of the log, in at most 8 MiB of a {@link SegmentStore}, in the form in which they go to a file. Memory is taken
- * when it is needed, in segments ({@link FlightSegment}); when all are full the oldest is forgotten. For the log's thread only.
+ * Keeps the most recent 8 MiB of log lines in a {@link SegmentStore}, in the format of a flight data file. Segments
+ * ({@link FlightSegment}) are allocated on demand, and the oldest is overwritten when all are full. Used only by the
+ * log thread.
  */
 final class FlightRecording implements LogSink, FlightRecords {
-    /** Corosync's size. */
+    /** The same capacity as Corosync's blackbox. */
     static final int CAPACITY_BYTES = 8 << 20;
 
     static final int SEGMENT_BYTES = 256 << 10;
@@ -29,7 +30,7 @@ final class FlightRecording implements LogSink, FlightRecords {
     /** The segments before the current one, the oldest first. */
     private final ArrayDeque<FullSegment> full = new ArrayDeque<>();
 
-    /** The segment that is written to. Its records reach the memory at the next flush. */
+    /** The segment being filled. Its records reach the store at the next flush. */
     private final ByteBuffer current;
 
     private int currentNumber;
@@ -39,7 +40,7 @@ final class FlightRecording implements LogSink, FlightRecords {
         this(store, CAPACITY_BYTES / SEGMENT_BYTES, SEGMENT_BYTES);
     }
 
-    /** @param segmentBytes at least {@link FlightRecord#MAX_BYTES} and a head */
+    /** @param segmentBytes at least {@link FlightRecord#MAX_BYTES} plus the segment header */
     FlightRecording(SegmentStore store, int maxSegments, int segmentBytes) {
         this.store = store;
         this.maxSegments = maxSegments;
@@ -71,7 +72,7 @@ final class FlightRecording implements LogSink, FlightRecords {
                 full.size() < maxSegments ? full.size() : full.removeFirst().number();
         FlightSegment.begin(current, ++sequence);
         storedBytes = current.position();
-        store.store(currentNumber, current, storedBytes); // The old head must not describe new records.
+        store.store(currentNumber, current, storedBytes); // The old header must not describe new records.
     }
 
     @Override
@@ -102,7 +103,7 @@ final class FlightRecording implements LogSink, FlightRecords {
         }
     }
 
-    /** Gives the memory back; nothing is recorded any more. */
+    /** Releases the store. The recording must not be used afterwards. */
     void close() {
         full.clear();
         store.close();

@@ -25,14 +25,14 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Routes the process's log. Without settings, and without this bundle, it goes to standard error. */
+/** Applies the logging settings to the process's log. Until then, or without this bundle, it goes to stderr. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
 public final class LogTargetsComponent implements LogTargets {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
     private static final String SYSLOG = "/dev/log";
     private static final long CLOSE_TIMEOUT_SECONDS = 1;
 
-    /** Syslog works when it is there, and from the moment on that it is. */
+    /** Needed for syslog, which starts working as soon as this service is bound. */
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
@@ -48,10 +48,9 @@ public final class LogTargetsComponent implements LogTargets {
     /** Written while holding this object's lock. */
     private volatile @Nullable TargetPlan plan;
 
-    /** Guarded by this: complete when the targets before the last change are closed. */
+    /** Guarded by this. Completes when the previous targets are closed. */
     private CompletableFuture<Void> closing = CompletableFuture.completedFuture(null);
 
-    /** Called by DS. */
     @Activate
     public LogTargetsComponent(@Reference FlightRecorderComponent flightRecorder) {
         this(NodeLog.process(), flightRecorder, SYSLOG, hostName(), JournalStream.isStandardError());
@@ -70,7 +69,7 @@ public final class LogTargetsComponent implements LogTargets {
         this.journalHasStandardError = journalHasStandardError;
     }
 
-    /** Without asking the network. */
+    /** Returns the host name without a DNS lookup. */
     private static String hostName() {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
@@ -88,7 +87,7 @@ public final class LogTargetsComponent implements LogTargets {
         TargetPlan next = new TargetPlan(
                 settings,
                 process,
-                journalHasStandardError && datagrams != null, // without them nothing reaches syslog
+                journalHasStandardError && datagrams != null, // syslog is unreachable without this service
                 format -> facility -> new SyslogSink(syslogAddress, () -> datagrams, facility, format));
         TargetPlan previous = plan;
         plan = next;
@@ -127,7 +126,7 @@ public final class LogTargetsComponent implements LogTargets {
         }
     }
 
-    /** Waits for the old targets to be closed: their classes are about to leave. */
+    /** Waits until the targets are closed, because their classes are about to be unloaded. */
     @Deactivate
     synchronized void deactivate() {
         TargetPlan last = plan;
@@ -139,7 +138,7 @@ public final class LogTargetsComponent implements LogTargets {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            LOGGER.warn("The log's old targets are not closed: {}", e.toString());
+            LOGGER.warn("Cannot close the previous log targets: {}", e.toString());
         }
     }
 }

@@ -72,7 +72,7 @@ final class SyslogSink implements LogSink, AutoCloseable {
     private LocalDatagramSocket connect() throws IOException {
         LocalDatagrams system = datagrams.get();
         if (system == null) {
-            throw new IOException("the bundle carousel.native is not there or does not run");
+            throw new IOException("the bundle carousel.native is not installed or not active");
         }
         return system.connect(address);
     }

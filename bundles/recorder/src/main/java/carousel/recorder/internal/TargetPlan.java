@@ -149,7 +149,7 @@ final class TargetPlan implements AutoCloseable {
             try {
                 file.close();
             } catch (IOException e) {
-                LOGGER.debug("The log's file {} was not closed in order", file.name(), e);
+                LOGGER.debug("Cannot close the log file {}", file.name(), e);
             }
         }
         syslogs.values().forEach(SyslogSink::close);

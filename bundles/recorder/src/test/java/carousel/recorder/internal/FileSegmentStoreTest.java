@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is recorded is there however a process ends. */
+/** Tests that the recording survives a crash of the process. */
 @Timeout(20)
 class FileSegmentStoreTest {
     private static final int SEGMENT_BYTES = 1024;
@@ -67,7 +67,7 @@ class FileSegmentStoreTest {
         assertFalse(Files.exists(memory()), "an orderly end leaves nothing");
     }
 
-    /** A page fault on a stalled disk would keep the log's thread from a safepoint, and so stop every thread. */
+    /** A page fault on a stalled disk would keep the log thread from reaching a safepoint, and stop all threads. */
     @Test
     void fileIsNotMappedAndOlderSegmentsAreReadBackForADump() throws Exception {
         FlightRecording recording = new FlightRecording(new FileSegmentStore(memory()), 4, SEGMENT_BYTES);
@@ -130,7 +130,7 @@ class FileSegmentStoreTest {
         }
     }
 
-    /** The old recording's end must not take the new one's memory with it, nor be told as the end of a process. */
+    /** Closing the old recording must not delete the new one's file or be reported as a crash. */
     @Test
     void disablingTheRecorderIsNotTreatedAsACrash() throws Exception {
         NodeLog log = new NodeLog();
@@ -154,7 +154,7 @@ class FileSegmentStoreTest {
         assertFalse(Files.exists(memory()));
     }
 
-    /** A folder that cannot be written to is as a full disk. */
+    /** An unwritable directory has the same effect as a full disk. */
     @Test
     void recordsInMemoryIfTheFileCannotBeCreated() throws Exception {
         FlightRecording recording =

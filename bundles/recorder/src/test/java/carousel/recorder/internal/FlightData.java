@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads a file of flight data as the logging reference 7 describes it, and as files of real daemons are. */
+/** Parses a flight data file in Corosync's format (logging reference 7). */
 record FlightData(List<String> records) {
     private static final int BUFFER_WORDS = 2_098_176;
 

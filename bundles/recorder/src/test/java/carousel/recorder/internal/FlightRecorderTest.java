@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is said is kept, in a file that libqb's tools read (logging reference 7). */
+/** Tests that log lines are recorded in the format that libqb's tools read (logging reference 7). */
 @Timeout(20)
 class FlightRecorderTest {
     private static final LocalDateTime NOON = LocalDateTime.of(2026, 11, 27, 12, 0, 5);

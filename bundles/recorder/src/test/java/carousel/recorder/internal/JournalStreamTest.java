@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A service of systemd has standard error in the journal, and the lines of syslog as well. */
+/** Under systemd, both standard error and syslog go to the journal. */
 class JournalStreamTest {
     @TempDir
     private Path directory;

@@ -32,7 +32,7 @@ import org.slf4j.IMarkerFactory;
 import org.slf4j.Logger;
 import org.slf4j.helpers.BasicMarkerFactory;
 
-/** The section {@code logging}, applied to a log of its own. */
+/** Applies the {@code logging} section to a separate log. */
 @Timeout(20)
 class LogTargetsComponentTest {
     private static final int LOCAL_3 = 19;
@@ -47,7 +47,7 @@ class LogTargetsComponentTest {
     private final Logger main = log.logger("MAIN");
     private final Logger totem = log.logger("TOTEM");
 
-    /** A syslog that can go away. */
+    /** A syslog daemon that can be stopped. */
     private static final class FakeSyslog implements LocalDatagrams {
         private final List<String> received = new CopyOnWriteArrayList<>();
         private volatile boolean running = true;
@@ -79,7 +79,7 @@ class LogTargetsComponentTest {
         targets.deactivate();
     }
 
-    /** Settings that differ from silence. */
+    /** Builds settings. All targets are off by default. */
     private static LogSettings to(@Nullable Path file, boolean syslog, LogPriority priority, Debug debug) {
         return new LogSettings(false, syslog, file != null, file, priority, LOCAL_3, priority, debug);
     }
@@ -124,7 +124,7 @@ class LogTargetsComponentTest {
         String line = lines("log").get(0);
         assertTrue(
                 line.matches("\\[\\d+\\] node1 corosync warning \\[MAIN  \\] "
-                        + "LogTargetsComponentTest.java:timestampAndPlaceAreAsAskedFor:\\d+ text"),
+                        + "LogTargetsComponentTest.java:writesTimestampAndSourceLocationAsConfigured:\\d+ text"),
                 line);
     }
 
@@ -253,8 +253,9 @@ class LogTargetsComponentTest {
         assertEquals(
                 1,
                 lines.stream()
-                        .filter(line -> line.contains(
-                                "The log cannot write to syslog (/dev/log): the bundle carousel.native is not there"))
+                        .filter(line ->
+                                line.contains("The log cannot write to syslog (/dev/log): the bundle carousel.native"
+                                        + " is not installed"))
                         .count());
         assertTrue(
                 lines.get(lines.size() - 1).endsWith("The log takes lines to syslog (/dev/log) again, 2 were lost."));

@@ -3,20 +3,20 @@ package carousel.service.notify.internal;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What has happened, in the words of {@code corosync-notifyd}: those who read its lines, traps and signals read these. */
+/** A cluster event. Its wording matches {@code corosync-notifyd}, so that existing consumers keep working. */
 sealed interface ClusterEvent {
-    /** Who tells it. */
+    /** Returns the node that reports the event. */
     LocalNode local();
 
-    /** One line for people. */
+    /** Returns a human-readable description on one line. */
     String line();
 
     EventType type();
 
-    /** How things stand now, in the word that the original has for it. */
+    /** Returns the new state, such as {@code joined}. */
     String state();
 
-    /** All of it by names in the style of Corosync's keys, for programs. */
+    /** Returns the event's fields for webhooks and commands, in a new modifiable map. */
     default Map<String, Object> fields() {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("event", type().label());
@@ -26,7 +26,7 @@ sealed interface ClusterEvent {
         return fields;
     }
 
-    /** This side of the cluster may go on, or has to stop. */
+    /** This node has gained or lost quorum. */
     record Quorum(LocalNode local, boolean isQuorate) implements ClusterEvent {
         @Override
         public EventType type() {
@@ -44,7 +44,7 @@ sealed interface ClusterEvent {
         }
     }
 
-    /** A node has come into this node's ring, or left it. */
+    /** A node has joined or left this node's ring. */
     record Member(LocalNode local, int node, String name, String address, boolean isJoined) implements ClusterEvent {
         @Override
         public EventType type() {
@@ -71,7 +71,7 @@ sealed interface ClusterEvent {
         }
     }
 
-    /** A program on this machine has connected to the node, or gone. */
+    /** A local client has connected or disconnected. */
     record Application(LocalNode local, String application, boolean isConnected) implements ClusterEvent {
         /** Returns {@code PID.NAME}. */
         String process() {
@@ -106,7 +106,7 @@ sealed interface ClusterEvent {
         }
     }
 
-    /** A link to another node works, or does not any more. */
+    /** A link to another node has come up or gone down. */
     record Link(LocalNode local, int node, int link, boolean isOperational) implements ClusterEvent {
         @Override
         public EventType type() {

@@ -9,6 +9,7 @@ import carousel.api.cmap.CmapValue;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumState;
 import carousel.api.quorum.QuorumTrack;
+import carousel.text.log.Futures;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,16 +20,19 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Makes events of what the node's maps and its quorum say. */
+/** Tracks the node's maps and quorum, and converts their changes to events. */
 final class ClusterWatch implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("NOTIFY");
     private static final String MEMBERS = "runtime.members.";
     private static final Pattern MEMBER_STATUS = Pattern.compile("runtime\\.members\\.(\\d+)\\.status");
     private static final Pattern LINK = Pattern.compile("stats\\.knet\\.node(\\d+)\\.link(\\d+)\\.connected");
     private static final Pattern CLIENT =
             Pattern.compile("stats\\.ipcs\\.service\\d+\\.(\\d+)\\.(0x[0-9a-f]+)\\.procname");
 
-    /** {@code r(0) ip(10.77.0.2) r(1) ip(10.77.1.2)}: the last one is told. */
+    /** Extracts the last address from a value such as {@code r(0) ip(10.77.0.2) r(1) ip(10.77.1.2)}. */
     private static final Pattern ADDRESS = Pattern.compile(".*ip\\(([^)]*)\\)\\s*");
 
     private final Cmap cmap;
@@ -47,15 +51,15 @@ final class ClusterWatch implements AutoCloseable {
     private boolean isQuorate;
     private boolean isClosed;
 
-    /** Ends when all before has been told: what is asked for meanwhile keeps its place. */
+    /** Completes when all earlier events are published. Keeps events in order while one waits for a lookup. */
     private CompletableFuture<Void> lastPublished = CompletableFuture.completedFuture(null);
 
     /**
-     * Watches from now on.
+     * Starts tracking.
      *
      * @param hostNames returns the name for a member's address
      * @param executor calls the listener, which must not run on the event loop
-     * @param listener receives one event after another, with the time at which it happened; must not block
+     * @param listener receives the events one at a time, with the time at which each happened; must not block
      */
     ClusterWatch(
             Cmap cmap,
@@ -73,8 +77,10 @@ final class ClusterWatch implements AutoCloseable {
         links = cmap.trackAll(
                 CmapMap.STATS, "stats.knet.node", Set.of(Kind.ADD, Kind.DELETE), this::linkAddedOrRemoved);
         clients = cmap.trackAll(CmapMap.STATS, "stats.ipcs.", Set.of(Kind.ADD, Kind.DELETE), this::clientChanged);
-        var unused = cmap.entries(CmapMap.STATS, "stats.")
-                .thenAccept(entries -> entries.forEach((key, value) -> addExisting(key, value)));
+        Futures.logFailureAtDebug(
+                cmap.entries(CmapMap.STATS, "stats.").thenAccept(entries -> entries.forEach(this::addExisting)),
+                LOG,
+                "Reading the existing links and clients");
         quorumTrack = quorum.track(this::quorumChanged);
     }
 
@@ -128,9 +134,9 @@ final class ClusterWatch implements AutoCloseable {
         return addresses.matches() ? addresses.group(1) : text.strip();
     }
 
-    // ---- links and programs
+    // ---- links and clients
 
-    /** What was there before. */
+    /** Registers a link or client that existed before tracking started. */
     private void addExisting(String key, CmapValue value) {
         if (LINK.matcher(key).matches()) {
             trackLink(key);
@@ -158,7 +164,7 @@ final class ClusterWatch implements AutoCloseable {
         }
     }
 
-    /** Changed values of the statistics map are told for single keys only. */
+    /** Tracks one link. The statistics map reports modifications only for exact keys, not for prefixes. */
     private synchronized void trackLink(String key) {
         if (!isClosed) {
             linkTracks.computeIfAbsent(

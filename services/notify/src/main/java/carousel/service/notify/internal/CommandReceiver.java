@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** A program that is run for each event: the event's line is its argument, and its fields are in the environment as {@code CAROUSEL_*}. */
+/**
+ * Runs a program for each event. The event's line is the argument, and its fields are passed in the environment
+ * variables {@code CAROUSEL_*}.
+ */
 final class CommandReceiver implements Receiver {
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 

@@ -11,13 +11,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Signals on D-Bus, as {@code corosync-notifyd} sends them. The original sends changes of links by the name of quorum's; here they have a name of their own. */
+/**
+ * Sends the D-Bus signals of {@code corosync-notifyd}. Link changes have their own signal name, whereas {@code
+ * corosync-notifyd} sends them as quorum changes.
+ */
 final class DbusReceiver implements Receiver {
     private static final Logger LOG = LoggerFactory.getLogger("NOTIFY");
     private static final String NAME = "org.corosync";
     private static final String PATH = "/org/corosync";
 
-    /** Empty for the system's bus. */
+    /** Empty for the system bus. */
     private final String address;
 
     private @Nullable DBusConnection connection;
@@ -92,7 +95,10 @@ final class DbusReceiver implements Receiver {
         return present;
     }
 
-    /** Only listeners that match on the sender need the name. The standard policy of the system bus denies it, but allows the signals. */
+    /**
+     * Only listeners that match on the sender need the name. The standard policy of the system bus denies it, but
+     * allows the signals.
+     */
     private static void requestName(DBusConnection bus) {
         try {
             bus.requestBusName(NAME);

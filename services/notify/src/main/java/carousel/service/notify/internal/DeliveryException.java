@@ -1,6 +1,9 @@
 package carousel.service.notify.internal;
 
-/** An event was not delivered. The message is logged, so it must not contain a secret. There is no cause, because a library's message may contain one. */
+/**
+ * An event was not delivered. The message is logged, so it must not contain a secret. There is no cause, because a
+ * library's message may contain one.
+ */
 final class DeliveryException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -14,9 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The SNMP v3 counter {@code snmpEngineBoots}. A manager discards traps unless it rises with each start (RFC 3414, 2.2.2), so it is stored in a file.
+ * The SNMP v3 counter {@code snmpEngineBoots}. A manager discards traps unless it rises with each start (RFC 3414,
+ * 2.2.2), so it is stored in a file.
  *
- * <p>The minutes since 1970 are a lower bound. Version 0.2.0 sent that number, and it keeps the counter rising if the file is lost.
+ * <p>The minutes since 1970 are a lower bound. Version 0.2.0 sent that number, and it keeps the counter rising if the
+ * file is lost.
  */
 final class EngineBoots implements IntSupplier {
     static final String FILE_NAME = "snmp-engine-boots";

@@ -7,11 +7,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects a receiver that connects to the node whenever it gets an event. Each such connection is an event too, so the receiver would never become idle.
+ * Detects a receiver that connects to the node whenever it gets an event. Each such connection is an event too, so the
+ * receiver would never become idle.
  *
- * <p>A connection does not reveal who started the program, and the process has often exited by the time the event is seen. The guard therefore goes by timing. If
- * a program connects during several deliveries and at no other time, the guard pauses the deliveries. A program that stays away during two pauses and returns
- * with the delivery after each belongs to the receiver. A connection at any other time clears the suspicion.
+ * <p>A connection does not reveal who started the program, and the process has often exited by the time the event is
+ * seen. The guard therefore goes by timing. If a program connects during several deliveries and at no other time, the
+ * guard pauses the deliveries. A program that stays away during two pauses and returns with the delivery after each
+ * belongs to the receiver. A connection at any other time clears the suspicion.
  *
  * <p>Not thread-safe. Times are values of {@link System#nanoTime}.
  */
@@ -55,7 +57,10 @@ final class FeedbackGuard {
         pauseNanos = 0;
     }
 
-    /** @param wasHandled false if the receiver was unavailable or timed out, in which case connections in that time prove nothing */
+    /**
+     * @param wasHandled false if the receiver was unavailable or timed out, in which case connections in that time
+     *     prove nothing
+     */
     void deliveryEnded(long nowNanos, boolean wasHandled) {
         isDelivering = false;
         endedNanos = nowNanos;

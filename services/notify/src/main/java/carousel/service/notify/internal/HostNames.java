@@ -11,7 +11,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
-/** Resolves the addresses of members to host names, as {@code corosync-notifyd} does. The name server often fails together with a member, so the wait is limited. */
+/**
+ * Resolves the addresses of members to host names, as {@code corosync-notifyd} does. The name server often fails
+ * together with a member, so the wait is limited.
+ */
 final class HostNames {
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(1);
 

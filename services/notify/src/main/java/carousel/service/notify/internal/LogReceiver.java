@@ -5,7 +5,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
 
-/** The node's own log. */
+/** Writes events to the node's log. */
 final class LogReceiver implements Receiver {
     private static final Logger LOG = LoggerFactory.getLogger("NOTIFY");
     private static final Marker NOTICE = MarkerFactory.getMarker("notice");

@@ -4,6 +4,7 @@ import carousel.api.cmap.Cmap;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.node.Node;
 import carousel.api.quorum.Quorum;
+import carousel.text.log.Futures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells of events as {@code etc/carousel.notify.cfg} says, while there is such a file; a change of it is followed. */
+/** Sends notifications while {@code etc/carousel.notify.cfg} exists, and restarts when the file changes. */
 @Component(
         service = {},
         immediate = true,
@@ -40,7 +41,10 @@ public final class NotifyComponent {
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
     private static final long IDLE_THREAD_SECONDS = 60;
 
-    /** The last sequence number of each receiver. It is static because DS replaces the component when the settings change. */
+    /**
+     * The last sequence number of each receiver. It is static because DS replaces the component when the settings
+     * change.
+     */
     private static final Map<String, AtomicLong> SEQUENCES = new ConcurrentHashMap<>();
 
     /** @param kind the name of the receiver in the settings */
@@ -66,7 +70,7 @@ public final class NotifyComponent {
     private @Nullable ClusterWatch watch;
     private boolean isClosed;
 
-    /** Called by DS, while a node runs. */
+    /** Starts the receivers. The component is active only while a node is running. */
     @Activate
     public NotifyComponent(
             BundleContext context,
@@ -84,7 +88,10 @@ public final class NotifyComponent {
                         : Path.of(state, EngineBoots.FILE_NAME),
                 InstantSource.system());
         settings.problems().forEach(problem -> LOG.error("etc/carousel.notify.cfg: {}.", problem));
-        var unused = node.configuration().thenAccept(configuration -> executor.execute(() -> begin(configuration)));
+        Futures.logFailureAtDebug(
+                node.configuration().thenAccept(configuration -> executor.execute(() -> begin(configuration))),
+                LOG,
+                "Reading the node's configuration");
     }
 
     private static Thread newThread(Runnable task) {
@@ -150,7 +157,7 @@ public final class NotifyComponent {
                 kind, new Outbox(name, receiver, sequence::incrementAndGet, Outbox.Timing.DEFAULT, LOG)));
     }
 
-    /** As gethostname(2) has it, which the original tells. */
+    /** Returns the result of gethostname(2), as {@code corosync-notifyd} does. */
     private static String hostName() {
         try {
             return Files.readString(HOST_NAME).strip();
@@ -159,7 +166,6 @@ public final class NotifyComponent {
         }
     }
 
-    /** Called by DS. */
     @Deactivate
     synchronized void deactivate() {
         isClosed = true;

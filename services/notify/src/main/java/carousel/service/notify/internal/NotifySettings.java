@@ -43,7 +43,7 @@ record NotifySettings(
     private static final int TRAP_PORT = 162;
     private static final int MAX_PORT = 65_535;
 
-    /** What SNMP asks of a password. */
+    /** The minimum that SNMP v3 requires. */
     private static final int MIN_PASSWORD_LENGTH = 8;
 
     private static final List<String> RECEIVERS = List.of("log", "stdout", "snmp", "dbus", "webhook", "command");
@@ -67,10 +67,10 @@ record NotifySettings(
                             "dns.lookup"))
             .toList();
 
-    /** Where traps go. */
+    /** A destination for SNMP traps. */
     record Manager(String host, int port) {}
 
-    /** Who sends traps of version 3, with passwords for SHA-256 and AES-128. */
+    /** An SNMP v3 user, with the passwords for SHA-256 and AES-128. */
     record SnmpUser(String name, String authentication, String privacy) {}
 
     /**
@@ -202,7 +202,7 @@ record NotifySettings(
         return null;
     }
 
-    /** Whether traps can be sent: a user without passwords would send what nobody accepts. */
+    /** Returns whether traps can be sent. Managers would reject those of a v3 user without valid passwords. */
     boolean hasTraps() {
         SnmpUser user = snmp.user();
         return !snmp.managers().isEmpty() && (user == null || !user.privacy().isEmpty());

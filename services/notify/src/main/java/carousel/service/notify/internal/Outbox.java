@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 /**
  * Delivers events to one receiver in order, on a thread of its own, so that a slow receiver delays no other.
  *
- * <p>Some failures, such as HTTP status 500, do not show whether the receiver is down or cannot handle this one event. The outbox then offers later events as well.
- * If those fail too, it keeps everything. If the receiver accepts one, the earlier events get a last attempt and are dropped if that fails.
+ * <p>Some failures, such as HTTP status 500, do not show whether the receiver is down or cannot handle this one event.
+ * The outbox then offers later events as well. If those fail too, it keeps everything. If the receiver accepts one, the
+ * earlier events get a last attempt and are dropped if that fails.
  */
 final class Outbox implements AutoCloseable {
     private static final int MAX_LATER_EVENTS_PER_RETRY = 16;
@@ -169,7 +170,9 @@ final class Outbox implements AutoCloseable {
         return System.nanoTime() - sinceNanos >= MILLISECONDS.toNanos(timing.exclusiveMillis());
     }
 
-    /** Offers the events that were never tried, or else a single one, so that a receiver that is down gets few requests. */
+    /**
+     * Offers the events that were never tried, or else a single one, so that a receiver that is down gets few requests.
+     */
     private Result offerLaterEvents() throws InterruptedException {
         Result result = Result.FAILED;
         for (int count = 0; count < MAX_LATER_EVENTS_PER_RETRY && result == Result.FAILED; count++) {

@@ -7,9 +7,9 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** The process's standard output, with the lines of {@code corosync-notifyd -o}. */
+/** Prints events to standard output, like {@code corosync-notifyd -o}. */
 final class OutputReceiver implements Receiver {
-    /** Not {@code System.out}, which hides a failure to write. */
+    /** Bypasses {@code System.out}, which hides write errors. */
     private final OutputStream out = new FileOutputStream(FileDescriptor.out);
 
     @Override

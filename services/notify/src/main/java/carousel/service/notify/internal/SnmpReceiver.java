@@ -37,13 +37,17 @@ import org.snmp4j.transport.DefaultUdpTransportMapping;
 /**
  * Sends traps or informs to an SNMP manager, in version 2c or, if there is a user, in version 3.
  *
- * <p>COROSYNC-MIB has no objects for the time and the sequence number. They are sent as {@code sysUpTime} and as the request id.
+ * <p>COROSYNC-MIB has no objects for the time and the sequence number. They are sent as {@code sysUpTime} and as the
+ * request id.
  */
 final class SnmpReceiver implements Receiver {
     private static final Logger LOG = LoggerFactory.getLogger("NOTIFY");
     private static final long RESPONSE_TIMEOUT_MILLIS = 2000;
 
-    /** RFC 3411: the first bit says that there is a format; format 4 is a text of at most 27 bytes. */
+    /**
+     * The engine id prefix (RFC 3411): the high bit, Corosync's enterprise number, and format 4 (up to 27 bytes of
+     * text).
+     */
     private static final byte[] ENGINE = {(byte) 0x80, 0x00, (byte) 0x8a, (byte) 0xa0, 4};
 
     private static final int MAX_TEXT_BYTES = 27;
@@ -178,7 +182,7 @@ final class SnmpReceiver implements Receiver {
                 present.close();
             }
         } catch (IOException e) {
-            LOG.debug("A socket cannot be closed", e);
+            LOG.debug("Cannot close the SNMP socket", e);
         }
     }
 }

@@ -10,7 +10,7 @@ import org.snmp4j.smi.UnsignedInteger32;
 import org.snmp4j.smi.Variable;
 import org.snmp4j.smi.VariableBinding;
 
-/** Events as COROSYNC-MIB has them, with the variables in the order in which {@code corosync-notifyd} sends them. */
+/** Encodes events as defined by COROSYNC-MIB, with the variables in the same order as {@code corosync-notifyd}. */
 final class SnmpTrap {
     private static final String COROSYNC = "1.3.6.1.4.1.35488.";
     private static final String NODE_NAME = "1.1";

@@ -23,8 +23,8 @@ import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An address that gets each event as JSON, by POST. With a secret the header {@value #SIGNATURE} proves who has sent it: HMAC-SHA256 over the body, as GitHub's
- * webhooks have it.
+ * Posts each event as JSON to a URL. If a secret is configured, the header {@value #SIGNATURE} authenticates the sender
+ * with an HMAC-SHA256 of the body, as in GitHub's webhooks.
  */
 final class WebhookReceiver implements Receiver {
     static final String SIGNATURE = "X-Hub-Signature-256";

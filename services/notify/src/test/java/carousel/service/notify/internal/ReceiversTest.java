@@ -187,7 +187,7 @@ class ReceiversTest {
                 LOCAL, manager, new NotifySettings.Snmp(List.of(manager), "public", user, isInform), () -> 1);
     }
 
-    /** Who answers an inform has it; one that nobody answers is to be sent again. */
+    /** An inform counts as delivered only if the manager acknowledges it. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void trapHasTheObjectsOfTheMib(boolean isInform) throws Exception {
@@ -227,7 +227,7 @@ class ReceiversTest {
         }
     }
 
-    /** By a manager who knows the engine and its user; the passwords are never sent. */
+    /** The manager knows the engine id and the user. The passwords are never sent. */
     @Test
     void version3TrapUsesTheConfiguredUser() throws Exception {
         LinkedBlockingQueue<PDU> heard = new LinkedBlockingQueue<>();
