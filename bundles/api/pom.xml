@@ -5,6 +5,6 @@
   <parent><groupId>carousel</groupId><artifactId>carousel.cnf</artifactId><version>0.3.0</version><relativePath>../../cnf</relativePath></parent>
   <artifactId>carousel.api</artifactId>
   <name>Carousel API</name>
-  <description>What applications and providers of a cluster node are written against</description>
+  <description>The API for applications and providers that run in a Carousel node</description>
   <properties><baseline1.skip>false</baseline1.skip><maven.javadoc.skip>false</maven.javadoc.skip></properties>
 </project>

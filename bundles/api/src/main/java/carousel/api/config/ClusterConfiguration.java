@@ -11,27 +11,27 @@ import java.util.NavigableMap;
 import java.util.SortedMap;
 
 /**
- * A checked corosync.conf.
+ * A validated corosync.conf. Instances can be shared between threads; do not modify their collections.
  *
- * @param file where it was read from
- * @param keys every key of the file with its text, unknown ones too, by the dotted path of the configuration map
- * @param map the configuration map's part that comes from the file, typed, in byte order: the keys of the file, and those a
- *     daemon makes of them at its start ({@code nodelist.local_node_pos}, {@code totem.interface.N.bindnetaddr}, {@code
- *     runtime.config.totem.*}); without {@code totem.key}, which is a secret
- * @param clusterName {@code totem.cluster_name}, empty when not set
- * @param totem the ring's settings, all formulas applied
+ * @param file the path of the file
+ * @param keys the string value of every key in the file, including unknown keys, by its dotted cmap name
+ * @param map the typed cmap entries that result from the file, in byte order. They include the keys that a node derives
+ *     at startup ({@code nodelist.local_node_pos}, {@code totem.interface.N.bindnetaddr},
+ *     {@code runtime.config.totem.*}). The secret {@code totem.key} is omitted
+ * @param clusterName {@code totem.cluster_name}, or an empty string if it is not set
+ * @param totem the ring's settings, including the derived timeouts
  * @param knet the link manager's settings
- * @param interfaces settings of each link by its number
+ * @param interfaces the settings of each link, by link number
  * @param nodes the nodelist, in file order
- * @param localPosition index of this node in {@code nodes}
+ * @param localPosition the index of this node in {@code nodes}
  * @param stateDirectory {@code system.state_dir}
  * @param system the section {@code system}
  * @param logging the section {@code logging}
  * @param quorum the section {@code quorum}
- * @param access the sections {@code uidgid}
- * @param warnings sentences worth a log line
- * @param key the cluster key, also if the ring's traffic is unencrypted; always the key of {@code knet.crypto()} if that
- *     is set
+ * @param access the {@code uidgid} sections
+ * @param warnings the warnings that the node should log
+ * @param key the cluster key, even if the ring's traffic is unencrypted. If {@code knet.crypto()} is set, this is its
+ *     key
  */
 public record ClusterConfiguration(
         Path file,
@@ -121,12 +121,12 @@ public record ClusterConfiguration(
                 other);
     }
 
-    /** This node. */
+    /** Returns this node's entry in the nodelist. */
     public NodeConfiguration local() {
         return nodes.get(localPosition);
     }
 
-    /** The same with other settings of the link manager. */
+    /** Returns a copy with different link manager settings. */
     public ClusterConfiguration withKnet(KnetSettings other) {
         return new ClusterConfiguration(
                 file,

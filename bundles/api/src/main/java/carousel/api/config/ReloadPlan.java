@@ -8,17 +8,18 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a running node changes to follow its file (config reference 9). Everything in it is allowed; what was refused never gets
- * this far.
+ * The changes that a reload applies to a running node (config reference 9). A plan contains only valid changes, because
+ * an invalid configuration causes a {@link ConfigurationException} instead.
  *
- * @param running what the node runs with
- * @param next what it runs with afterwards: read-only keys, ports of links that stay and the link mode are kept as they run
- * @param keys every key of the configuration map that is added, removed or changed, in byte order
- * @param notices a sentence for each read-only key that the file changes in vain, in Corosync's words and order
- * @param addedNodes nodes that are new by their id, the order is the file's
- * @param removedNodes nodes that are gone by their id
- * @param links what happens to links to other nodes and to this node's own ends, removals before additions
- * @param totemKeys keys of changed ring settings, {@code totem.token} and so on, with those that follow by formula
+ * @param running the current configuration
+ * @param next the configuration after the reload. Read-only keys, the ports of existing links and the link mode keep
+ *     their current values
+ * @param keys every cmap key that is added, removed or changed, in byte order
+ * @param notices one message for each read-only key whose change is ignored, in Corosync's wording and order
+ * @param addedNodes the nodes with new ids, in file order
+ * @param removedNodes the nodes whose ids are no longer in the file
+ * @param links the changes to links and to this node's own link addresses, with removals before additions
+ * @param totemKeys the names of the changed ring settings, such as {@code totem.token}, including derived ones
  */
 public record ReloadPlan(
         ClusterConfiguration running,
@@ -31,67 +32,67 @@ public record ReloadPlan(
         SortedSet<String> totemKeys) {
 
     /**
-     * One key of the configuration map.
+     * The change of one cmap key.
      *
-     * @param before null when the key is new
-     * @param after null when it is removed
+     * @param before the old value, or null if the key is added
+     * @param after the new value, or null if the key is removed
      */
     public record KeyChange(
             @Nullable CmapValue before, @Nullable CmapValue after) {}
 
     /**
-     * One link of one node.
+     * The change of one link.
      *
-     * @param kind what happens to it
-     * @param nodeId the node at the other end; this node's id for its own end, which is opened and closed
+     * @param kind the type of the change
+     * @param nodeId the id of the peer, or this node's id if its own address on the link is opened or closed
      * @param linkNumber 0 to 7
      */
     public record LinkChange(Kind kind, int nodeId, int linkNumber) {
-        /** What happens to a link. */
+        /** The type of a link change. */
         public enum Kind {
-            /** It is closed and forgotten. */
+            /** The link is closed and removed. */
             REMOVED,
-            /** It is opened with the address, port and transport of {@link ReloadPlan#next}. */
+            /** The link is opened with the address, port and transport of {@link ReloadPlan#next}. */
             ADDED,
-            /** It stays open; priority, ping timers, precision or pong count are new. */
+            /** The link stays open, and its priority, ping timers, precision or pong count changes. */
             SETTINGS
         }
     }
 
-    /** Whether nothing at all is different. */
+    /** Returns whether the reload changes nothing. */
     public boolean isEmpty() {
         return keys.isEmpty() && !cryptoChanged() && !keyChanged() && links.isEmpty();
     }
 
     /**
-     * Returns whether cipher, hash, model or key are new, which takes three phases (config reference 9.4). In an
-     * unencrypted ring, a new key takes these phases if a link over TLS uses the old one.
+     * Returns whether the cipher, hash, model or key changes, which takes three phases (config reference 9.4). In an
+     * unencrypted ring, a key change also takes these phases if a TLS link uses the old key.
      */
     public boolean cryptoChanged() {
         return !Objects.equals(running.knet().crypto(), next.knet().crypto()) || (running.hasTlsLink() && keyChanged());
     }
 
-    /** Returns whether the cluster key is new, whether or not the ring's traffic is encrypted. */
+    /** Returns whether the cluster key changes, whether or not the ring's traffic is encrypted. */
     public boolean keyChanged() {
         return !running.key().equals(next.key());
     }
 
-    /** Whether the compression of outgoing messages is new. */
+    /** Returns whether the compression of outgoing messages changes. */
     public boolean compressionChanged() {
         return !Objects.equals(running.knet().compression(), next.knet().compression());
     }
 
-    /** Whether targets or filters of the log are new. */
+    /** Returns whether the log destinations or levels change. */
     public boolean loggingChanged() {
         return !running.logging().equals(next.logging());
     }
 
-    /** Whether votes or rules of quorum are new. */
+    /** Returns whether the votes or quorum options change. */
     public boolean quorumChanged() {
         return !running.quorum().equals(next.quorum());
     }
 
-    /** Whether other users or groups may use the node. */
+    /** Returns whether the users or groups that may connect to the node change. */
     public boolean accessChanged() {
         return !running.access().equals(next.access());
     }

@@ -1,4 +1,4 @@
-/** corosync.conf as the other bundles see it. */
+/** The parsed and validated contents of corosync.conf, and the interfaces that read and validate it. */
 @Export
 @NullMarked
 @Version("1.2.0")

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * {@code totem.keyfile}, {@code totem.key} or {@code /etc/corosync/authkey}, in that order. Immutable.
  */
 public final class ClusterSecret {
-    /** Stands for a configuration that has no source for a key. */
+    /** Represents a configuration that specifies no key. */
     public static final ClusterSecret NONE = missing("The configuration has no cluster key.");
 
     private final byte @Nullable [] key;
@@ -26,7 +26,7 @@ public final class ClusterSecret {
     }
 
     /**
-     * Stands for a key that could not be read.
+     * Returns an instance that represents a key that could not be read.
      *
      * @param problem an error message that names the cause and the remedy
      */

@@ -3,22 +3,27 @@ package carousel.api.crypto;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * A crypto model of knet, found as a service by its model name. Models are equivalent on the wire. With no provider left
- * nothing is ever sent in clear: links go down until one comes. A bundle with a model provides the capability
- * {@code carousel.crypto;model=NAME}.
+ * Implements a crypto model for knet. Register it as a service; the node looks it up by model name. All models have the
+ * same wire format. The bundle provides the capability {@code carousel.crypto;model=NAME}.
+ *
+ * <p>The node never falls back to unencrypted traffic. While no provider of the configured model is registered, its
+ * links are down.
+ *
+ * <p>The node calls the provider on the event loop, so its methods must not block.
  */
 @ConsumerType
 public interface CryptoProvider {
-    /** Namespace of the bundle capability. */
+    /** The namespace of the bundle capability. */
     String NAMESPACE = "carousel.crypto";
 
-    /** The value of {@code crypto_model} in corosync.conf: {@code openssl}, {@code nss}, {@code gcrypt}. */
+    /** Returns the value of {@code crypto_model} that selects this model: openssl, nss or gcrypt. */
     String model();
 
     /**
-     * Makes a sealer and opener of packets.
+     * Creates an object that encrypts and decrypts packets with these settings. The caller closes it.
      *
-     * @throws IllegalArgumentException when the provider lacks the cipher or the hash; the message names it and never the key
+     * @throws IllegalArgumentException if the provider does not support the cipher or the hash. The message names the
+     *     algorithm and never contains the key
      */
     PacketCrypto newPacketCrypto(CryptoSettings settings);
 }

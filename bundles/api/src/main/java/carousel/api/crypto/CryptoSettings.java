@@ -2,14 +2,12 @@ package carousel.api.crypto;
 
 import java.util.Arrays;
 
-/**
- * One crypto configuration of knet (knet-wire 2.6).
- */
+/** The model, algorithms and key with which knet protects packets (knet-wire 2.6). Immutable. */
 public final class CryptoSettings {
-    /** Shortest private key. */
+    /** The minimum length of a key. */
     public static final int MIN_KEY_BYTES = 128;
 
-    /** Longest private key. */
+    /** The maximum length of a key. */
     public static final int MAX_KEY_BYTES = 4096;
 
     private final String model;
@@ -18,14 +16,15 @@ public final class CryptoSettings {
     private final byte[] key;
 
     /**
-     * A configuration.
+     * Creates the settings.
      *
      * @param model {@code nss}, {@code openssl} or {@code gcrypt}
      * @param cipher {@code none}, {@code aes128}, {@code aes192} or {@code aes256}
-     * @param hash {@code md5}, {@code sha1}, {@code sha256}, {@code sha384} or {@code sha512}; a cipher without a hash is not
-     *     allowed
-     * @param key 128 to 4096 bytes: its first 16, 24 or 32 are the AES key, all of it is the HMAC key; copied
-     * @throws IllegalArgumentException when the key's length is out of range
+     * @param hash {@code md5}, {@code sha1}, {@code sha256}, {@code sha384} or {@code sha512}; every cipher needs a
+     *     hash
+     * @param key 128 to 4096 bytes, which are copied. The first 16, 24 or 32 bytes are the AES key, and the whole array
+     *     is the HMAC key
+     * @throws IllegalArgumentException if the key is too short or too long
      */
     public CryptoSettings(String model, String cipher, String hash, byte[] key) {
         if (key.length < MIN_KEY_BYTES || key.length > MAX_KEY_BYTES) {
@@ -38,22 +37,22 @@ public final class CryptoSettings {
         this.key = key.clone();
     }
 
-    /** The wanted provider's model. */
+    /** Returns the name of the crypto model. */
     public String model() {
         return model;
     }
 
-    /** The cipher's name. */
+    /** Returns the name of the cipher. */
     public String cipher() {
         return cipher;
     }
 
-    /** The hash's name. */
+    /** Returns the name of the hash. */
     public String hash() {
         return hash;
     }
 
-    /** A copy of the key. */
+    /** Returns a copy of the key. */
     public byte[] key() {
         return key.clone();
     }
@@ -72,7 +71,7 @@ public final class CryptoSettings {
         return model.hashCode() * 31 + cipher.hashCode() * 17 + hash.hashCode();
     }
 
-    /** The names only: a key never appears in output. */
+    /** Returns the model, cipher and hash. Never includes the key. */
     @Override
     public String toString() {
         return model + " " + cipher + "/" + hash;

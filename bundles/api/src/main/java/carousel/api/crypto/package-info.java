@@ -1,4 +1,4 @@
-/** SPI for crypto models. */
+/** The service provider interface for crypto models. */
 @Export
 @NullMarked
 @Version("1.2.0")

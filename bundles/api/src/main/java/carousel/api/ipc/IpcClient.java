@@ -5,37 +5,41 @@ import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A program that is connected to an {@link IpcService}. To be used on the node's loop. Messages begin with a header of 24 bytes: id at 0, size at 8,
- * error at 16 (ipc-wire 6); they are copied from position to limit, which stay as they are. To a client that is gone nothing is sent.
+ * A client that is connected to an {@link IpcService}. Use it only on the event loop. No method blocks.
+ *
+ * <p>Responses and events start with a 24-byte header that has the id at offset 0, the size at 8 and the error at 16
+ * (ipc-wire 6). The bytes between a buffer's position and limit are copied, and the buffer is not changed. Messages to
+ * a disconnected client are discarded.
  */
 @ProviderType
 public interface IpcClient {
-    /** Bytes of the header of answers and events. */
+    /** The length of the header of responses and events. */
     int HEADER_BYTES = 24;
 
-    /** Its process, as the kernel says. */
+    /** Returns the client's process id, as reported by the kernel. */
     int processId();
 
-    /** Its user, as the kernel says, unsigned. */
+    /** Returns the client's unsigned user id, as reported by the kernel. */
     int userId();
 
-    /** Its group, as the kernel says, unsigned. */
+    /** Returns the client's unsigned group id, as reported by the kernel. */
     int groupId();
 
-    /** The longest message that may go in either direction. */
+    /** Returns the maximum length of a message in either direction. */
     int maxMessageBytes();
 
-    /** The node's loop. */
+    /** Returns the node's event loop. */
     EventLoop loop();
 
-    /** Answers the request that is being served: exactly once for each that has an answer. */
+    /** Responds to the current request. Call this exactly once for each request that has a response. */
     void respond(ByteBuffer response);
 
     /**
-     * Sends an event. What the client does not take waits in the node; one that lets too much wait loses its connection.
+     * Sends an event. Events that the client has not read yet are queued in the node, and the client is disconnected if
+     * its backlog exceeds the limit.
      *
-     * @param head the event, or its beginning
-     * @param tail what follows it; may be empty
+     * @param head the event, or its first part
+     * @param tail the rest of the event; may be empty
      */
     void send(ByteBuffer head, ByteBuffer tail);
 
@@ -44,7 +48,10 @@ public interface IpcClient {
         send(event, ByteBuffer.allocate(0));
     }
 
-    /** There may be room now for the request that was refused by {@link IpcSession.Progress#NO_CAPACITY}; without effect otherwise. */
+    /**
+     * Delivers the request again for which the session returned {@link IpcSession.Progress#NO_CAPACITY}. Call this when
+     * capacity may be available. Does nothing if there is no such request.
+     */
     void resume();
 
     /**
@@ -56,14 +63,15 @@ public interface IpcClient {
     default void setFlowGroup(Object key) {}
 
     /**
-     * Returns whether so many events are queued for clients in this client's flow group that a request which causes more
-     * should be answered with {@link IpcSession.Progress#NO_CAPACITY}. The request is repeated when the backlog has shrunk.
+     * Returns whether the clients in this client's flow group have too many unread events. If so, return
+     * {@link IpcSession.Progress#NO_CAPACITY} for a request that would cause more. The request is delivered again when
+     * the backlog has shrunk.
      */
     boolean isCongested();
 
-    /** Whether it is connected. */
+    /** Returns whether the client is still connected. */
     boolean isOpen();
 
-    /** Ends the connection; {@link IpcSession#closed} is called before this returns. */
+    /** Closes the connection. {@link IpcSession#closed} is called before this method returns. */
     void close();
 }

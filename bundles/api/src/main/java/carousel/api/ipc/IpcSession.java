@@ -14,14 +14,32 @@ public interface IpcSession {
         /** The response has been sent, or the request has no response. */
         DONE,
         /**
+         * The original name of {@link #RESPONSE_PENDING}.
+         *
+         * @deprecated Use {@link #RESPONSE_PENDING}, which is the same object. Only a case label needs this name.
+         */
+        @Deprecated
+        ANSWER_FOLLOWS,
+        /**
+         * The original name of {@link #NO_CAPACITY}.
+         *
+         * @deprecated Use {@link #NO_CAPACITY}, which is the same object. Only a case label needs this name.
+         */
+        @Deprecated
+        NO_ROOM;
+
+        // The new names are fields, because further constants would break exhaustive switches in existing code.
+
+        /**
          * The response will be sent later with {@link IpcClient#respond}. The client's next request waits until then.
          */
-        RESPONSE_PENDING,
+        public static final Progress RESPONSE_PENDING = ANSWER_FOLLOWS;
+
         /**
          * The request was not processed for lack of capacity. It is delivered again after {@link IpcClient#resume}.
          * Until then, flow control makes the client wait (ipc-wire 5.2).
          */
-        NO_CAPACITY
+        public static final Progress NO_CAPACITY = NO_ROOM;
     }
 
     /**

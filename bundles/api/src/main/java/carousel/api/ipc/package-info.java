@@ -1,4 +1,4 @@
-/** SPI for services that programs on this machine reach as libqb clients: libcpg, libcmap and their like. */
+/** The service provider interface for services that local libqb clients use, such as libcpg and libcmap. */
 @Export
 @NullMarked
 @Version("1.1.0")

@@ -16,7 +16,7 @@ final class LoopTasks {
             loop.execute(task);
             return true;
         } catch (RejectedExecutionException e) {
-            LOG.debug("The event loop is gone", e);
+            LOG.debug("A task was not run because the event loop has terminated", e);
             return false;
         }
     }

@@ -17,6 +17,14 @@ public final class ExitStatus {
     /** Another Carousel node or Corosync daemon already uses the local sockets. */
     public static final int ALREADY_RUNNING = 18;
 
+    /**
+     * The same as {@link #ALREADY_RUNNING}.
+     *
+     * @deprecated Use {@link #ALREADY_RUNNING}.
+     */
+    @Deprecated
+    public static final int RUNNING_ALREADY = ALREADY_RUNNING;
+
     /** A service cannot start. */
     public static final int SERVICE = 20;
 

@@ -9,45 +9,67 @@ import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The node that runs in this framework; registered as a service while it runs. May be used from any thread. The service has the property {@value #READY}
- * once its start is over: every bundle has had its start, and its services are there and synchronised with the ring.
+ * The node that runs in this OSGi framework. It is registered as a service while it runs. The service gets the property
+ * {@value #READY} when startup is complete: all bundles have started, and the node's services are attached and
+ * synchronised with the ring.
+ *
+ * <p>All methods are thread-safe and do not block.
  */
 @ProviderType
 public interface Node {
-    /** True for a node that is ready, absent before. */
+    /** The service property that is true once the node is ready, and absent before. */
     String READY = "carousel.ready";
 
     /**
-     * How the node stands, taken on its loop and given on another thread. Fails with a {@link carousel.api.CorosyncException}
-     * LIBRARY when the node has stopped.
+     * Takes a snapshot of the node's status on the event loop.
+     *
+     * @return a future that is completed on another thread. It fails with a {@link CorosyncException} with status
+     *     LIBRARY if the node has stopped
      */
     CompletableFuture<NodeStatus> status();
 
-    /** What the node runs with, given on another thread than its loop. Fails as {@link #status} does. */
+    /** Returns a future for the running configuration. It completes and fails as for {@link #status}. */
     CompletableFuture<ClusterConfiguration> configuration();
 
     /**
-     * Has the node look for its ring only when something else is done, too, for instance when sockets for programs are open: whoever asks there before is
-     * told to try again. Without effect when the node looks for its ring already, as when a bundle comes later.
+     * Keeps the node from joining a ring until another part of its startup has completed, such as opening the sockets
+     * for clients. Clients that connect in the meantime get TRY_AGAIN. Does nothing if the node has already begun to
+     * join a ring, for example when the calling bundle is started later.
      *
-     * @param prerequisite ends when the start may go on, even if it fails; one that never ends keeps the node out of every ring. When it fails by a
-     *     {@link carousel.api.CorosyncException} EXIST, another cluster engine has what only one can have on a machine; the node ends if the addresses of
-     *     its links are taken, too. If it fails with the status FAILED_OPERATION before the node is ready, the node logs
-     *     the message and exits with status 20.
+     * <p>Startup continues even if the stage fails, with two exceptions. A {@link CorosyncException} with status EXIST
+     * means that another cluster engine holds a machine-wide resource; the node then exits if its link addresses are
+     * also in use. If the stage fails with status FAILED_OPERATION before the node is ready, the node logs the message
+     * and exits with status 20.
+     *
+     * @param prerequisite completes when startup may continue. There is no timeout
      */
-    default void delayStartUntil(CompletionStage<?> prerequisite) {}
+    default void delayStartUntil(CompletionStage<?> prerequisite) {
+        startsWith(prerequisite);
+    }
 
-    /** The datagrams around the last changes of membership, the oldest first. Fails as {@link #status} does. */
+    /**
+     * Delays the start like {@link #delayStartUntil}.
+     *
+     * @deprecated Use {@link #delayStartUntil}.
+     */
+    @Deprecated
+    default void startsWith(CompletionStage<?> prerequisite) {}
+
+    /**
+     * Returns the datagrams of the latest membership changes, oldest first. The future fails as for {@link #status}.
+     */
     default CompletableFuture<List<RingDatagram>> membershipDatagrams() {
         return CompletableFuture.completedFuture(List.of());
     }
 
     /**
-     * Switches this node's end of a link off or on again, towards all peers that it has now, until the node starts anew. Fails as {@link #status} does, with
-     * NOT_EXIST when no peer has such a link, and with NOT_SUPPORTED in a ring without knet.
+     * Disables or enables a link from this node to all its current peers. The setting lasts until the node restarts.
+     *
+     * @return a future that fails as for {@link #status}, with NOT_EXIST if no peer has such a link, and with
+     *     NOT_SUPPORTED if the ring does not use knet
      */
     default CompletableFuture<Void> setLinkEnabled(int linkNumber, boolean enabled) {
         return CompletableFuture.failedFuture(
-                new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "This node cannot switch its links."));
+                new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "This node does not support disabling links."));
     }
 }

@@ -6,32 +6,36 @@ import java.nio.file.Path;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Files that several programs have in their memory, with semaphores in them, as libqb uses them (ipc-wire 2). Java can map a file but not give it back at a
- * given moment, nor wake a program that waits in it. A bundle that offers this service provides the capability {@code
- * carousel.os;name=shared-memory}.
+ * Provides memory-mapped files with semaphores that are shared between processes, as libqb uses them (ipc-wire 2). Java
+ * can map a file, but it can neither unmap it on demand nor wake another process that waits on a semaphore.
+ *
+ * <p>This service is thread-safe. A bundle that registers it provides the capability
+ * {@code carousel.os;name=shared-memory}.
  */
 @ProviderType
 public interface SharedMemory {
-    /** What the system maps at a time: 4096 bytes, on other machines than x86 also 16 or 64 KiB. */
+    /** Returns the page size: 4096 bytes on x86, and up to 64 KiB on other architectures. */
     int pageBytes();
 
     /**
-     * Makes a file of mode 0600 that must not be there yet, with all its room on the disk taken, and maps it.
+     * Creates a new file with mode 0600, allocates its whole size and maps it.
      *
-     * @param sizeBytes a multiple of the page size when it is to be doubled
-     * @param userId the owner, unsigned; the file keeps its owner and group if this process may not change them
-     * @param groupId the owner's group, unsigned
-     * @param doubled whether the file is mapped twice, back to back, so that what begins near its end goes on at its beginning
-     * @throws SystemCallException when the system refuses; no file is left
+     * @param file a path that does not exist yet
+     * @param sizeBytes the size of the file; a multiple of the page size if {@code doubled} is true
+     * @param userId the unsigned id of the owner. The owner and group stay unchanged if this process may not change
+     *     them
+     * @param groupId the unsigned id of the group
+     * @param doubled whether to map the file twice in a row, so that data which wraps around its end is contiguous
+     * @throws SystemCallException if a system call fails; the file is not left behind
      */
     Region create(Path file, int sizeBytes, int userId, int groupId, boolean doubled) throws IOException;
 
     /**
-     * Maps a file that another program made, once.
+     * Maps an existing file of another process.
      *
-     * @param file no symbolic link
-     * @param sizeBytes how much of it, from its beginning
-     * @throws SystemCallException when the system refuses, or the file is shorter (EINVAL, 22)
+     * @param file the path, which must not be a symbolic link
+     * @param sizeBytes the number of bytes to map, from the start of the file
+     * @throws SystemCallException if a system call fails, or with EINVAL (22) if the file is too short
      */
     Region open(Path file, int sizeBytes) throws IOException;
 
@@ -46,32 +50,33 @@ public interface SharedMemory {
     }
 
     /**
-     * A mapped file. For one thread at a time.
+     * A mapped region of memory. Not thread-safe.
      *
-     * <p>Who touches bytes that the file lost because another program made it shorter reads anything, and gets an InternalError some time later,
-     * anywhere. Methods of semaphores throw it at once, for themselves and for all that this thread has touched before: who reads or writes
-     * {@link #bytes} calls one before it believes what it has read, and before it leaves the code that catches the error.
+     * <p>If another process truncates the file, reading the lost bytes returns arbitrary values, and the JVM throws an
+     * {@link InternalError} at some later point. The semaphore methods throw a pending error immediately, including one
+     * caused by this thread's earlier accesses. After accessing {@link #bytes}, call one of them before you trust the
+     * data and before you leave the code that catches the error.
      */
     interface Region extends AutoCloseable {
         /**
-         * Its bytes in the machine's order, twice as many when it is doubled. Not to be touched after {@link #close}: that would end
-         * the virtual machine.
+         * Returns the memory in native byte order. A doubled region has twice the length of the file. Accessing the
+         * buffer after {@link #close} crashes the JVM.
          */
         ByteBuffer bytes();
 
-        /** Makes a semaphore between processes of the value 0 (32 bytes, {@code sem_init}). */
+        /** Initialises a process-shared semaphore of 32 bytes with the value 0 ({@code sem_init}). */
         void openSemaphore(int offset);
 
-        /** Adds one to a semaphore and wakes who waits for it ({@code sem_post}). */
+        /** Increments a semaphore and wakes a process that waits for it ({@code sem_post}). */
         void post(int offset);
 
-        /** Takes one off a semaphore ({@code sem_trywait}); false when it is 0. */
+        /** Decrements a semaphore without blocking ({@code sem_trywait}). Returns false if its value is 0. */
         boolean tryTake(int offset);
 
-        /** A semaphore's value. */
+        /** Returns the value of a semaphore. */
         int value(int offset);
 
-        /** Unmaps it; the file stays. Without effect the second time. */
+        /** Unmaps the region without deleting the file. Further calls do nothing. */
         @Override
         void close();
     }

@@ -30,8 +30,23 @@ public interface Watchdogs {
         /** Returns the effective timeout, or 0 if the device does not report it. */
         int timeoutSeconds();
 
-        /** Sends a keepalive, which restarts the timeout. */
-        void keepAlive() throws IOException;
+        /**
+         * Sends a keepalive, which restarts the timeout. Implementations must override this method. The default calls
+         * {@link #tickle}, for implementations that override only that name.
+         */
+        default void keepAlive() throws IOException {
+            tickle();
+        }
+
+        /**
+         * Calls {@link #keepAlive}.
+         *
+         * @deprecated Use {@link #keepAlive}.
+         */
+        @Deprecated
+        default void tickle() throws IOException {
+            keepAlive();
+        }
 
         /** Disarms and closes the device, using the driver's "magic close" feature. */
         void close() throws IOException;

@@ -1,4 +1,4 @@
-/** What the operating system can do for a node beyond what Java offers. Each service is absent where the system cannot do it. */
+/** Operating system features that Java lacks. A service is not registered if the system does not support it. */
 @Export
 @NullMarked
 @Version("1.2.0")
