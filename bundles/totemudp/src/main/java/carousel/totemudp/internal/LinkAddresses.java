@@ -6,11 +6,11 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What sockets are bound to.
+ * The addresses and options of the sockets.
  *
  * @param local the node's address and port
- * @param group where messages for all are sent to, a multicast or the broadcast address; null when each peer gets its own
- * @param ttl how many routers a message to the group may pass
+ * @param group the multicast or broadcast address, or null if each peer gets its own copy
+ * @param ttl the time to live of packets to the group
  * @param typeOfService the IPv4 type of service or IPv6 traffic class of all packets
  */
 record LinkAddresses(InetSocketAddress local, @Nullable InetSocketAddress group, int ttl, int typeOfService) {

@@ -4,18 +4,11 @@ import static carousel.totemudp.internal.LinkAddresses.text;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
-import carousel.api.crypto.CryptoSettings;
-import carousel.api.knet.AccessRule;
-import carousel.api.knet.Channel;
-import carousel.api.knet.ChannelListener;
-import carousel.api.knet.CompressionSettings;
-import carousel.api.knet.Knet;
 import carousel.api.knet.KnetListener;
-import carousel.api.knet.KnetStatistics;
-import carousel.api.knet.LinkPolicy;
 import carousel.api.knet.LinkSettings;
 import carousel.api.knet.LinkStatistics;
 import carousel.api.knet.LinkStatus;
+import carousel.api.knet.Links;
 import carousel.api.knet.TrafficStatistics;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
@@ -33,12 +26,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends the ring's datagrams to its members as they are. Nobody looks after the link: the ring misses who is gone. */
-final class UdpLinks implements Knet {
+/** Sends the ring's datagrams without framing or heartbeats. Only the ring detects a failed peer. */
+final class UdpLinks implements Links {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** In a datagram of the ring: who sent it, and over knet, whom it is for. Here that is what happened to be there. */
+    /**
+     * The offsets of the sender and the target in the Totem header. Without knet, a daemon leaves the target
+     * uninitialised.
+     */
     private static final int NODE_OFFSET = 5;
 
     private static final int TARGET_OFFSET = 9;
@@ -48,7 +44,7 @@ final class UdpLinks implements Knet {
     /** A daemon reports {@code totem.netmtu} less two multicast headers as the MTU. */
     private static final int MTU_OVERHEAD_BYTES = 2 * 45;
 
-    /** A member, and what went to it and came from it. */
+    /** A peer and its traffic counters. */
     private static final class Peer {
         final int nodeId;
         final String name;
@@ -101,7 +97,7 @@ final class UdpLinks implements Knet {
         retry = loop.newTimer(this::open);
     }
 
-    /** Opens the sockets, or tries again each second. */
+    /** Opens the sockets. After a failure, it retries once per second. */
     void open() {
         try {
             sockets = opener.open(this::received);
@@ -118,8 +114,6 @@ final class UdpLinks implements Knet {
             retry.start(RETRY_NANOS);
         }
     }
-
-    // ---- peers
 
     @Override
     public void addHost(int hostId, String name) {
@@ -152,8 +146,6 @@ final class UdpLinks implements Knet {
             peer.address = null;
         }
     }
-
-    // ---- messages
 
     @Override
     public void broadcast(ByteBuffer message, boolean loopback) {
@@ -203,7 +195,7 @@ final class UdpLinks implements Knet {
         }
     }
 
-    /** In a later turn of the loop, so that sending never calls back. */
+    /** Delivers a message in a later event loop iteration, so that sending never re-enters the listener. */
     private void deliverLocally(ByteBuffer message) {
         ByteBuffer copy = ByteBuffer.allocate(message.remaining())
                 .put(message.duplicate())
@@ -225,7 +217,7 @@ final class UdpLinks implements Knet {
         }
         Peer peer = peersByAddress.get(source.getAddress());
         if (peer == null && !isOpenToAll) {
-            LOG.debug("transport: a datagram of {} is dropped, who is not in the nodelist", source);
+            LOG.debug("transport: Dropped a datagram from {}, which is not in the nodelist", source);
             return;
         }
         int claimed = datagram.getInt(start + NODE_OFFSET);
@@ -238,8 +230,6 @@ final class UdpLinks implements Knet {
         datagram.putInt(start + TARGET_OFFSET, 0);
         listener.received(sender, datagram);
     }
-
-    // ---- how it stands
 
     @Override
     public int dataMtuBytes() {
@@ -285,11 +275,6 @@ final class UdpLinks implements Knet {
     }
 
     @Override
-    public KnetStatistics statistics() {
-        return KnetStatistics.NONE;
-    }
-
-    @Override
     public void clearStatistics() {
         for (Peer peer : peers.values()) {
             peer.sentPackets = 0;
@@ -313,48 +298,5 @@ final class UdpLinks implements Knet {
         if (open != null) {
             open.close();
         }
-    }
-
-    // ---- what only knet has
-
-    @Override
-    public void updateLink(int hostId, LinkSettings settings) {}
-
-    @Override
-    public void setLinkEnabled(int hostId, int linkNumber, boolean enabled) {}
-
-    @Override
-    public void setAccessList(int hostId, int linkNumber, List<AccessRule> rules) {}
-
-    @Override
-    public void setPolicy(LinkPolicy policy) {}
-
-    @Override
-    public void setPathMtu(long intervalMillis, int manualMtuBytes) {}
-
-    @Override
-    public void setCompression(@Nullable CompressionSettings settings) {}
-
-    @Override
-    public void setCrypto(int slot, @Nullable CryptoSettings settings) {}
-
-    @Override
-    public void useCrypto(int slot) {}
-
-    @Override
-    public void setClearTrafficAllowed(boolean allowed) {}
-
-    @Override
-    public Channel openChannel(int number, ChannelListener aside) {
-        return new Channel() {
-            @Override
-            public void broadcast(ByteBuffer message) {}
-
-            @Override
-            public void unicast(int hostId, ByteBuffer message) {}
-
-            @Override
-            public void close() {}
-        };
     }
 }

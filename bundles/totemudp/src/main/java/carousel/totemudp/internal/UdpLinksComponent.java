@@ -21,7 +21,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** Opens the link that the file describes. */
+/** Opens the {@code udp} or {@code udpu} link that {@code corosync.conf} describes. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
 public final class UdpLinksComponent implements DirectLinksFactory {
     private static final int DSCP_SHIFT = 2;
@@ -49,10 +49,10 @@ public final class UdpLinksComponent implements DirectLinksFactory {
         UdpLinks links = new UdpLinks(
                 configuration, loop, listener, addresses, receiver -> new UdpSockets(addresses, marks, loop, receiver));
         links.open();
-        return links;
+        return Knet.of(links);
     }
 
-    /** Where messages for all go; none with udpu, which sends them to each. */
+    /** Returns the multicast or broadcast address, or null for {@code udpu}, which sends a copy to each peer. */
     private static @Nullable InetSocketAddress group(
             ClusterConfiguration configuration, String section, InetSocketAddress local) {
         boolean isMulticast = "udp".equals(configuration.keys().get("totem.transport"));
@@ -75,13 +75,13 @@ public final class UdpLinksComponent implements DirectLinksFactory {
         }
     }
 
-    /** How sockets are opened. */
+    /** Opens the sockets. Tests replace it. */
     @FunctionalInterface
     interface Opener {
         /**
-         * Has the receiver told of datagrams, on the loop.
+         * Opens the sockets, which pass their datagrams to the receiver on the event loop.
          *
-         * @throws IOException with a message that begins with the address that could not be used
+         * @throws IOException if an address cannot be used; the message begins with that address
          */
         Sockets open(Sockets.Receiver receiver) throws IOException;
     }

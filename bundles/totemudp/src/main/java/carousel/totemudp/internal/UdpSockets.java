@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One socket of the node's own address, and one for the group if there is one. A thread of their own waits for datagrams. */
+/** The socket for the node's address, and one for the group address if there is one. A dedicated thread reads them. */
 final class UdpSockets implements Sockets {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final int MAX_DATAGRAM_BYTES = 65_536;
 
-    /** For what the whole ring sends while the loop does something else; the kernel gives less when its own limit is lower. */
+    /** Buffers the ring's traffic while the event loop is busy. The kernel may grant less. */
     private static final int BUFFER_BYTES = 1 << 22;
 
     private final Selector selector;
@@ -38,7 +38,7 @@ final class UdpSockets implements Sockets {
      * Opens the sockets.
      *
      * @param marks sets the socket priority; null if the C library cannot be called
-     * @throws IOException when an address cannot be had; the message names it, and nothing stays open
+     * @throws IOException if an address cannot be used; the message names it, and no socket stays open
      */
     UdpSockets(LinkAddresses addresses, @Nullable SocketMarks marks, EventLoop loop, Receiver receiver)
             throws IOException {
@@ -105,7 +105,10 @@ final class UdpSockets implements Sockets {
         }
     }
 
-    /** The node's own socket sends to the group, so that others see its address; its own messages do not come back. */
+    /**
+     * Joins the multicast group. The node sends from its unicast socket, so that peers see its address, and disables
+     * multicast loopback.
+     */
     private static DatagramChannel joinGroup(DatagramChannel sender, InetSocketAddress target, LinkAddresses addresses)
             throws IOException {
         NetworkInterface network = interfaceOf(addresses.local().getAddress());
@@ -173,7 +176,7 @@ final class UdpSockets implements Sockets {
         try {
             own.send(datagram.duplicate(), target);
         } catch (IOException e) {
-            LOG.debug("transport: nothing can be sent to {}: {}", target, e.getMessage()); // the ring sends it again
+            LOG.debug("transport: Cannot send to {}: {}", target, e.getMessage()); // the ring sends it again
         }
     }
 
@@ -184,7 +187,7 @@ final class UdpSockets implements Sockets {
                 incoming.submit();
             }
         } catch (IOException e) {
-            LOG.error("transport: nothing is received any more", e);
+            LOG.error("transport: Reading the UDP sockets failed. The node receives nothing until you restart it", e);
         } finally {
             close(group);
             close(own);
@@ -204,8 +207,8 @@ final class UdpSockets implements Sockets {
             isClosed = true; // the loop has ended
         } catch (IOException e) {
             LOG.debug(
-                    "transport: a datagram was refused: {}",
-                    e.getMessage()); // what the kernel says of one that was sent
+                    "transport: An earlier datagram was not delivered: {}",
+                    e.getMessage()); // an ICMP error for an earlier datagram
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             isClosed = true;
@@ -218,7 +221,7 @@ final class UdpSockets implements Sockets {
                 resource.close();
             }
         } catch (Exception e) {
-            LOG.debug("transport: a socket cannot be closed", e);
+            LOG.debug("transport: Cannot close a socket", e);
         }
     }
 

@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Who gets what, on sockets that do as they are told. */
+/** Tests addressing and filtering with fake sockets. */
 class UdpLinksTest {
     private static final InetSocketAddress GROUP = new InetSocketAddress("239.192.0.1", 5405);
 
@@ -87,7 +87,7 @@ class UdpLinksTest {
         }
     }
 
-    /** A header of the ring's, whose target is what happened to be there. */
+    /** Returns a Totem header whose target field is uninitialised. */
     private static ByteBuffer datagram(int node, ByteOrder order) {
         return ByteBuffer.allocate(20)
                 .order(order)
