@@ -7,6 +7,8 @@
   <name>Carousel Knet</name>
   <dependencies>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.text</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.loop</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <!-- reads the recorded traffic -->
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.itest.recordings</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><scope>test</scope></dependency>

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 
-/** A link manager of ours in this JVM, with everything that ships. All that it does happens on its loop. */
+/** A Carousel link manager in this JVM, with all shipped providers. All calls run on its event loop. */
 final class CarouselPeer implements KnetListener, AutoCloseable {
     private static final int FLOW_SEED = 7;
 
@@ -43,7 +43,7 @@ final class CarouselPeer implements KnetListener, AutoCloseable {
         this(loop, settings, CRYPTOS);
     }
 
-    /** One with these crypto providers only. */
+    /** Creates a peer that has only these crypto providers. */
     CarouselPeer(EventLoop loop, KnetSettings settings, List<CryptoProvider> cryptos) {
         this.loop = loop;
         KnetFactory factory = AssembledKnet.of(List.of(AssembledUdp.provider()), COMPRESSIONS, cryptos);
@@ -79,7 +79,7 @@ final class CarouselPeer implements KnetListener, AutoCloseable {
         }
     }
 
-    /** Does something with the link manager, on the loop. */
+    /** Runs an action on the link manager, on the event loop. */
     void change(Consumer<Knet> task) {
         call(() -> {
             task.accept(knet);
@@ -104,7 +104,7 @@ final class CarouselPeer implements KnetListener, AutoCloseable {
         }
     }
 
-    /** Sends without end, a message each interval, until {@link #stopFlow}. */
+    /** Sends one message per interval until {@link #stopFlow}. */
     void startFlow(int target, long intervalMicros, int bytes, long first) {
         change(open -> {
             flow = new KnetMessages(target, first, Integer.MAX_VALUE, FLOW_SEED, bytes, bytes, true);
@@ -115,7 +115,7 @@ final class CarouselPeer implements KnetListener, AutoCloseable {
         });
     }
 
-    /** Answers the number after the last message's. */
+    /** Stops the stream and returns the next message number. */
     long stopFlow() {
         return call(() -> {
             flowTimer.cancel();
@@ -140,7 +140,7 @@ final class CarouselPeer implements KnetListener, AutoCloseable {
         return call(received::size);
     }
 
-    /** What was received since the last call. */
+    /** Returns the messages received since the last call. */
     List<Received> take() {
         return call(() -> {
             List<Received> taken = List.copyOf(received);

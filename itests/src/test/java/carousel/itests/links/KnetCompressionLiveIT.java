@@ -72,7 +72,7 @@ class KnetCompressionLiveIT {
     void exchangesCompressibleAndIncompressibleMessages(String model) throws Exception {
         start(model, model);
         int shrinking = 0;
-        // from libknet first: so it is known to understand what it sends
+        // libknet sends first, which shows that it supports the model
         for (int bytes : List.of(THRESHOLD + 1, 1500, 20_000, 65_536)) {
             pair.checkLibknetToOurs(KnetMessages.text(0, 5, bytes));
             pair.checkOursToLibknet(KnetMessages.text(0, 5, bytes));
@@ -96,7 +96,7 @@ class KnetCompressionLiveIT {
         assertEquals(libknet.get("rx_compressed_size_bytes"), ours.txCompressedSizeBytes() + 8L * shrinking);
     }
 
-    /** knet-wire 10.2: a libknet that never loaded zstd dies of a packet compressed by it. */
+    /** A zstd packet crashes a libknet that has not loaded zstd (knet-wire 10.2). */
     @Test
     void doesNotSendZstdToLibknetWithoutZstd() throws Exception {
         start("zstd", "zlib");

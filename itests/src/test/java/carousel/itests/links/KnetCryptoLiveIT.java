@@ -133,7 +133,10 @@ class KnetCryptoLiveIT {
         }
     }
 
-    /** Fill the free slot on both nodes, choose it one by one, and when nothing of the old is under way empty that (knet-wire 2.6). */
+    /**
+     * Fills the free slot on both nodes, selects it on one node at a time, and empties the old slot when no packet with
+     * the old key is in flight (knet-wire 2.6).
+     */
     private static void changeKey(
             KnetPair pair, int slot, CryptoSettings settings, boolean oursFirst, KnetFlow ours, KnetFlow libknet)
             throws InterruptedException {
@@ -210,7 +213,7 @@ class KnetCryptoLiveIT {
                 ours.pathMtu().rxBytes() * libknet.get("rx_pmtu_packets"),
                 libknet.get("rx_pmtu_bytes") * ours.pathMtu().rxPackets());
         assertTrue(ours.pathMtu().txPackets() > 0 && libknet.get("tx_pmtu_packets") > 0);
-        // one moment for both sides: when nothing is under way
+        // compare both sides while no packet is in flight
         Await.until("pings and pongs agree", KnetPair.PATIENCE, () -> {
             LinkStatistics here = pair.ours.status(KnetPair.LIBKNET, 0).statistics();
             Values there = pair.libknet.status(KnetPair.OURS, 0);

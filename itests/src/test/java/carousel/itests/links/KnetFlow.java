@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** What one host of a pair sends without end, and what has come of it so far. */
+/** A continuous stream of messages from one host of a pair, and the messages that have arrived so far. */
 final class KnetFlow {
     private static final int INTERVAL_MICROS = 1000;
     private static final int BYTES = 700;
-    /** The newest messages may still be under way, on another link than their neighbours. */
+    /** The newest messages may still be in flight on a different link. */
     private static final int UNDER_WAY = 100;
 
     private static final int QUIET_TURNS = 20;
@@ -24,7 +24,7 @@ final class KnetFlow {
     private final Set<Long> numbers = new HashSet<>();
     private final String name;
     private long newest = -1;
-    /** How often nothing came. */
+    /** The number of polls that found no new message. */
     private int quietTurns;
 
     private KnetFlow(String name, Supplier<Long> position, Supplier<List<Received>> take, Runnable stop) {
@@ -34,13 +34,13 @@ final class KnetFlow {
         this.stop = stop;
     }
 
-    /** From ours to libknet, a message each millisecond. */
+    /** Starts a stream from Carousel to libknet, with one message per millisecond. */
     static KnetFlow ofOurs(KnetPair pair) {
         pair.ours.startFlow(0, INTERVAL_MICROS, BYTES, 0);
         return new KnetFlow("our", pair.ours::flowPosition, pair.libknet::take, pair.ours::stopFlow);
     }
 
-    /** From libknet to ours. */
+    /** Starts a stream from libknet to Carousel. */
     static KnetFlow ofLibknet(KnetPair pair) {
         pair.libknet.ask("flow 0 " + INTERVAL_MICROS + " " + BYTES + " 0");
         return new KnetFlow(
@@ -50,7 +50,7 @@ final class KnetFlow {
                 () -> pair.libknet.ask("flow stop"));
     }
 
-    /** Waits until what is sent from now on has come for a while, and checks that nothing of it is lost. */
+    /** Waits until new messages have been arriving for a while, and checks that none of them is lost. */
     void checkNothingIsLostFromNowOn(boolean inOrder) throws InterruptedException {
         long from = position.get();
         long to = from + UNDER_WAY;
@@ -58,7 +58,7 @@ final class KnetFlow {
         checkComplete(from, to, inOrder);
     }
 
-    /** Ends the flow, waits until nothing more comes and checks that nothing since that number is lost. */
+    /** Stops the stream, waits for the remaining messages, and checks that none is lost from the given number on. */
     void end(long completeFrom) throws InterruptedException {
         stop.run();
         long end = position.get();
@@ -80,7 +80,7 @@ final class KnetFlow {
         });
     }
 
-    /** Of course nothing may ever come twice. */
+    /** Collects the received messages and checks that there is no duplicate. */
     private void takeMore() {
         for (Received one : take.get()) {
             if (!numbers.add(one.index())) {

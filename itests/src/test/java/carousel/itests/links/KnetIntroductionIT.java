@@ -15,24 +15,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example of the knet introduction, its misprints corrected, is good and two of its nodes run, on networks of loopback. */
+/**
+ * Validates the example configuration of the knet introduction, with its typos corrected, and runs two of its nodes on
+ * loopback addresses.
+ */
 @Timeout(120)
 class KnetIntroductionIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Path EXAMPLE = Path.of("../bundles/config/src/test/resources/knet-introduction.conf");
     private static final Path DISTRIBUTION = Path.of(System.getProperty("standard.dir"));
 
-    /** Name of the peer, link and transport, and behind the addresses the port at both ends, state, activity, priority. */
+    /** Matches a link's peer name, number, transport, ports, state, activity and priority. */
     private static final Pattern LINK = Pattern.compile(
             " *\\d+ +(\\S+) +(\\d +\\w+) +\\S+:(\\d+) +\\S+:\\3 +((?:\\w+|no transport) +(?:yes|no) +\\d+) .*");
 
-    /** A network of loopback for each run of the test: ports are the example's. */
+    /** Each run uses its own loopback network, because the example fixes the ports. */
     private final String network = "127." + (1 + ProcessHandle.current().pid() % 254) + ".";
 
     @TempDir
     Path folder;
 
-    /** What a node reads; they have one log file each. */
+    /** Returns a node's configuration, with its own log file. */
     private Path file(String name) throws IOException {
         Path logs = Files.createDirectory(folder.resolve(name + ".log"));
         Path key = Files.write(logs.resolve("authkey"), new byte[256]);
@@ -53,7 +56,7 @@ class KnetIntroductionIT {
         return new NodeProcess(DISTRIBUTION, folder.resolve(name), List.of(), "-c", file, "--node", name);
     }
 
-    /** All goes by link 2, of the higher priority; no SCTP here for link 1. */
+    /** Link 2 has the highest priority and carries all traffic. Link 1 needs SCTP, which is not available here. */
     @Test
     void exampleConfigurationIsValidAndRuns() throws Exception {
         NodeProcess one = start("mynode1");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Links between the link manager and a real libknet that are cut, moved and restarted, also while messages flow. */
+/** Cuts, moves and restarts links between Carousel and a real libknet, also under load. */
 class KnetLinksLiveIT {
     private static final int LINKS = 3;
 
@@ -51,7 +51,7 @@ class KnetLinksLiveIT {
         return pair;
     }
 
-    /** Every policy at once: most of it is waiting for time-outs. */
+    /** Tests all policies concurrently, because most of the time is spent waiting for timeouts. */
     @Test
     void linksFailAndRecoverUnderLoad() throws Exception {
         for (LinkPolicy policy : LinkPolicy.values()) {
@@ -73,7 +73,7 @@ class KnetLinksLiveIT {
         KnetFlow libknet = KnetFlow.ofLibknet(pair);
         ours.checkNothingIsLostFromNowOn(inOrder);
         libknet.checkNothingIsLostFromNowOn(inOrder);
-        // the link that passive mode prefers, switched off there; the next one, switched off here
+        // disable the preferred link in libknet, and the next one in Carousel
         int[] cuts = {LINKS - 1, LINKS - 2};
         for (int link : cuts) {
             enable(pair, link, false);
@@ -101,7 +101,7 @@ class KnetLinksLiveIT {
         }
     }
 
-    /** A libknet that switched a link off answers pings on it still, so that the other side does not notice (knet-wire 4.4). */
+    /** libknet still answers pings on a disabled link, so its peer does not notice (knet-wire 4.4). */
     private static boolean isDown(KnetPair pair, int link) {
         return link == LINKS - 1 ? !pair.libknet.status(KnetPair.OURS, link).is("enabled") : !pair.isConnected(link);
     }

@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The link manager and a real libknet, in clear: data of every size, MTUs, sequence numbers, statistics. */
+/**
+ * Tests message sizes, MTUs, sequence numbers and statistics between Carousel and a real libknet, without encryption.
+ */
 @Essential
 class KnetLiveIT {
     /** Data MTU over the loopback device: what fits into 65535 bytes (knet-wire 5.2). */

@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.zip.CRC32;
 
 /**
- * The messages of the live tests of knet, made from seed and number by both sides alike ({@code knetpeer.c}). Byte 0 is the
- * target; from 5 bytes on, bytes 1 to 4 are the number.
+ * The messages of the live knet tests. Both sides generate them from a seed and a number (see {@code knetpeer.c}). Byte
+ * 0 is the target. In messages of at least 5 bytes, bytes 1 to 4 are the number.
  */
 record KnetMessages(int target, long first, int count, long seed, int minBytes, int maxBytes, boolean noise) {
     private static final int NUMBERED_BYTES = 5;
@@ -76,7 +76,7 @@ record KnetMessages(int target, long first, int count, long seed, int minBytes, 
         }
     }
 
-    /** What arrives when everything does, in order. */
+    /** Returns the expected messages in order. */
     List<Received> expected() {
         ByteBuffer message = ByteBuffer.allocate(maxBytes);
         List<Received> all = new ArrayList<>(count);

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The link manager and a real libknet over cables of MTU 1500: path MTUs, and links that are cut without a word. */
+/**
+ * Tests path MTUs and silent link failures between Carousel and a real libknet, over interfaces with an MTU of 1500.
+ */
 class KnetNamespaceLiveIT {
     private static final int LINKS = 3;
     private static final int MTU = 1500;

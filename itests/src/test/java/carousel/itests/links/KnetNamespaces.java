@@ -21,7 +21,7 @@ final class KnetNamespaces {
 
     KnetNamespaces(int links, int mtuBytes) throws IOException, InterruptedException {
         for (int host : new int[] {KnetPair.OURS, KnetPair.LIBKNET}) {
-            int unused = exit("ip netns del " + name(host)); // of a run that was killed
+            int unused = exit("ip netns del " + name(host)); // left by a run that was killed
             run("ip netns add " + name(host));
         }
         for (int link = 0; link < links; link++) {
@@ -36,7 +36,7 @@ final class KnetNamespaces {
         }
     }
 
-    /** Why this cannot be done here, in a sentence; empty when it can. */
+    /** Returns why namespaces are unavailable, or an empty result if they are available. */
     static Optional<String> missing() throws IOException, InterruptedException {
         if (exit("test $(id -u) = 0") != 0) {
             return Optional.of("network namespaces need root");
@@ -62,7 +62,7 @@ final class KnetNamespaces {
         }
     }
 
-    /** Words that run a program in libknet's namespace. */
+    /** Returns the command prefix that runs a program in libknet's namespace. */
     String[] insideLibknet() {
         return new String[] {"ip", "netns", "exec", name(KnetPair.LIBKNET)};
     }
@@ -85,8 +85,8 @@ final class KnetNamespaces {
     }
 
     /**
-     * Lets nothing through on a link any more, without a word to anybody. Dropped where it arrives: the sender of a packet that
-     * is dropped on its way out is told (ENOBUFS), and libknet then tries for ever.
+     * Silently drops all packets on a link. They are dropped at the receiver, because a drop at the sender causes
+     * ENOBUFS, which libknet retries forever.
      */
     void cut(int link) throws IOException, InterruptedException {
         for (int host : new int[] {KnetPair.OURS, KnetPair.LIBKNET}) {

@@ -24,8 +24,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Host 1, a link manager of ours, and host 2, a real libknet, over loopback addresses that nothing else uses. Change what is
- * to be different, then {@link #start}.
+ * A Carousel link manager, host 1, and a real libknet, host 2, on unused loopback addresses. Set the fields that differ
+ * from the defaults, then call {@link #start}.
  */
 final class KnetPair implements AutoCloseable {
     static final int OURS = 1;
@@ -41,7 +41,7 @@ final class KnetPair implements AutoCloseable {
     /** Interface MTU of the loopback device on Linux. */
     static final int LOOPBACK_MTU = 65_536;
 
-    /** Several test runs on one machine, each with many pairs, must not meet. */
+    /** Keeps the addresses of concurrent test runs and pairs apart. */
     private static final int FIRST_OCTET = 16 + (int) (ProcessHandle.current().pid() % 200);
 
     private static final byte[] IPV6_LOOPBACK = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
@@ -58,13 +58,13 @@ final class KnetPair implements AutoCloseable {
     List<CryptoProvider> cryptos = CarouselPeer.cryptos();
     /** Model of the libknet side; cipher, hash and key are those of {@link #settings}. */
     String libknetModel = "openssl";
-    /** Whether libknet has to learn our address. */
+    /** Whether libknet's links are dynamic. */
     boolean libknetDynamic;
-    /** Whether we have to learn libknet's. */
+    /** Whether Carousel's links are dynamic. */
     boolean oursDynamic;
-    /** Another place than this machine's loopback device; the loop has to be there too. */
+    /** The network namespaces to use instead of loopback, or null. The event loop must be in Carousel's namespace. */
     KnetNamespaces namespaces;
-    /** Where each side sends to instead of the other's address; null for the straight way. */
+    /** Redirects each side's packets to another address; null to send them directly. */
     UdpRelay relay;
 
     CarouselPeer ours;
@@ -77,7 +77,7 @@ final class KnetPair implements AutoCloseable {
         }
     }
 
-    /** Both sides, configured and switched on. */
+    /** Configures and enables both sides. */
     KnetPair start() throws IOException, InterruptedException {
         startLibknet();
         startOurs();
@@ -98,7 +98,7 @@ final class KnetPair implements AutoCloseable {
         }
     }
 
-    /** libknet's (knet-wire 2.7). */
+    /** Returns libknet's number of the policy (knet-wire 2.7). */
     private int policyNumber() {
         return switch (policy) {
             case PASSIVE -> 0;
@@ -179,7 +179,7 @@ final class KnetPair implements AutoCloseable {
         }
     }
 
-    /** Whether any side thinks that the link is up. */
+    /** Returns whether either side reports the link as up. */
     boolean isConnected(int link) {
         return ours.status(LIBKNET, link).connected()
                 || libknet.status(OURS, link).is("connected");
@@ -192,8 +192,8 @@ final class KnetPair implements AutoCloseable {
     }
 
     /**
-     * Sends a message each way and waits until pings tell of it on every link: no ping that says "nothing sent yet" can arrive
-     * late then, and wipe the memory of what was seen (knet-wire 10, hazard 11).
+     * Sends a message in each direction and waits until pings on all links carry its number. A late ping with the
+     * number 0 could otherwise clear the duplicate window (knet-wire 10, hazard 11).
      */
     void awaitSequenceNumbersKnown() throws InterruptedException {
         checkOursToLibknet(KnetMessages.noise(0, 1, 5, 5));
@@ -201,7 +201,7 @@ final class KnetPair implements AutoCloseable {
         awaitPings();
     }
 
-    /** Waits until each side told its newest sequence number on every link. */
+    /** Waits until each side has sent its newest sequence number in a ping on every link. */
     void awaitPings() throws InterruptedException {
         for (int link = 0; link < links; link++) {
             int number = link;
@@ -214,7 +214,7 @@ final class KnetPair implements AutoCloseable {
         }
     }
 
-    /** Waits until both sides found the same data MTU, and answers it. */
+    /** Waits until both sides have found the same data MTU, and returns it. */
     void awaitDataMtu(int expectedBytes) throws InterruptedException {
         Await.until(
                 "data MTU is " + expectedBytes,
@@ -222,7 +222,7 @@ final class KnetPair implements AutoCloseable {
                 () -> ours.dataMtuBytes() == expectedBytes && libknet.dataMtuBytes() == expectedBytes);
     }
 
-    /** Sends the messages of ours and waits until they are there, each once and in order. */
+    /** Sends messages from Carousel and waits until libknet has received each once and in order. */
     void checkOursToLibknet(KnetMessages messages) throws InterruptedException {
         libknet.take();
         ours.send(messages);
@@ -230,7 +230,7 @@ final class KnetPair implements AutoCloseable {
         assertEquals(messages.expected(), libknet.take());
     }
 
-    /** The other way round. */
+    /** Does the same from libknet to Carousel. */
     void checkLibknetToOurs(KnetMessages messages) throws InterruptedException {
         ours.take();
         libknet.send(messages);
@@ -238,7 +238,6 @@ final class KnetPair implements AutoCloseable {
         assertEquals(messages.expected(), ours.take());
     }
 
-    /** What the counting says. */
     private interface Count {
         int get();
     }
@@ -252,12 +251,12 @@ final class KnetPair implements AutoCloseable {
         }
     }
 
-    /** What is done with one of many pairs. */
+    /** An action on one pair. */
     interface Check {
         void run(KnetPair pair) throws Exception;
     }
 
-    /** Does the same with all pairs at once: most of the time is spent waiting. */
+    /** Runs an action on all pairs concurrently, because most of the time is spent waiting. */
     static void together(List<KnetPair> pairs, Check check) throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
         try {

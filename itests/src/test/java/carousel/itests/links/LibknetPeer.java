@@ -28,7 +28,7 @@ final class LibknetPeer implements AutoCloseable {
     private final Writer commands;
     private final BufferedReader answers;
 
-    /** Starts one, if need be behind other words (to run it inside a network namespace). */
+    /** Starts the program, optionally after a command prefix that enters a network namespace. */
     LibknetPeer(int hostId, String... inside) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(inside));
         command.addAll(List.of(program().toString(), Integer.toString(hostId)));
@@ -39,7 +39,7 @@ final class LibknetPeer implements AutoCloseable {
         answers = process.inputReader(StandardCharsets.US_ASCII);
     }
 
-    /** Why the real libknet cannot be had here, in a sentence; empty when it can. */
+    /** Returns why libknet is unavailable, or an empty result if it is available. */
     static Optional<String> missing() throws IOException, InterruptedException {
         if (run("sh", "-c", "command -v cc") != 0) {
             return Optional.of("the peer on libknet needs the program cc (.ci/run installs it)");
@@ -72,7 +72,7 @@ final class LibknetPeer implements AutoCloseable {
         return process.waitFor();
     }
 
-    /** Writes one command and answers what follows "ok"; an error is an exception. */
+    /** Sends one command and returns the text after "ok". Throws an exception for an error response. */
     synchronized String ask(String command) {
         try {
             commands.write(command + "\n");
@@ -121,7 +121,7 @@ final class LibknetPeer implements AutoCloseable {
         return Integer.parseInt(ask("count"));
     }
 
-    /** What was received since the last call. */
+    /** Returns the messages received since the last call. */
     List<Received> take() {
         return askLines("take").stream().map(Received::parse).toList();
     }
@@ -148,7 +148,7 @@ final class LibknetPeer implements AutoCloseable {
         return process.isAlive();
     }
 
-    /** Named numbers of an answer. */
+    /** Parses the named numbers of a response. */
     static final class Values {
         private final Map<String, String> values = new HashMap<>();
 
@@ -176,7 +176,7 @@ final class LibknetPeer implements AutoCloseable {
         }
     }
 
-    /** Ends it like a kill: it says no goodbye. */
+    /** Kills the process. */
     @Override
     public void close() {
         process.destroyForcibly();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class NozzleIT {
     private static final int STREAM_BYTES = 20_000_000;
 
-    /** Answers one connection with the number of bytes that it brought. */
+    /** Accepts one connection and responds with the number of bytes received. */
     private static final String SERVER = """
             import socket, sys
             server = socket.create_server((sys.argv[1], 7000), family=socket.AF_INET6 if ":" in sys.argv[1] else socket.AF_INET)
@@ -69,7 +69,7 @@ class NozzleIT {
         ring.node(2).shell("carousel:reload");
     }
 
-    /** A stream from one to the other; the first frames also find out where the other is. */
+    /** Sends a TCP stream between two nodes. Its first frames also resolve the peer's MAC address. */
     private void assertStream(int from, int to, String address) throws IOException, InterruptedException {
         List<String> server = new ArrayList<>(ring.cluster().inside(to));
         server.addAll(List.of("python3", "-c", SERVER, address));

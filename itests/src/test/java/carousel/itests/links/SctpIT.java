@@ -30,7 +30,7 @@ class SctpIT {
         holds("class:" + SctpLinks.class.getName(), 9);
     }
 
-    /** A kernel for each: together they take longer than one may run. */
+    /** Each test boots its own kernel, because together they would exceed the time limit of one. */
     @ParameterizedTest
     @ValueSource(strings = {"sealedTrafficAndACut", "clearTrafficOverIpv6", "theBundleIsReplacedUnderLoad"})
     void formsARingWithADaemon(String scenario) throws Exception {

@@ -36,13 +36,16 @@ class SctpLinks extends TransportContract {
         assertEquals(0, run(link::lostPackets));
     }
 
-    /** What finds no room is lost and counted, sending never waits, and what arrives is whole and in order. */
+    /**
+     * Packets that do not fit the buffer are dropped and counted, sending never blocks, and the rest arrive intact and
+     * in order.
+     */
     @Test
     void aPeerThatIsBehindMakesTheSenderLosePackets() throws Exception {
         TransportLink link = connect(open("127.0.0.1", here), open("127.0.0.2", there));
         int sent = run(() -> {
             int count = 0;
-            while (link.lostPackets() < 100) { // the loop that would receive them is busy with this
+            while (link.lostPackets() < 100) { // this blocks the event loop that would receive them
                 link.send(ByteBuffer.allocateDirect(50_000).putInt(0, count++), 50_000);
             }
             return count;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A daemon, node 1, and a node of Carousel over the kernel's SCTP. {@link SctpIT} runs it where there is one. */
+/** Tests a daemon, node 1, and a Carousel node over SCTP. {@link SctpIT} runs it under a kernel with SCTP. */
 @Timeout(240)
 class SctpRing {
     @TempDir
@@ -49,7 +49,7 @@ class SctpRing {
         ring = NamespaceRing.prepared(folder, 1, 1, SctpRing::haste, options);
     }
 
-    /** Messages of many lengths from both, in one order. */
+    /** Sends messages of many lengths from both nodes, and checks that both deliver them in the same order. */
     private void talk(String group) throws IOException, InterruptedException {
         List<GroupPeer> peers = List.of(ring.join(1, group, group + "1"), ring.join(2, group, group + "2"));
         for (GroupPeer peer : peers) {
@@ -102,7 +102,7 @@ class SctpRing {
         talkWithCodePoint("clear", "ip6");
     }
 
-    /** The ring stays, for the link over UDP carries on. */
+    /** The ring does not change, because the UDP link takes over. */
     @Test
     void theBundleIsReplacedUnderLoad() throws Exception {
         ReloadRing loaded = new ReloadRing(folder, 1, 1, "--links", "2", "--set", "interface.1.knet_transport=sctp");

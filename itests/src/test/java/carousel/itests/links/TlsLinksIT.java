@@ -41,7 +41,7 @@ class TlsLinksIT {
         }
     }
 
-    /** The token may stay away for longer than on a machine of its own: what is looked at is whether links carry it. */
+    /** Uses a long token timeout for busy machines, because the tests check links and not timing. */
     private void start(NamespaceRing.Preparation preparation, String... options) throws Exception {
         Optional<String> missing = NamespaceRing.missing(0);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
@@ -75,7 +75,7 @@ class TlsLinksIT {
         }
     }
 
-    /** Its process is gone: its system refuses new connections, so nobody waits for a token that cannot come. */
+    /** The killed node's host rejects new connections, so the others do not wait for the token timeout. */
     @Test
     void recoversFromAKilledNodeAndACutLinkUnderLoad() throws Exception {
         start((unused, id) -> {}, "--set", OVER_TLS);
@@ -111,7 +111,7 @@ class TlsLinksIT {
         assertFalse(log.contains("token timed out"), log);
     }
 
-    /** Messages of all, in one order. */
+    /** Sends messages from all nodes and checks that all deliver them in the same order. */
     private void talk() throws IOException, InterruptedException {
         List<GroupPeer> peers = new ArrayList<>();
         for (int id = 1; id <= NODES; id++) {
@@ -129,7 +129,10 @@ class TlsLinksIT {
         }
     }
 
-    /** The ring stays the same while either link is cut: the token waits for longer than a new link is given to answer, which is ten times its timeout. */
+    /**
+     * The ring does not change while either link is cut. The token timeout exceeds the initial timeout of a new link,
+     * which is ten times the configured one.
+     */
     @Test
     void failsOverBetweenUdpAndTlsLinks() throws Exception {
         List<String> options =
@@ -223,7 +226,7 @@ class TlsLinksIT {
                 () -> ring.log(id).contains(text));
     }
 
-    /** A node that may connect to others, and to which nobody may. */
+    /** One node can open connections but accepts none. */
     @Test
     void nodeThatBlocksIncomingConnectionsJoinsTheRing() throws Exception {
         start(

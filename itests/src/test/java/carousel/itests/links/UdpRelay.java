@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stands between the two hosts of a pair and looks at every packet; knet does not mind, for it looks at no source port. */
+/** Forwards and inspects the packets of a pair. This works because knet ignores source ports. */
 final class UdpRelay implements AutoCloseable {
     private static final int BUFFER_BYTES = 8 << 20;
     private static final int MAX_PACKET_BYTES = 65_536;
@@ -64,7 +64,7 @@ final class UdpRelay implements AutoCloseable {
         }
     }
 
-    /** Whether it begins like a knet packet in clear; a sealed one does by chance once in some 10^10. */
+    /** Returns whether a packet looks unencrypted. An encrypted packet does so with a probability of about 10^-10. */
     private static boolean isClear(ByteBuffer packet) {
         int type = packet.get(1) & 0xFF;
         return packet.get(0) == 1
@@ -73,7 +73,7 @@ final class UdpRelay implements AutoCloseable {
                 && (packet.get(3) == KnetPair.OURS || packet.get(3) == KnetPair.LIBKNET);
     }
 
-    /** Where the other host is to be found. */
+    /** Returns the address to which a host must send. */
     InetSocketAddress towards(int host) {
         try {
             return (InetSocketAddress) (host == KnetPair.LIBKNET ? facingOurs : facingLibknet).getLocalAddress();
@@ -92,7 +92,7 @@ final class UdpRelay implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        // a thread that waits on an interruptible channel ends with it
+        // closing the channel ends the thread that waits on it
         facingOurs.close();
         facingLibknet.close();
     }

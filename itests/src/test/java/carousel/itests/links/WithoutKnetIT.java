@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two daemons, nodes 1 and 2, and a Carousel node in rings straight over UDP. */
+/** Tests rings of two daemons, nodes 1 and 2, and a Carousel node over UDP without knet. */
 class WithoutKnetIT {
     @TempDir
     Path folder;

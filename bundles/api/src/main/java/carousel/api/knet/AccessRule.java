@@ -38,11 +38,11 @@ public record AccessRule(Action action, Kind kind, InetAddress first, InetAddres
     public AccessRule {
         if (first.getClass() != second.getClass()) {
             throw new IllegalArgumentException("first " + first.getHostAddress() + " and second "
-                    + second.getHostAddress() + " are of different address families.");
+                    + second.getHostAddress() + " have different address families.");
         }
         if (kind == Kind.RANGE && compare(first.getAddress(), second.getAddress()) > 0) {
-            throw new IllegalArgumentException("The range begins at " + first.getHostAddress() + ", behind its end "
-                    + second.getHostAddress() + ".");
+            throw new IllegalArgumentException("The range begins at " + first.getHostAddress()
+                    + ", which is after its end " + second.getHostAddress() + ".");
         }
     }
 

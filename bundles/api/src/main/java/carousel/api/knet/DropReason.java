@@ -1,33 +1,38 @@
 package carousel.api.knet;
 
-/** Why a packet or message went no further. */
+/** The reason why the link manager dropped a packet or message. The load balancer has its own {@code DropReason}. */
 public enum DropReason {
-    /** Sealed by another key or another configuration, changed on its way, or not sealed at all. Includes failed TLS handshakes. */
+    /**
+     * The packet has a different key or crypto configuration, was modified, or is unencrypted. Includes failed TLS
+     * handshakes.
+     */
     NOT_AUTHENTIC,
-    /** Came in clear, no crypto configuration is there, and clear traffic is refused. */
+    /** No crypto configuration is installed, and unencrypted traffic is not allowed. */
     CLEAR_REFUSED,
-    /** Header, length or fragment numbers are wrong. */
+    /** The header, length or fragment numbers are invalid. */
     MALFORMED,
     /** The sender's host id is not configured. */
     UNKNOWN_HOST,
-    /** The sender has no such link, or data came from an address of no link. */
+    /** The sender has no such link, or the source address of a data packet matches none of its links. */
     UNKNOWN_LINK,
-    /** The access list of the link refused the sender's address. */
+    /** The link's access list rejected the source address. */
     NOT_ALLOWED,
-    /** Data of a host that has no usable link (knet-wire 3.3). */
+    /** The data came from a host that has no usable link (knet-wire 3.3). */
     NOT_REACHABLE,
-    /** Data seen before (knet-wire 3.4). */
+    /** The data has already been received (knet-wire 3.4). */
     DUPLICATE,
-    /** A message whose fragments never all came (knet-wire 3.5). */
+    /** Some fragments of the message never arrived (knet-wire 3.5). */
     INCOMPLETE,
-    /** A compressed message of an unknown model, or one that no provider could decompress. */
+    /** The compression model is unknown, or no provider could decompress the message. */
     UNDECODABLE,
-    /** A message for a channel on which nobody listens, or without content. */
+    /** The message is empty, or its channel is not open. */
     NO_CHANNEL,
-    /** A message that the listener did not accept. */
+    /** {@link KnetListener#accepts} rejected the message. */
     FILTERED,
-    /** Not sent or not decrypted, because the crypto configuration has no provider: nothing leaves unprotected. */
+    /**
+     * The packet was not sent or not decrypted because the crypto provider is missing. It is never sent unencrypted.
+     */
     NO_CRYPTO,
-    /** A message for a host that is not reachable. */
+    /** The destination host is unreachable. */
     NO_ROUTE
 }

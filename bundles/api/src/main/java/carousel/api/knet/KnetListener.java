@@ -3,34 +3,35 @@ package carousel.api.knet;
 import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** What the link manager tells its owner, on the node's loop. */
+/** Receives the messages and events of a link manager. Methods are called on the event loop and must not block. */
 @ConsumerType
 public interface KnetListener {
     /**
-     * A message came, whole, decrypted, decompressed and for the first time; also the node's own, by loopback.
+     * Handles a complete message, after decryption, decompression and the removal of duplicates. The node's own
+     * messages also arrive here.
      *
-     * @param sourceHostId who sent it
-     * @param message its bytes between position and limit; valid only during the call
+     * @param sourceHostId the sender
+     * @param message the payload, between position and limit; valid only during the call
      */
     void received(int sourceHostId, ByteBuffer message);
 
     /**
-     * Whether a message from the network is for this node at all, the receiving half of libknet's destination filter
-     * (knet-wire 3.6). One that is refused is dropped and counted as {@link DropReason#FILTERED}.
+     * Returns whether a message from the network is addressed to this node (knet-wire 3.6). A rejected message is
+     * dropped and counted as {@link DropReason#FILTERED}. The default accepts all messages.
      *
-     * @param message its bytes between position and limit; valid only during the call, to be left as it is
+     * @param message the payload, between position and limit; valid only during the call, and must not be modified
      */
     default boolean accepts(int sourceHostId, ByteBuffer message) {
         return true;
     }
 
-    /** A host's first link came up or its last went down. */
+    /** Reports that a host has become reachable or unreachable. */
     void reachabilityChanged(int hostId, boolean reachable);
 
     /**
-     * A host's process has ended, as far as can be known: its last link went down, its system answered that nobody listens
-     * there, and it was not heard since. Follows {@link #reachabilityChanged}. Some hosts never say so, for instance behind a
-     * packet filter, or when the machine itself died.
+     * Reports that a host's process has exited: its last link is down, its operating system reported a closed port, and
+     * no packet has arrived since. It follows {@link #reachabilityChanged}. There is no such call if a firewall drops
+     * the report or the machine itself fails.
      */
     default void hostGone(int hostId) {}
 
@@ -39,9 +40,9 @@ public interface KnetListener {
         return false;
     }
 
-    /** A link came up or went down. */
+    /** Reports that a link came up or went down. */
     default void linkChanged(int hostId, int linkNumber, boolean connected) {}
 
-    /** The fragment size for all destinations changed ({@link Knet#dataMtuBytes}). */
+    /** Reports a change of {@link Knet#dataMtuBytes}. */
     default void dataMtuChanged(int newDataMtuBytes) {}
 }

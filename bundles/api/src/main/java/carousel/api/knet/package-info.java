@@ -1,4 +1,4 @@
-/** The link manager: reliable choice of links below, one datagram service to every node above. */
+/** The link manager, which sends datagrams to the other nodes over one or more redundant links. */
 @Export
 @NullMarked
 @Version("1.2.0")

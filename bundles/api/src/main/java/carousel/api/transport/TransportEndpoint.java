@@ -3,13 +3,13 @@ package carousel.api.transport;
 import java.net.InetSocketAddress;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** An open local address of a transport. To be used on the node's loop only. */
+/** An open local address of a transport. Methods are called only on the event loop and must not block. */
 @ConsumerType
 public interface TransportEndpoint extends AutoCloseable {
-    /** The address and port in use. */
+    /** Returns the bound address and port. */
     InetSocketAddress localAddress();
 
-    /** A way to one remote address. Costs nothing on the network for a transport without connections. */
+    /** Returns a link to a remote address, without waiting for a connection to be established. */
     TransportLink connect(InetSocketAddress remote);
 
     /**
@@ -18,7 +18,7 @@ public interface TransportEndpoint extends AutoCloseable {
      */
     default void useKeys(LinkKeys keys) {}
 
-    /** Closes the endpoint and every link made from it; no listener call follows. */
+    /** Closes the endpoint and all its links. The listener must not be called afterwards. */
     @Override
     void close();
 }

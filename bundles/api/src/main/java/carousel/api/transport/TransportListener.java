@@ -4,35 +4,52 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** What an endpoint tells its owner, on the node's loop. */
+/**
+ * Receives the packets and errors of an endpoint. A transport must call it only on the event loop. No method blocks.
+ */
 @ConsumerType
 public interface TransportListener {
     /**
-     * A packet came.
+     * Handles a received packet.
      *
-     * @param packet its bytes between position and limit, at least one; valid only during the call, and may be changed
+     * @param packet at least one byte between position and limit. The listener may modify the buffer, and does not use
+     *     it after the call
      * @param source the sender's address and port
      */
     void received(ByteBuffer packet, InetSocketAddress source);
 
     /**
-     * A packet was refused because it is longer than the local interface or a known path allows. Longer ones will be too.
+     * Reports that a packet was too long for the local interface or the path.
      *
-     * @param link the link it was sent on
-     * @param packetSizeBytes its length, without IP and transport headers; when a router refused it and does not tell which
-     *     one it was, the shortest length that it would refuse
-     * @param pathMtuBytes the largest IP packet that is known to pass, 0 when unknown
+     * @param link the link on which it was sent
+     * @param packetSizeBytes its length without IP and transport headers. If a router does not identify the packet,
+     *     pass the shortest length that the router would reject
+     * @param pathMtuBytes the largest IP packet that is known to pass, or 0 if unknown
      */
     void packetTooLong(TransportLink link, int packetSizeBytes, int pathMtuBytes);
 
-    /** The link's peer or the way to it is known not to be there (for instance by ICMP). Heartbeats decide when it is back. */
+    /**
+     * Reports that the peer is unreachable, for example after an ICMP error. The link goes down until heartbeats
+     * succeed again.
+     */
     void unreachable(TransportLink link, String reason);
 
     /**
-     * As {@link #unreachable}, and more: the peer's host answered that nobody listens at the peer's address. Its process has
-     * ended, or is about to start.
+     * Reports that the peer's host is running but its port is closed, so its process has exited or has not started yet.
+     * It implies {@link #unreachable}. The default calls {@link #refused}, for listeners that implement only that
+     * method.
      */
     default void portClosed(TransportLink link, String reason) {
+        refused(link, reason);
+    }
+
+    /**
+     * Reports a closed port. The default calls {@link #unreachable}.
+     *
+     * @deprecated use {@link #portClosed}
+     */
+    @Deprecated
+    default void refused(TransportLink link, String reason) {
         unreachable(link, reason);
     }
 

@@ -1,4 +1,4 @@
-/** SPI for link transports: how knet packets get from one address to another. */
+/** The provider interface for transports, which carry knet packets between two addresses. */
 @Export
 @NullMarked
 @Version("1.2.0")

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens link managers and tells them, each on its own loop, which providers are there. Providers come and go on any
- * thread; a link manager always takes the newest set, so it does not matter in which order the news reaches it.
+ * Opens link managers and passes them the available providers, each on its own event loop. Providers can change on any
+ * thread. A link manager always reads the newest set, so the order of the notifications does not matter.
  */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = KnetFactory.class, immediate = true)
 public final class KnetComponent implements KnetFactory {
@@ -68,7 +68,7 @@ public final class KnetComponent implements KnetFactory {
     void bindReadyNode(Node node) {
         readyNode.set(node);
         for (KnetHandle handle : handles) {
-            var unused = handle.loop().tryExecute(handle::startupFinished);
+            handle.loop().tryExecute(handle::startupFinished);
         }
     }
 
@@ -76,7 +76,7 @@ public final class KnetComponent implements KnetFactory {
         readyNode.compareAndSet(node, null);
     }
 
-    /** Closes what its users left open. */
+    /** Closes the link managers that are still open. */
     @Deactivate
     void deactivate() {
         for (KnetHandle handle : handles) {
@@ -84,7 +84,7 @@ public final class KnetComponent implements KnetFactory {
         }
     }
 
-    /** A transport came. */
+    /** Adds a transport. It is public so that tools can assemble a link manager without a framework. */
     @Reference(
             cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC,
@@ -99,7 +99,7 @@ public final class KnetComponent implements KnetFactory {
         providerRemoved();
     }
 
-    /** A compression model came. */
+    /** Adds a compression model. */
     @Reference(
             cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC,
@@ -114,7 +114,7 @@ public final class KnetComponent implements KnetFactory {
         providerRemoved();
     }
 
-    /** A crypto model came. */
+    /** Adds a crypto model. */
     @Reference(
             cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC,
@@ -138,12 +138,12 @@ public final class KnetComponent implements KnetFactory {
             try {
                 handle.loop().execute(() -> handle.useProviders(providers()));
             } catch (RejectedExecutionException e) {
-                LOG.debug("A loop that has ended needs no provider", e);
+                LOG.debug("Did not pass a new provider to a link manager, because its event loop has stopped", e);
             }
         }
     }
 
-    /** Returns when no link manager uses what left, so that its bundle can stop in peace. */
+    /** Blocks until no link manager uses the removed provider, so that its bundle can stop safely. */
     private void providerRemoved() {
         for (KnetHandle handle : handles) {
             runAndWait(handle, () -> handle.useProviders(providers()));
@@ -166,10 +166,10 @@ public final class KnetComponent implements KnetFactory {
                 }
             });
             if (!loop.await(done)) {
-                LOG.warn("A provider that leaves may still be in use: the event loop has ended or hangs");
+                LOG.warn("A removed provider may still be in use, because the event loop has stopped or is blocked");
             }
         } catch (RejectedExecutionException e) {
-            LOG.debug("A loop that has ended uses no provider", e);
+            LOG.debug("Did not wait for a link manager, because its event loop has stopped", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A link manager: puts the parts together and keeps the list of hosts and links. Of the loop only. */
+/** A link manager. It connects the parts and manages the hosts and links. Use it on the event loop only. */
 public final class KnetHandle implements Knet {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
 
@@ -129,7 +129,7 @@ public final class KnetHandle implements Knet {
         heartbeat = new Heartbeat(loop, hosts, linkStates, control, compression);
     }
 
-    /** Begins to work with the providers that are there. */
+    /** Starts the heartbeat and uses the given providers. */
     void start(ProviderSet providers) {
         if (!closed) {
             heartbeat.start();
@@ -137,7 +137,7 @@ public final class KnetHandle implements Knet {
         }
     }
 
-    /** Uses the providers that are there now, and lets go of those that left. */
+    /** Uses the current providers and releases those that were removed. */
     void useProviders(ProviderSet providers) {
         if (closed) {
             return;
@@ -152,7 +152,7 @@ public final class KnetHandle implements Knet {
         reportMissingProviders();
     }
 
-    /** Notes that all bundles have started, so that a provider that is missing now is a fault. */
+    /** Records that all bundles have started, so that a provider that is missing now is a fault. */
     void startupFinished() {
         missingProviders.startupFinished();
         if (!closed) {
@@ -175,10 +175,10 @@ public final class KnetHandle implements Knet {
         checkOpen();
         SettingsCheck.checkHostId(hostId);
         if (hostId == nodeId) {
-            throw new IllegalArgumentException("Host " + hostId + " is this node itself.");
+            throw new IllegalArgumentException("Host " + hostId + " is the local node and cannot be added as a peer.");
         }
         if (hosts.get(hostId) != null) {
-            throw new IllegalArgumentException("Host " + hostId + " is known already.");
+            throw new IllegalArgumentException("Host " + hostId + " has already been added.");
         }
         hosts.add(new Host(hostId, name, pool, counters));
     }
@@ -201,11 +201,11 @@ public final class KnetHandle implements Knet {
         checkOpen();
         Host host = find(hostId);
         if (host == null) {
-            throw new IllegalArgumentException("Host " + hostId + " is not known.");
+            throw new IllegalArgumentException("Host " + hostId + " is unknown. Add the host before its links.");
         }
         SettingsCheck.check(link);
         if (host.link(link.linkNumber()) != null) {
-            throw new IllegalArgumentException("Host " + hostId + " has a link " + link.linkNumber() + " already.");
+            throw new IllegalArgumentException("Host " + hostId + " already has link " + link.linkNumber() + ".");
         }
         endpoints.check(link);
         PathMtuDiscovery pathMtu = new PathMtuDiscovery(loop, linkStates, control, crypto, settings);
@@ -226,8 +226,8 @@ public final class KnetHandle implements Knet {
         if (!before.transport().equals(changed.transport())
                 || !before.local().equals(changed.local())
                 || !Objects.equals(before.remote(), changed.remote())) {
-            throw new IllegalArgumentException("Transport and addresses of link " + link.number + " to host " + hostId
-                    + " cannot change while it is configured; remove it and add it anew.");
+            throw new IllegalArgumentException("The transport and addresses of link " + link.number + " to host "
+                    + hostId + " cannot be changed. Remove the link and add it again.");
         }
         link.update(changed);
         if (before.priority() != changed.priority()) {
@@ -259,7 +259,7 @@ public final class KnetHandle implements Knet {
         Link link = existing(hostId, linkNumber);
         if (!link.settings().isDynamic()) {
             throw new IllegalArgumentException("Link " + linkNumber + " to host " + hostId
-                    + " is static: its access list is the address of its peer.");
+                    + " is static and accepts only its peer's address. Only dynamic links have access lists.");
         }
         link.accessList().set(rules);
     }
@@ -279,7 +279,7 @@ public final class KnetHandle implements Knet {
         linkStates.rediscoverMtus();
     }
 
-    /** Logs a manual MTU, in libknet's words. */
+    /** Logs a manual MTU with libknet's wording. */
     private static void logManualMtu(int bytes) {
         LOG.info("pmtud: MTU manually set to: {}", bytes);
     }
@@ -408,7 +408,7 @@ public final class KnetHandle implements Knet {
         return counters.snapshot();
     }
 
-    /** Memory of incomplete messages, and what is kept of it for the next ones: bounded, whatever comes (knet-wire 3.5). */
+    /** Returns the memory of all reassembly buffers, used or pooled. It is bounded for any input (knet-wire 3.5). */
     public int reassemblyMemoryBytes() {
         int sum = pool.memoryBytes();
         for (Host host : hosts.all()) {
@@ -473,7 +473,7 @@ public final class KnetHandle implements Knet {
     private static void checkMessage(ByteBuffer message) {
         if (!message.hasRemaining() || message.remaining() > MAX_MESSAGE_BYTES) {
             throw new IllegalArgumentException(
-                    "A message has 1 to " + MAX_MESSAGE_BYTES + " bytes, not " + message.remaining() + ".");
+                    "The message has " + message.remaining() + " bytes, expected 1 to " + MAX_MESSAGE_BYTES + ".");
         }
     }
 }

@@ -44,7 +44,7 @@ public final class SettingsCheck {
         checkAddress("remote", remote);
         if (settings.local().getAddress().getClass() != remote.getAddress().getClass()) {
             throw new IllegalArgumentException(
-                    "local " + settings.local() + " and remote " + remote + " are of different address families.");
+                    "local " + settings.local() + " and remote " + remote + " have different address families.");
         }
     }
 

@@ -22,7 +22,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Messages cost no memory once the link manager has warmed up. */
+/** Messages allocate no memory once the link manager has warmed up. */
 class AllocationTest {
     private static final int MESSAGES = 5000;
     private static final InetSocketAddress PEER = TestNode.address(2, 0);

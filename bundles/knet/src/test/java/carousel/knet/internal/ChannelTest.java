@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Messages beside the ring's. */
+/** Tests the channels other than the ring's. */
 class ChannelTest {
     private final VirtualClock clock = new VirtualClock();
     private final VirtualNetwork network = new VirtualNetwork(clock, 1);

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Sealing and opening of everything, with a toy in the place of a crypto model (knet-wire 2.6, 5.2). */
+/** Tests that all packets are encrypted and decrypted, with a fake crypto model (knet-wire 2.6, 5.2). */
 class CryptoPipelineTest {
     private final VirtualClock clock = new VirtualClock();
     private final VirtualNetwork network = new VirtualNetwork(clock, 1);
@@ -116,7 +116,7 @@ class CryptoPipelineTest {
         assertArrayEquals(Payloads.text(3, 100), nodes.get(1).received.get(1).bytes());
         assertNothingWasSentUnencrypted();
 
-        // the wanted model takes over from the stand-in without a break
+        // the configured model replaces the fallback without an interruption
         TestCrypto wanted = new TestCrypto("nss");
         node.useCryptos(standIn, wanted);
         assertEquals(0, standIn.open);

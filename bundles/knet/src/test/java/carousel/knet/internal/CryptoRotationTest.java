@@ -130,7 +130,7 @@ class CryptoRotationTest {
         pair(FIRST);
         Knet knet = nodes.get(0).handle;
         assertEquals(
-                "Crypto slot 1 is in use; choose another one first.",
+                "Crypto slot 1 is in use. Select another slot before you change it.",
                 assertThrows(IllegalStateException.class, () -> knet.setCrypto(1, SECOND))
                         .getMessage());
         assertThrows(IllegalStateException.class, () -> knet.setCrypto(1, null));
@@ -142,7 +142,7 @@ class CryptoRotationTest {
         pair(FIRST);
         Knet knet = nodes.get(0).handle;
         assertEquals(
-                "Crypto slot 2 is empty; fill it first.",
+                "Crypto slot 2 is empty. Configure it before you select it.",
                 assertThrows(IllegalArgumentException.class, () -> knet.useCrypto(2))
                         .getMessage());
         assertEquals(
@@ -162,7 +162,7 @@ class CryptoRotationTest {
         Knet knet = nodes.get(0).handle;
         String sentence = assertThrows(IllegalArgumentException.class, () -> knet.setCrypto(2, SECOND))
                 .getMessage();
-        assertEquals("Crypto model nss refused openssl aes256/sha256: Cipher aes256 is not offered.", sentence);
+        assertEquals("Crypto model nss rejected openssl aes256/sha256: Cipher aes256 is not offered.", sentence);
         assertThrows(IllegalArgumentException.class, () -> knet.useCrypto(2));
     }
 

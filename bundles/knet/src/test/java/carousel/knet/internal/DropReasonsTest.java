@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Whatever goes no further is counted by its reason. */
+/** Every dropped packet is counted under its reason. */
 class DropReasonsTest {
     private final VirtualClock clock = new VirtualClock();
     private final VirtualNetwork network = new VirtualNetwork(clock, 1);

@@ -14,21 +14,24 @@ import carousel.api.transport.TransportLink;
 import carousel.api.transport.TransportListener;
 import carousel.api.transport.TransportProvider;
 import carousel.api.transport.TransportSettings;
+import carousel.loop.internal.NodeEventLoop;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Providers come and go on other threads than the loop's. */
+/** Providers are added and removed on threads other than the event loop. */
 class KnetComponentTest {
-    private final ThreadLoop loop = new ThreadLoop();
+    private final NodeEventLoop loop = NodeEventLoop.onNio();
     private final KnetComponent component = new KnetComponent();
 
-    /** Counts its open endpoints and goes nowhere. */
+    /** Counts its open endpoints and discards all packets. */
     private static final class CountingTransport implements TransportProvider {
         final AtomicInteger open = new AtomicInteger();
 
@@ -78,7 +81,7 @@ class KnetComponentTest {
         public void close() {}
     }
 
-    private static final class Deaf implements KnetListener {
+    private static final class IgnoringListener implements KnetListener {
         @Override
         public void received(int sourceHostId, ByteBuffer message) {}
 
@@ -91,9 +94,13 @@ class KnetComponentTest {
         loop.close();
     }
 
+    private <T> T call(Supplier<T> task) throws ExecutionException, InterruptedException {
+        return CompletableFuture.supplyAsync(task, loop).get();
+    }
+
     private Knet openWithLink() throws ExecutionException, InterruptedException {
-        return loop.call(() -> {
-            Knet knet = component.open(KnetSettings.defaults(1), loop, new Deaf());
+        return call(() -> {
+            Knet knet = component.open(KnetSettings.defaults(1), loop, new IgnoringListener());
             knet.addHost(2, "two");
             knet.addLink(2, TestNode.link(1, 2, 0, "udp", 1));
             return knet;
@@ -101,7 +108,7 @@ class KnetComponentTest {
     }
 
     private boolean isEnabled(Knet knet) throws ExecutionException, InterruptedException {
-        return loop.call(() -> knet.links().get(1).enabled());
+        return call(() -> knet.links().get(1).enabled());
     }
 
     @Test
@@ -112,7 +119,7 @@ class KnetComponentTest {
 
         component.unbindTransport(transport);
         component.bindTransport(new CountingTransport(), Map.of());
-        // the news is in the queue before this question
+        // the notification is queued before this query
         assertTrue(isEnabled(openWithLink()));
     }
 
@@ -132,7 +139,7 @@ class KnetComponentTest {
         CountingTransport transport = new CountingTransport();
         component.bindTransport(transport, Map.of());
         Knet knet = openWithLink();
-        int open = loop.call(() -> {
+        int open = call(() -> {
             component.unbindTransport(transport);
             return transport.open.get();
         });
@@ -198,10 +205,10 @@ class KnetComponentTest {
     @Test
     void namesTheSettingThatIsOutOfRange() {
         KnetSettings badMtu = KnetSettings.defaults(1).withPathMtu(30_000, 65_536);
-        IllegalArgumentException problem =
-                assertThrows(IllegalArgumentException.class, () -> component.open(badMtu, loop, new Deaf()));
+        IllegalArgumentException problem = assertThrows(
+                IllegalArgumentException.class, () -> component.open(badMtu, loop, new IgnoringListener()));
         assertTrue(String.valueOf(problem.getMessage()).contains("manualMtuBytes"));
         KnetSettings badId = KnetSettings.defaults(0);
-        assertThrows(IllegalArgumentException.class, () -> component.open(badId, loop, new Deaf()));
+        assertThrows(IllegalArgumentException.class, () -> component.open(badId, loop, new IgnoringListener()));
     }
 }

@@ -43,7 +43,7 @@ class LinkChangesTest {
         network.isRecording = true;
     }
 
-    /** Sends one message and tells on which links it went. */
+    /** Sends one message and returns the links that carried it. */
     private List<Integer> linksOfOneMessage(int seed) {
         network.sent.clear();
         b.received.clear();
@@ -118,7 +118,7 @@ class LinkChangesTest {
         assertEquals(List.of(0), linksOfOneMessage(9));
     }
 
-    /** Fewer pings at once, so more patience at once: the new interval is beyond the old timeout. */
+    /** The new interval exceeds the old timeout, so the new timeout must apply immediately. */
     @Test
     void linkStaysUpWhenThePingIntervalGrows() {
         pair(1);
@@ -161,8 +161,7 @@ class LinkChangesTest {
         String sentence = assertThrows(IllegalArgumentException.class, () -> a.handle.updateLink(2, moved))
                 .getMessage();
         assertEquals(
-                "Transport and addresses of link 0 to host 2 cannot change while it is configured; remove it and add it"
-                        + " anew.",
+                "The transport and addresses of link 0 to host 2 cannot be changed. Remove the link and add it again.",
                 sentence);
         assertThrows(IllegalArgumentException.class, () -> a.handle.updateLink(2, TestNode.link(1, 2, 0, "sctp", 1)));
         assertEquals(
@@ -345,7 +344,7 @@ class LinkChangesTest {
         pair(1);
         List<AccessRule> rules = List.of(AccessRule.address(Action.ACCEPT, address("10.9.9.9")));
         assertEquals(
-                "Link 0 to host 2 is static: its access list is the address of its peer.",
+                "Link 0 to host 2 is static and accepts only its peer's address. Only dynamic links have access lists.",
                 assertThrows(IllegalArgumentException.class, () -> a.handle.setAccessList(2, 0, rules))
                         .getMessage());
         linksOfOneMessage(1);
@@ -356,7 +355,7 @@ class LinkChangesTest {
         pair(1);
         a.handle.addHost(3, "c");
         assertEquals(
-                "The local address /10.0.0.1:5405 has static links; a dynamic one needs another.",
+                "The local address /10.0.0.1:5405 has static links; a dynamic link needs a different address or port.",
                 assertThrows(IllegalArgumentException.class, () -> a.handle.addLink(3, dynamicLink(1, 0)))
                         .getMessage());
         a.handle.addLink(3, dynamicLink(1, 1));

@@ -29,7 +29,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Links at fe80::1%if0: the system knows them by the number of an interface, which may come later, go, and come back as another. */
+/**
+ * Tests link-local addresses such as fe80::1%if0, whose interface can appear late or be recreated with another index.
+ */
 class LinkLocalTest {
     private final VirtualClock clock = new VirtualClock();
     private final VirtualNetwork network = new VirtualNetwork(clock, 1);
@@ -103,7 +105,7 @@ class LinkLocalTest {
         assertEquals(2, network.openEndpoints());
     }
 
-    /** An open address stays with its interface, and goes by the new name when it is told. */
+    /** An open endpoint stays bound to its interface, and uses the new name after an update. */
     @Test
     void linkSurvivesARenamedInterface() {
         interfaces.put("if0", 3);
@@ -151,7 +153,7 @@ class LinkLocalTest {
         assertEquals(number, SystemInterfaceNumbers.of(Inet6Address.getByAddress(host, bytes, -1), lines));
     }
 
-    /** Notes the numbers of interfaces that it is given. */
+    /** Records the interface indexes that it is given. */
     private final class NotingProvider implements TransportProvider {
         private final TransportProvider real;
 

@@ -129,7 +129,7 @@ class LinkStateTest {
         node.peer(2, 1);
         clock.runMillis(20_200);
         assertTrue(node.status(2, 0).connected());
-        // there and back
+        // one round trip
         assertEquals(100, node.status(2, 0).latencyMicros());
         peer.setAnswers(false);
         // the last pong came 200 ms ago
@@ -152,7 +152,7 @@ class LinkStateTest {
         for (int i = 0; i < 5; i++) {
             peer.broadcast(Payloads.text(i, 40));
         }
-        // a timed ping tells of the numbers in use
+        // a timed ping carries the current sequence number
         clock.runMillis(1000);
         assertEquals(5, node.received.size());
         peer.loop.run(peer.handle::close);

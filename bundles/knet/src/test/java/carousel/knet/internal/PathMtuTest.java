@@ -38,7 +38,7 @@ class PathMtuTest {
         }
     }
 
-    /** On-wire sizes that node 1's clear probes tested. */
+    /** Returns the on-wire sizes of node 1's unencrypted probes. */
     private List<Integer> probes() {
         List<Integer> sizes = new ArrayList<>();
         for (VirtualNetwork.Sent sent : network.sent) {
@@ -65,7 +65,7 @@ class PathMtuTest {
         assertEquals(482, nodes.get(0).handle.dataMtuBytes());
         clock.runMillis(10_000);
         List<Integer> asked = new ArrayList<>(recorded);
-        // what libknet waits for at each size is waited for once, at the shortest that does not pass
+        // libknet uses the full timeout for every size; Carousel uses it once, for the smallest size that fails
         asked.add(1229);
         assertEquals(asked, probes());
         assertEquals(file.dataMtu("A"), nodes.get(0).handle.dataMtuBytes());
@@ -94,7 +94,7 @@ class PathMtuTest {
         pair(0, null);
         clock.runMillis(3000);
         assertEquals(1446, nodes.get(0).handle.dataMtuBytes());
-        // so slow that the quick search finds next to nothing
+        // so slow that nearly every probe exceeds the short timeout
         network.delayNanos = 300_000_000L;
         nodes.get(0).handle.setPathMtu(30_000, 0);
         clock.runMillis(25_000);

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A peer whose system says that nobody listens any more is gone for good, one that is only silent is not. */
+/** A peer whose port is closed has exited. A peer that is only silent has not. */
 class PeerExitTest {
     private static final int UP_MILLIS = 5000;
 
@@ -128,7 +128,7 @@ class PeerExitTest {
         assertEquals(List.of("2 down", "2 gone"), node.reachability);
     }
 
-    /** Only one address was refused, and the peer has been heard at the other ever since. */
+    /** The port is closed on only one address, and packets still arrive on the other. */
     @Test
     void doesNotReportAPeerThatClosedOneAddressBeforeTheOtherWasCut() {
         peer.loop.run(() -> peer.handle.removeLink(1, 0));
@@ -138,7 +138,7 @@ class PeerExitTest {
         assertEquals(List.of("2 down"), node.reachability);
     }
 
-    /** Nothing was heard since: that the other link takes until now to be given up says nothing for the peer. */
+    /** No packet has arrived since, so the late timeout of the other link does not show that the peer is alive. */
     @Test
     void reportsAPeerThatExitsJustAfterTheOtherLinkIsCut() {
         network.disconnected.add(TestNode.address(2, 1).getAddress());

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever the network does, nothing is thrown and nothing is delivered twice. */
+/** No network fault causes an exception or a duplicate delivery. */
 class RandomPacketsTest {
     private static final int MUTATED_PACKETS = 20_000;
 

@@ -27,9 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * An administrator at work, by seed, on a network that loses, doubles, delays and damages packets: links come, go and change,
- * keys, compressions, policies and providers too. Messages arrive whole, at most once and never in clear, and when all is quiet
- * again everything works.
+ * Randomly changes links, keys, compression, policies and providers on a network that loses, duplicates, delays and
+ * corrupts packets. Messages must arrive intact, encrypted and at most once, and the links must work afterwards.
  */
 class RuntimeChangesTest {
     private static final int STEPS = 400;

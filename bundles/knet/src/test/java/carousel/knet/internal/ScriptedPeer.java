@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
-/** A peer that only answers pings, and otherwise sends what a test tells it to. */
+/** A peer that answers pings and sends the packets that a test gives it. */
 final class ScriptedPeer implements TransportListener {
     private final int id;
     private final TransportEndpoint endpoint;
@@ -32,7 +32,7 @@ final class ScriptedPeer implements TransportListener {
         this.answers = answers ? Integer.MAX_VALUE : 0;
     }
 
-    /** Answers so many pings more. */
+    /** Answers only this many more pings. */
     void answerNext(int count) {
         answers = count;
     }

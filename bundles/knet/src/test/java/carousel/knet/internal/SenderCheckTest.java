@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A link takes the same packets as libknet 1.35 does (knet-wire 3.1, 3.2). */
+/** A link accepts the same packets as in libknet 1.35 (knet-wire 3.1, 3.2). */
 class SenderCheckTest {
     private static final int PEER = 2;
     private static final int UNLISTED = 9;
 
-    /** All that carry a link number. */
+    /** The packet types that carry a link number. */
     private static final int[] CONTROL_TYPES = {
         Header.TYPE_PING, Header.TYPE_PONG, Header.TYPE_PMTUD, Header.TYPE_PMTUD_REPLY
     };
@@ -53,7 +53,7 @@ class SenderCheckTest {
         return node.handle.statistics().dropped(reason);
     }
 
-    /** Packets that the links of the peer have taken, by type and link. */
+    /** Returns the packets that the peer's links have accepted, by type and link. */
     private String acceptedPackets() {
         StringBuilder text = new StringBuilder();
         node.handle.links().forEach(link -> {

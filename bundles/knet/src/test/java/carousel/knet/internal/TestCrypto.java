@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32;
 
 /**
- * A toy with the lengths of AES-CBC and SHA-256: a salt, the packet with its bits turned and padded, a checksum with the
- * key. Enough to tell sealed from clear and right from wrong.
+ * A fake cipher with the lengths of AES-CBC and SHA-256: a salt, the padded packet with inverted bits, and a keyed
+ * checksum. It distinguishes encrypted from unencrypted packets, and the right key from a wrong one.
  */
 final class TestCrypto implements CryptoProvider {
     static final int SALT_BYTES = 16;

@@ -20,9 +20,9 @@ import org.slf4j.event.SubstituteLoggingEvent;
 import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.helpers.SubstituteLogger;
 
-/** A link manager on virtual time that remembers what it was told. Node N's link L has the address 10.L.N or fd00::L:N. */
+/** A link manager in virtual time that records its events. Link L of node N has the address 10.L.0.N. */
 final class TestNode implements KnetListener {
-    @SuppressWarnings("ArrayRecordComponent") // compared by content nowhere
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record Message(int source, byte[] bytes) {}
 
     static final int PORT = 5405;
@@ -63,7 +63,7 @@ final class TestNode implements KnetListener {
                 number, transport, address(from, number), address(to, number), priority, 750, 1500, 2048, 2);
     }
 
-    /** Makes the peer known, with links 0 to {@code links - 1}. */
+    /** Adds a peer with the links 0 to {@code links - 1}. */
     void peer(int peer, int links) {
         loop.run(() -> {
             handle.addHost(peer, "node" + peer);

@@ -26,14 +26,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A libknet that is not configured for zstd dies of it: it goes only to peers that have shown to be safe (knet-wire 10.2). */
+/**
+ * zstd crashes a libknet that is not configured for it, so it is sent only to peers that are known to be safe
+ * (knet-wire 10.2).
+ */
 class ZstdHazardTest {
     private static final byte[] MESSAGE = Payloads.text(1, 2000);
 
     private final VirtualClock clock = new VirtualClock();
     private final VirtualNetwork network = new VirtualNetwork(clock, 1);
 
-    /** Behaves like libknet as far as pings go: its time bears no mark. */
+    /** Sends pings without Carousel's mark, as libknet does. */
     private final class Libknet implements TransportListener {
         private final int id;
         private final TransportLink link;

@@ -16,14 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compression of outgoing messages by the configured model and of incoming ones by whatever model they name (knet-wire
- * 2.3, 3.6), as far as providers are there.
+ * Compresses outgoing messages with the configured model, and decompresses incoming ones with the model that they name
+ * (knet-wire 2.3, 3.6).
  */
 public final class Compression {
-    /** The number of an uncompressed message. */
+    /** The model number of an uncompressed message. */
     public static final int NONE = 0;
 
-    /** The number of zstd, the model that a libknet may not survive (knet-wire 10.2). */
+    /** The model number of zstd, which can crash libknet (knet-wire 10.2). */
     public static final int ZSTD = 7;
 
     /** Names of libknet's models, by their numbers (knet-wire 2.3). */
@@ -44,7 +44,7 @@ public final class Compression {
     private @Nullable Compressor compressor;
     private @Nullable ByteBuffer compressed;
     private int usedModelNumber = NONE;
-    /** Model with which the others compress, if they have the same configuration; unknown below {@link #NONE}. */
+    /** The model that peers with the same configuration use, or a negative number if it is unknown. */
     private int clusterModelNumber = NONE;
 
     private boolean isFailureLogged;
@@ -67,12 +67,12 @@ public final class Compression {
         updateClusterModel(settings, null);
     }
 
-    /** Whether messages of the others cannot be read, so that links have to be down. */
+    /** Returns whether the peers' messages cannot be decompressed, so that the links must be down. */
     public boolean isDecompressorMissing() {
         return settings != null && missingDecompressor.isOverdue();
     }
 
-    /** Logs, once, that links are down because messages of the others cannot be read. */
+    /** Logs once that the links are down because the decompressor is missing. */
     public void reportMissingDecompressor() {
         if (settings != null && missingProviders.isStartupFinished()) {
             missingDecompressor.report(settings.model());
@@ -88,9 +88,9 @@ public final class Compression {
     }
 
     /**
-     * Changes the model for outgoing messages, or ends their compression.
+     * Changes the model for outgoing messages. Null disables compression.
      *
-     * @throws IllegalArgumentException when the model is there and refuses the level; nothing changes then
+     * @throws IllegalArgumentException if the model rejects the level; the previous model stays in use
      */
     public void configure(@Nullable CompressionSettings wanted) {
         CompressionProvider provider = wanted == null ? null : bestFor(wanted);
@@ -102,20 +102,20 @@ public final class Compression {
         isFailureLogged = false;
         isPostponementLogged = false;
         updateClusterModel(wanted, provider);
-        missingDecompressor.found(); // the next message shows whether it is
+        missingDecompressor.found(); // the next message shows whether it is still missing
     }
 
-    /** The number of the model that outgoing messages are compressed with now, {@link #NONE} without one. */
+    /** Returns the number of the model for outgoing messages, or {@link #NONE}. */
     public int transmitModelNumber() {
         CompressionProvider provider = transmitProvider;
         return provider == null || compressor == null ? NONE : provider.modelNumber();
     }
 
     /**
-     * Compresses a message if that is configured, possible and of use.
+     * Compresses a message if compression is configured and available, and makes the message shorter.
      *
-     * @param isSafeForAll whether all who get it can take the model
-     * @return the message itself, or a buffer that is valid until the next call; {@link #usedModelNumber} tells which
+     * @param isSafeForAll whether all receivers can handle the model
+     * @return the message itself, or a buffer that is valid until the next call; see {@link #usedModelNumber}
      */
     public ByteBuffer compress(ByteBuffer message, boolean isSafeForAll) {
         usedModelNumber = NONE;
@@ -138,7 +138,7 @@ public final class Compression {
                 target = ByteBuffer.allocateDirect(Knet.MAX_MESSAGE_BYTES);
                 compressed = target;
             }
-            // a result that is not shorter is not wanted
+            // The limit makes the compressor fail unless the result is shorter.
             target.clear().limit(length - 1);
             if (compress(encoder, message, target)) {
                 target.flip();
@@ -153,12 +153,12 @@ public final class Compression {
         return message;
     }
 
-    /** Number of the model that {@link #compress} has just used, for the data header. */
+    /** Returns the number of the model that the last call of {@link #compress} used, for the data header. */
     public int usedModelNumber() {
         return usedModelNumber;
     }
 
-    /** Decompresses a message into a buffer that is valid until the next call; null when that is not possible. */
+    /** Decompresses a message into a buffer that is valid until the next call. Returns null on failure. */
     public @Nullable ByteBuffer decompress(int modelNumber, ByteBuffer message) {
         ByteBuffer target = decompressed;
         if (target == null) {
@@ -190,7 +190,7 @@ public final class Compression {
         return target;
     }
 
-    /** Takes the providers that are there now, the best first. Those in use that are still the best stay undisturbed. */
+    /** Sets the available providers, highest ranking first. A provider in use is replaced only by a better one. */
     public void useProviders(List<CompressionProvider> currentProviders) {
         available = currentProviders;
         for (int number = 1; number <= MAX_MODEL_NUMBER; number++) {
@@ -240,7 +240,8 @@ public final class Compression {
     private void logPostponement(CompressionSettings wanted) {
         if (!isPostponementLogged) {
             LOG.info(
-                    "compress: Messages go uncompressed until every peer has shown that {} does it no harm",
+                    "compress: Sending uncompressed messages until every Corosync peer has sent {} itself,"
+                            + " because that model can crash a daemon that is not configured for it",
                     wanted.model());
             isPostponementLogged = true;
         }
@@ -254,7 +255,7 @@ public final class Compression {
         closeCompressor();
         transmitProvider = best;
         if (best == null) {
-            return; // the others may go on with its model
+            return; // the peers may still use this model
         }
         updateClusterModel(wanted, best);
         isFailureLogged = false;
@@ -262,7 +263,7 @@ public final class Compression {
             compressor = best.newCompressor(wanted.level());
         } catch (RuntimeException e) {
             LOG.error(
-                    "compress: Model {} refused level {}, messages are sent uncompressed: {}",
+                    "compress: Model {} rejected knet_compression_level {}, so messages are sent uncompressed: {}",
                     wanted.model(),
                     wanted.level(),
                     e.getMessage());
@@ -283,7 +284,7 @@ public final class Compression {
 
     private void logFailure(String operation, RuntimeException e) {
         if (!isFailureLogged) {
-            LOG.error("compress: A model failed to {}", operation, e);
+            LOG.error("compress: The compression provider failed to {} a message", operation, e);
             isFailureLogged = true;
         }
     }

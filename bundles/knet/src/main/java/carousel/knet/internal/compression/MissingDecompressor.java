@@ -37,7 +37,7 @@ final class MissingDecompressor {
     /** Records that a provider is available again or that the model has changed. */
     void found() {
         if (isReported) {
-            LOG.info("compress: What others send can be read again, links are used again");
+            LOG.info("compress: Messages from peers can be decompressed again; bringing the links up");
         }
         isMissing = false;
         isReported = false;
@@ -52,7 +52,8 @@ final class MissingDecompressor {
     void report(String model) {
         if (!isReported) {
             LOG.error(
-                    "compress: No provider for model {}, with which the others compress: all links are down until there is one",
+                    "compress: No provider for model {}, which the peers use. All links stay down until you"
+                            + " install its bundle",
                     model);
             isReported = true;
         }

@@ -1,3 +1,4 @@
+/** Compresses and decompresses messages with the available providers. */
 @NullMarked
 package carousel.knet.internal.compression;
 

@@ -7,11 +7,12 @@ import carousel.knet.internal.link.Link;
 import carousel.knet.internal.wire.Header;
 import carousel.knet.internal.wire.PacketCheck;
 import carousel.knet.internal.wire.Ping;
+import carousel.text.log.LogLimiter;
+import carousel.text.log.LogLimiters;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.HashMap;
-import java.util.Map;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -21,9 +22,9 @@ import org.slf4j.Logger;
  * switch encryption off.
  */
 public final class CryptoMismatch {
-    private static final long PERIOD_NANOS = 60_000_000_000L;
+
     private static final String REMEDY =
-            "; secauth, crypto_cipher, crypto_hash and the key have to be the same on all nodes";
+            "; secauth, crypto_cipher, crypto_hash and the key must be the same on all nodes";
 
     /** The id under which all senders outside of the nodelist share one rate limit. */
     private static final int UNLISTED = 0;
@@ -31,7 +32,8 @@ public final class CryptoMismatch {
     private final EventLoop loop;
     private final HostTable hosts;
     private final Logger logger;
-    private final Map<Integer, Long> loggedNanosByHost = new HashMap<>();
+    private final LogLimiters<Integer> limiters =
+            new LogLimiters<>(HostTable.MAX_HOST_ID + 1, () -> LogLimiter.every(Duration.ofMinutes(1)));
 
     public CryptoMismatch(EventLoop loop, HostTable hosts, Logger logger) {
         this.loop = loop;
@@ -39,12 +41,12 @@ public final class CryptoMismatch {
         this.logger = logger;
     }
 
-    /** Notes that a packet came which is none in clear, though this node expects those alone. */
+    /** Handles a packet that looks encrypted, although this node does not use encryption. */
     public void unreadable(InetSocketAddress source) {
         Host host = unreachableHostAt(source);
         if (host != null && takeLine(host.id)) {
             logger.warn(
-                    "rx: host: {} seems to encrypt its packets, and this node does not (they come from {}){} (Corosync"
+                    "rx: host: {} seems to encrypt its packets, and this node does not (source address {}){} (Corosync"
                             + " encrypts by default since the release after 3.1.10)",
                     host.id,
                     Link.formatAddress(source),
@@ -52,21 +54,21 @@ public final class CryptoMismatch {
         }
     }
 
-    /** Notes a packet that no key decrypts. It may be unencrypted. */
+    /** Handles a packet that no key decrypts. It may be unencrypted. */
     public void notAuthentic(ByteBuffer packet, InetSocketAddress source) {
         Host host = unreachableHostAt(source);
         if (host == null || !isUnencrypted(packet, host)) {
             otherKey(source);
         } else if (takeLine(host.id)) {
             logger.warn(
-                    "rx: host: {} does not encrypt its packets, and this node does (they come from {}){}",
+                    "rx: host: {} does not encrypt its packets, and this node does (source address {}){}",
                     host.id,
                     Link.formatAddress(source),
                     REMEDY);
         }
     }
 
-    /** Notes a packet that was made with another key, cipher or hash. */
+    /** Handles a packet with a different key, cipher or hash. */
     public void otherKey(InetSocketAddress source) {
         Host host = unreachableHostAt(source);
         if (host != null && takeLine(host.id)) {
@@ -118,12 +120,6 @@ public final class CryptoMismatch {
 
     /** Returns true once a minute for each host. */
     private boolean takeLine(int hostId) {
-        long now = loop.nanoTime();
-        Long loggedNanos = loggedNanosByHost.get(hostId);
-        if (loggedNanos != null && now - loggedNanos < PERIOD_NANOS) {
-            return false;
-        }
-        loggedNanosByHost.put(hostId, now);
-        return true;
+        return limiters.get(hostId).tryAcquire(loop.nanoTime());
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One crypto configuration and whoever carries it out now. */
+/** One crypto configuration and the provider that currently implements it. */
 final class CryptoSlot {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
 
@@ -19,7 +19,7 @@ final class CryptoSlot {
     private @Nullable PacketCrypto packetCrypto;
     private CryptoOverhead overhead = CryptoOverhead.NONE;
     private boolean isFailureLogged;
-    private String lastError = "No provider is there.";
+    private String lastError = "No crypto provider is installed.";
 
     CryptoSlot(CryptoSettings settings) {
         this.settings = settings;
@@ -33,7 +33,7 @@ final class CryptoSlot {
         return packetCrypto != null;
     }
 
-    /** Reason of the last provider that refused the settings. */
+    /** Returns the error of the last provider that rejected the settings. */
     String lastError() {
         return lastError;
     }
@@ -52,7 +52,7 @@ final class CryptoSlot {
             return true;
         } catch (RuntimeException e) {
             if (!isFailureLogged) {
-                LOG.error("crypto: Unable to seal with {}, packets are not sent", settings, e);
+                LOG.error("crypto: Cannot encrypt with {}, so packets are not sent", settings, e);
                 isFailureLogged = true;
             }
             return false;
@@ -65,8 +65,8 @@ final class CryptoSlot {
     }
 
     /**
-     * Takes the best provider of the wanted model, or another one that can do the job: models are equivalent on the wire.
-     * One that is in use and still the best stays undisturbed.
+     * Selects the best provider of the configured model. Any other model that supports the settings is a fallback,
+     * because models are equivalent on the wire. A provider in use is replaced only by a better one.
      */
     void useProviders(List<CryptoProvider> providers) {
         List<CryptoProvider> candidates = new ArrayList<>(providers);
@@ -79,7 +79,7 @@ final class CryptoSlot {
         close();
     }
 
-    /** Lets go of the provider. */
+    /** Releases the provider. */
     void close() {
         PacketCrypto crypto = packetCrypto;
         packetCrypto = null;
@@ -101,10 +101,10 @@ final class CryptoSlot {
             provider = candidate;
             packetCrypto = created;
             overhead = new CryptoOverhead(created.saltBytes(), created.hashBytes(), created.blockBytes());
-            LOG.info("crypto: {} is done by model {}", settings, candidate.model());
+            LOG.info("crypto: {} is provided by model {}", settings, candidate.model());
             return true;
         } catch (RuntimeException e) {
-            lastError = "Crypto model " + candidate.model() + " refused " + settings + ": " + e.getMessage();
+            lastError = "Crypto model " + candidate.model() + " rejected " + settings + ": " + e.getMessage();
             LOG.error("crypto: {}", lastError);
             return false;
         }

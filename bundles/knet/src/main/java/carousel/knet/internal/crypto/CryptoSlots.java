@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The crypto configurations of a handle and the one that outgoing packets use (knet-wire 2.6). */
 public final class CryptoSlots {
-    /** By slot number; {@link Knet#CLEAR} stays empty. */
+    /** Indexed by slot number. The element {@link Knet#CLEAR} stays null. */
     private final @Nullable CryptoSlot[] slots = new @Nullable CryptoSlot[Knet.CRYPTO_SLOTS + 1];
 
     private List<CryptoProvider> providers = List.of();
@@ -19,15 +19,16 @@ public final class CryptoSlots {
     private boolean unencryptedAllowed = true;
 
     /**
-     * Fills a slot, 1 or 2, or empties it.
+     * Configures slot 1 or 2. Null empties it.
      *
-     * @throws IllegalStateException when outgoing packets use it
-     * @throws IllegalArgumentException when there is no such slot, or all providers refuse the settings
+     * @throws IllegalStateException if outgoing packets use the slot
+     * @throws IllegalArgumentException if there is no such slot, or all providers reject the settings
      */
     public void configure(int slotNumber, @Nullable CryptoSettings settings) {
         SettingsCheck.checkRange("slot", slotNumber, 1, Knet.CRYPTO_SLOTS);
         if (slotNumber == transmitSlot) {
-            throw new IllegalStateException("Crypto slot " + slotNumber + " is in use; choose another one first.");
+            throw new IllegalStateException(
+                    "Crypto slot " + slotNumber + " is in use. Select another slot before you change it.");
         }
         CryptoSlot filled = null;
         if (settings != null) {
@@ -45,14 +46,15 @@ public final class CryptoSlots {
     }
 
     /**
-     * Chooses the slot for outgoing packets.
+     * Selects the slot for outgoing packets.
      *
-     * @throws IllegalArgumentException when there is no such slot, or it is empty
+     * @throws IllegalArgumentException if there is no such slot, or it is empty
      */
     public void useForTransmit(int slotNumber) {
         SettingsCheck.checkRange("slot", slotNumber, Knet.CLEAR, Knet.CRYPTO_SLOTS);
         if (slotNumber != Knet.CLEAR && slots[slotNumber] == null) {
-            throw new IllegalArgumentException("Crypto slot " + slotNumber + " is empty; fill it first.");
+            throw new IllegalArgumentException(
+                    "Crypto slot " + slotNumber + " is empty. Configure it before you select it.");
         }
         transmitSlot = slotNumber;
     }
@@ -61,12 +63,12 @@ public final class CryptoSlots {
         unencryptedAllowed = allowed;
     }
 
-    /** Whether a packet that no slot opens is taken for a clear one. */
+    /** Returns whether a packet that no slot can decrypt is processed as unencrypted. */
     public boolean isUnencryptedAllowed() {
         return unencryptedAllowed;
     }
 
-    /** Whether incoming packets have to be opened. */
+    /** Returns whether incoming packets must be decrypted. */
     public boolean decryptsIncoming() {
         for (CryptoSlot slot : slots) {
             if (slot != null) {
@@ -91,41 +93,41 @@ public final class CryptoSlots {
         List<String> messages = new ArrayList<>();
         for (CryptoSlot slot : slots) {
             if (slot != null && !slot.isReady()) {
-                messages.add("crypto: No provider for " + slot.settings() + ": nothing is sent until one comes");
+                messages.add("crypto: No provider for " + slot.settings() + ": nothing is sent until you install one");
             }
         }
         return messages;
     }
 
-    /** Whether outgoing packets have to be sealed, be it possible or not. */
+    /** Returns whether outgoing packets must be encrypted, even if no provider is available. */
     public boolean encryptsOutgoing() {
         return slots[transmitSlot] != null;
     }
 
-    /** Whether outgoing packets can go out: in clear, or sealed by a provider that is there. */
+    /** Returns whether packets can be sent: encryption is off, or its provider is available. */
     public boolean canTransmit() {
         CryptoSlot slot = slots[transmitSlot];
         return slot == null || slot.isReady();
     }
 
-    /** Bytes that sealing adds to outgoing packets; the last known value while no provider is there. */
+    /** Returns the overhead of outgoing packets. While the provider is missing, it is the last known value. */
     public CryptoOverhead overhead() {
         CryptoSlot slot = slots[transmitSlot];
         return slot == null ? CryptoOverhead.NONE : slot.overhead();
     }
 
     /**
-     * Seals packets that stand back to back into the target at its position.
+     * Encrypts consecutive packets into the target, starting at its position.
      *
-     * @param packetBytes length of each but perhaps the last
-     * @return false when no provider could; nothing may be sent then
+     * @param packetBytes the length of each packet; the last one may be shorter
+     * @return false if encryption failed, in which case nothing may be sent
      */
     public boolean encrypt(ByteBuffer plain, int packetBytes, ByteBuffer encrypted) {
         CryptoSlot slot = slots[transmitSlot];
         return slot != null && slot.encrypt(plain, packetBytes, encrypted);
     }
 
-    /** Opens a packet into the target at its position, by the transmit slot first, then by the others. */
+    /** Decrypts a packet into the target, starting at its position. Tries the transmit slot first. */
     public boolean decrypt(ByteBuffer encrypted, ByteBuffer plain) {
         CryptoSlot transmit = slots[transmitSlot];
         if (transmit != null && transmit.decrypt(encrypted, plain)) {
@@ -139,7 +141,7 @@ public final class CryptoSlots {
         return false;
     }
 
-    /** Hands on the providers that are there now, the best first. */
+    /** Sets the available providers, highest ranking first. */
     public void useProviders(List<CryptoProvider> available) {
         providers = available;
         for (CryptoSlot slot : slots) {

@@ -1,3 +1,4 @@
+/** The crypto slots of a link manager, and the detection of peers with a different key. */
 @NullMarked
 package carousel.knet.internal.crypto;
 

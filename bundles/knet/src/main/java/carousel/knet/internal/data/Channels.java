@@ -17,7 +17,7 @@ public final class Channels {
                     "There is no channel " + number + ", expected 1 to " + (Knet.MAX_CHANNELS - 1) + ".");
         }
         if (listeners[number] != null) {
-            throw new IllegalStateException("Channel " + number + " is open already.");
+            throw new IllegalStateException("Channel " + number + " is already open.");
         }
         listeners[number] = listener;
     }

@@ -36,7 +36,8 @@ public final class FragmentWriter {
         int length = payload.remaining();
         int count = (length + dataMtuBytes - 1) / dataMtuBytes;
         if (count > Data.MAX_FRAGMENTS) {
-            throw new IllegalStateException("A data MTU of " + dataMtuBytes + " makes " + count + " fragments.");
+            throw new IllegalStateException("A data MTU of " + dataMtuBytes + " needs " + count
+                    + " fragments, but the limit is " + Data.MAX_FRAGMENTS + ". Raise totem.knet_mtu.");
         }
         boolean isEncrypted = crypto.encryptsOutgoing();
         int plainSize = Data.HEADER_BYTES + Math.min(length, dataMtuBytes);

@@ -7,7 +7,6 @@ import carousel.api.knet.KnetListener;
 import carousel.api.loop.EventLoop;
 import carousel.knet.internal.CurrentSettings;
 import carousel.knet.internal.HandleCounters;
-import carousel.knet.internal.LimitedLog;
 import carousel.knet.internal.compression.Compression;
 import carousel.knet.internal.crypto.CryptoMismatch;
 import carousel.knet.internal.crypto.CryptoSlots;
@@ -21,13 +20,17 @@ import carousel.knet.internal.wire.Header;
 import carousel.knet.internal.wire.MtuProbe;
 import carousel.knet.internal.wire.PacketCheck;
 import carousel.knet.internal.wire.Ping;
+import carousel.text.log.LogLimiter;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes packets from the transports, in the order of checks of knet-wire 3.1. Whatever comes, nothing is thrown. */
+/**
+ * Processes packets from the transports, with the checks in the order of knet-wire 3.1. No packet causes an exception.
+ */
 public final class Receiver {
     private static final int MIN_DECRYPTED_CAPACITY_BYTES = 2048;
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
@@ -43,8 +46,8 @@ public final class Receiver {
     private final HandleCounters counters;
     private final KnetListener listener;
     private final Channels channels;
-    private final LimitedLog dropLog;
-    private final LimitedLog rejectLog;
+    private final LogLimiter dropLog = LogLimiter.every(Duration.ofSeconds(1));
+    private final LogLimiter rejectLog = LogLimiter.every(Duration.ofSeconds(1));
     private final CryptoMismatch mismatch;
     private ByteBuffer decrypted = ByteBuffer.allocate(0);
 
@@ -72,9 +75,7 @@ public final class Receiver {
         this.counters = counters;
         this.listener = listener;
         this.channels = channels;
-        this.dropLog = new LimitedLog(loop, LOG);
         this.mismatch = mismatch;
-        this.rejectLog = new LimitedLog(loop, LOG);
     }
 
     public void received(ByteBuffer packet, InetSocketAddress source) {
@@ -97,7 +98,7 @@ public final class Receiver {
                 return;
             }
         } else if (!crypto.isUnencryptedAllowed()) {
-            drop(DropReason.CLEAR_REFUSED, "clear traffic is refused", source);
+            drop(DropReason.CLEAR_REFUSED, "unencrypted traffic is not allowed", source);
             return;
         }
         plain.order(ByteOrder.BIG_ENDIAN);
@@ -121,10 +122,10 @@ public final class Receiver {
 
     /** Counts a connection that a transport has rejected and logged. */
     public void connectionNotAuthentic(InetSocketAddress peer) {
-        drop(DropReason.NOT_AUTHENTIC, "a connection with another key", peer);
+        drop(DropReason.NOT_AUTHENTIC, "a connection with a different key", peer);
     }
 
-    /** Notes a packet that looks encrypted, or has an HMAC appended, although this node has removed all that it expects. */
+    /** Reports a packet that still looks encrypted, or still has an HMAC, after this node's own decryption. */
     private void reportUnreadable(InetSocketAddress source) {
         if (!crypto.decryptsIncoming()) {
             mismatch.unreadable(source);
@@ -154,7 +155,7 @@ public final class Receiver {
         }
     }
 
-    /** Whether a link may hear a sender. Only a dynamic one may hear all: a static one has one peer, whatever was configured (knet-wire 3.2). */
+    /** Returns whether a link accepts a source address. Only a dynamic link can accept any address (knet-wire 3.2). */
     private boolean isAllowed(Link link, InetSocketAddress source) {
         boolean isOpenToAll = link.settings().isDynamic() && !settings.get().accessLists();
         return isOpenToAll || link.accessList().accepts(source.getAddress());
@@ -162,7 +163,13 @@ public final class Receiver {
 
     private void dropNotAllowed(InetSocketAddress source) {
         counters.drop(DropReason.NOT_ALLOWED);
-        rejectLog.rejected(source);
+        if (rejectLog.tryAcquire(loop.nanoTime())) {
+            LOG.warn(
+                    "rx: Packet rejected from {}:{}{}",
+                    source.getAddress().getHostAddress(),
+                    source.getPort(),
+                    rejectLog.takeSuffix());
+        }
     }
 
     private void receivedPing(Link link, ByteBuffer packet, int at, int length, InetSocketAddress source) {
@@ -228,7 +235,7 @@ public final class Receiver {
     private void receivedData(Host host, ByteBuffer packet, int at, int length, InetSocketAddress source) {
         Link link = host.linkFrom(source.getAddress());
         if (link == null) {
-            drop(DropReason.UNKNOWN_LINK, "an address of no link", source);
+            drop(DropReason.UNKNOWN_LINK, "the source address matches no link", source);
             return;
         }
         if (!isAllowed(link, source)) {
@@ -241,7 +248,7 @@ public final class Receiver {
         }
         link.counters.data.received(length);
         if (!link.isConnected() && link.isEnabled() && link.heartbeat.hasPong()) {
-            // not in libknet 1.25, but from 1.27 on (knet-wire 3.3): the peer answered us and sends data, so it is up
+            // As in libknet 1.27 and later, a pong followed by data brings the link up (knet-wire 3.3).
             linkStates.up(link);
         }
         if (!host.isReachable()) {
@@ -285,7 +292,7 @@ public final class Receiver {
         if (!buffer.isComplete()) {
             return;
         }
-        // out of the host's hands first: the listener may remove the host
+        // Detach the buffer first, because the listener may remove the host.
         reassembly.remove(buffer);
         try {
             deliver(host, sequence, Data.compressModel(packet, at), Data.channel(packet, at), buffer.message(), source);
@@ -312,10 +319,10 @@ public final class Receiver {
             return;
         }
         if ((channelListener == null && channel != Channels.RING) || !message.hasRemaining()) {
-            drop(DropReason.NO_CHANNEL, "nobody listens on its channel", source);
+            drop(DropReason.NO_CHANNEL, "the channel is not open", source);
             return;
         }
-        // only now: a packet dropped above stays new, a clean one of the same number is accepted (knet-wire 3.4)
+        // Mark it only now, so that a dropped packet does not block a valid one with the same number (knet-wire 3.4).
         host.window.markSeen(sequence);
         if (channelListener == null) {
             listener.received(host.id, message);
@@ -332,7 +339,7 @@ public final class Receiver {
         return decrypted.clear();
     }
 
-    /** Drops a packet that was not accepted, and returns whether it did. */
+    /** Drops a packet that failed validation, and returns whether it did. */
     private boolean dropIfMalformed(PacketCheck check, InetSocketAddress source) {
         if (check == PacketCheck.ACCEPTED) {
             return false;
@@ -343,6 +350,8 @@ public final class Receiver {
 
     private void drop(DropReason reason, String description, InetSocketAddress source) {
         counters.drop(reason);
-        dropLog.dropped(description, source);
+        if (LOG.isDebugEnabled() && dropLog.tryAcquire(loop.nanoTime())) {
+            LOG.debug("rx: Packet from {} dropped: {}{}", source, description, dropLog.takeSuffix());
+        }
     }
 }

@@ -1,3 +1,4 @@
+/** The path of a message: sending, receiving, fragmentation and duplicate suppression. */
 @NullMarked
 package carousel.knet.internal.data;
 

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The open local addresses of a handle: one for each address and transport, whatever the number of links and hosts. */
+/** The open local addresses of a handle. All links with the same address and transport share one endpoint. */
 public final class Endpoints {
     private final EventLoop loop;
     private final Receiver receiver;
@@ -39,18 +39,21 @@ public final class Endpoints {
         this.ipDscp = ipDscp;
     }
 
-    /** Refuses a static link where dynamic ones are, and the other way round (knet-wire 4.5). */
+    /** Rejects a link that would mix static and dynamic links on one local address (knet-wire 4.5). */
     public void check(LinkSettings settings) {
         SharedEndpoint endpoint = find(settings);
         Boolean isDynamic = endpoint == null ? null : endpoint.isDynamic();
         if (isDynamic != null && isDynamic != settings.isDynamic()) {
             throw new IllegalArgumentException("The local address " + settings.local() + " has "
                     + (isDynamic ? "dynamic" : "static") + " links; a " + (isDynamic ? "static" : "dynamic")
-                    + " one needs another.");
+                    + " link needs a different address or port.");
         }
     }
 
-    /** Link-local addresses of two interfaces may be equal; but the one that carries links of this number is the same, renamed. */
+    /**
+     * Returns the endpoint for a link, or null. Two interfaces can have the same link-local address. An endpoint that
+     * already carries links with this number is on the same interface, which was renamed.
+     */
     private @Nullable SharedEndpoint find(LinkSettings settings) {
         SharedEndpoint renamed = null;
         for (SharedEndpoint endpoint : endpoints) {
@@ -79,7 +82,7 @@ public final class Endpoints {
         endpoint.add(link);
     }
 
-    /** Takes a link off the network; the last one closes its address. */
+    /** Disconnects a link, and closes its endpoint if it was the last one. */
     public void remove(Link link) {
         SharedEndpoint endpoint = find(link.settings());
         if (endpoint != null && endpoint.remove(link)) {

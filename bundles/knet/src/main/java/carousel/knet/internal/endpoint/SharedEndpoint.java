@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One local address of one transport and the links that share it. Follows the provider: without one the links are dead
- * like a pulled cable, and when one comes they are opened again. Follows the interface of a link-local address, too, which the
- * system binds to the interface's number.
+ * One local address of one transport, and the links that share it. The links are down while the transport's provider is
+ * missing, and are reopened when it returns. An endpoint with a link-local address is also reopened when its interface
+ * is recreated, because the socket is bound to the interface index.
  */
 public final class SharedEndpoint implements TransportListener {
     private static final long POLL_INTERVAL_NANOS = 1_000_000_000L;
@@ -47,10 +47,10 @@ public final class SharedEndpoint implements TransportListener {
     private @Nullable TransportProvider provider;
     private @Nullable TransportEndpoint endpoint;
 
-    /** Interface that the open endpoint is bound to, 0 for none. */
+    /** The index of the interface that the endpoint is bound to, or 0. */
     private int interfaceNumber;
 
-    /** Why the provider cannot open it; empty when it can, or there is none. */
+    /** Why the provider cannot open the endpoint; empty if it is open or there is no provider. */
     private String problem = "";
 
     /** Null if the owner of the link manager has set none. */
@@ -91,7 +91,7 @@ public final class SharedEndpoint implements TransportListener {
         return problem;
     }
 
-    /** Whether its links are dynamic, null without links. */
+    /** Returns whether its links are dynamic, or null if it has none. */
     @Nullable
     Boolean isDynamic() {
         return links.isEmpty() ? null : links.get(0).settings().isDynamic();
@@ -109,18 +109,18 @@ public final class SharedEndpoint implements TransportListener {
         return links.stream().anyMatch(link -> link.number == number);
     }
 
-    /** Takes the new name of the interface, in what is otherwise the same address. */
+    /** Updates the interface name in the local address. */
     public void rename(InetSocketAddress renamed) {
         local = renamed;
     }
 
-    /** Connects a link to its peer's new address, if it has one; that alone does not take it down. */
+    /** Connects a link to its peer's new address, if it has one. The link stays up. */
     public void reconnect(Link link) {
         closeTransportLink(link);
         connect(link);
     }
 
-    /** Returns whether it was the last link. */
+    /** Removes a link, and returns whether it was the last one. */
     boolean remove(Link link) {
         links.remove(link);
         disconnect(link);
@@ -128,7 +128,10 @@ public final class SharedEndpoint implements TransportListener {
         return links.isEmpty();
     }
 
-    /** Stays with a provider as long as it is there, for a change would cut the links; else takes the best. */
+    /**
+     * Keeps the current provider while it is available, because a change would interrupt the links. Otherwise selects
+     * the one with the highest ranking.
+     */
     void useProviders(List<TransportProvider> available) {
         if (provider != null && available.contains(provider)) {
             return;
@@ -147,7 +150,8 @@ public final class SharedEndpoint implements TransportListener {
     Optional<String> missingProvider() {
         return provider != null
                 ? Optional.empty()
-                : Optional.of("transport: No provider for " + transport + ": links at " + local + " wait for one");
+                : Optional.of("transport: No provider for " + transport + ": links at " + local
+                        + " stay down until you install one");
     }
 
     void useKeys(@Nullable LinkKeys newKeys) {
@@ -164,7 +168,7 @@ public final class SharedEndpoint implements TransportListener {
         }
     }
 
-    /** Takes every link down at once and frees the address. */
+    /** Takes all links down and releases the address. */
     void close() {
         pollTimer.cancel();
         provider = null;
@@ -203,7 +207,7 @@ public final class SharedEndpoint implements TransportListener {
     public void packetTooLong(TransportLink transportLink, int packetSizeBytes, int pathMtuBytes) {
         Link link = find(transportLink);
         if (link != null && !link.pathMtu.packetTooLong(packetSizeBytes, pathMtuBytes)) {
-            LOG.debug("pmtud: {} refused {} bytes, path MTU {}", link, packetSizeBytes, pathMtuBytes);
+            LOG.debug("pmtud: {} rejected a packet of {} bytes, path MTU {}", link, packetSizeBytes, pathMtuBytes);
             linkStates.packetTooLong(link, packetSizeBytes);
         }
     }
@@ -218,6 +222,13 @@ public final class SharedEndpoint implements TransportListener {
     }
 
     @Override
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // transports built for earlier releases call it
+    public void refused(TransportLink transportLink, String reason) {
+        portClosed(transportLink, reason);
+    }
+
+    @Override
     public void portClosed(TransportLink transportLink, String reason) {
         Link link = find(transportLink);
         if (link != null && link.isConnected()) {
@@ -228,13 +239,11 @@ public final class SharedEndpoint implements TransportListener {
         unreachable(transportLink, reason);
     }
 
-    /** Looks, each second, whether an address can be opened by now, or an interface is another one. */
+    /** Runs once per second to retry an address that failed, or to detect a recreated interface. */
     private void poll() {
         int number = interfaceNumber();
         if (endpoint != null && number != 0 && number != interfaceNumber) {
-            LOG.info(
-                    "transport: The interface of {} is another one now, its links are opened again",
-                    local.getHostString());
+            LOG.info("transport: The interface of {} was recreated; reopening its links", local.getHostString());
             closeEndpoint();
         }
         if (endpoint == null) {
@@ -254,7 +263,9 @@ public final class SharedEndpoint implements TransportListener {
                 : 0;
     }
 
-    /** A link-local address as the system takes it; the peer's is on the same interface as our own. */
+    /**
+     * Adds the interface index to a link-local address. The peer's address uses the same interface as the local one.
+     */
     private InetSocketAddress onInterface(InetSocketAddress address) {
         if (interfaceNumber == 0 || !address.getAddress().isLinkLocalAddress()) {
             return address;
@@ -263,7 +274,7 @@ public final class SharedEndpoint implements TransportListener {
             byte[] bytes = address.getAddress().getAddress();
             return new InetSocketAddress(Inet6Address.getByAddress(null, bytes, interfaceNumber), address.getPort());
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("An address of another length", e);
+            throw new IllegalStateException("The link-local address is not an IPv6 address", e);
         }
     }
 
@@ -275,7 +286,9 @@ public final class SharedEndpoint implements TransportListener {
         interfaceNumber = interfaceNumber();
         if (interfaceNumber == 0 && isLinkLocal()) {
             if (problem.isEmpty()) {
-                LOG.warn("transport: Links at {} wait for their interface", local.getHostString());
+                LOG.warn(
+                        "transport: The interface of {} does not exist; its links stay down until it does",
+                        local.getHostString());
                 problem = Link.formatAddress(local) + ": waits for its interface";
             }
             pollTimer.start(POLL_INTERVAL_NANOS);
@@ -306,10 +319,13 @@ public final class SharedEndpoint implements TransportListener {
         }
     }
 
-    /** Logs why the address cannot be opened, once for each reason, and tries again later. Only what should not happen is logged with its stack. */
+    /**
+     * Logs why the address cannot be opened, once for each reason, and schedules a retry. Only an unexpected exception
+     * is logged with its stack trace.
+     */
     private void failed(String reason, @Nullable RuntimeException bug) {
         if (!problem.equals(reason)) {
-            LOG.error("transport: {} (tried again each second)", reason, bug);
+            LOG.error("transport: {} (retrying every second)", reason, bug);
             problem = reason;
         }
         pollTimer.start(POLL_INTERVAL_NANOS);
@@ -325,7 +341,7 @@ public final class SharedEndpoint implements TransportListener {
         try {
             link.opened(open.connect(onInterface(remote)), currentProvider.overheadBytes(), crypto.overhead());
         } catch (RuntimeException e) {
-            LOG.error("transport: Unable to connect {} by {}", link, transport, e);
+            LOG.error("transport: Cannot connect {} over {}", link, transport, e);
         }
     }
 

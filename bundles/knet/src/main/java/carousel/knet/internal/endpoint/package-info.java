@@ -1,3 +1,4 @@
+/** The local addresses that links share, and their transport providers. */
 @NullMarked
 package carousel.knet.internal.endpoint;
 

@@ -10,7 +10,7 @@ import carousel.knet.internal.wire.Data;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes links up and down and draws the consequences: active links, reachability, data MTU (knet-wire 4.4, 5.2). */
+/** Brings links up and down, and updates the active links, reachability and data MTU (knet-wire 4.4, 5.2). */
 public final class LinkStates {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
 
@@ -32,7 +32,7 @@ public final class LinkStates {
         this.dataMtuBytes = crypto.overhead().safeMinimumDataMtu();
     }
 
-    /** How many bytes of data a fragment carries now. */
+    /** Returns the current maximum payload of a packet. */
     public int dataMtuBytes() {
         return dataMtuBytes;
     }
@@ -41,7 +41,7 @@ public final class LinkStates {
         return reachableHosts > 0;
     }
 
-    /** Takes a link up that has proved itself. */
+    /** Brings a link up after enough responses. */
     public void up(Link link) {
         LOG.info("rx: host: {} link: {} is up", link.host.id, link.number);
         LOG.info("link: Resetting MTU for link {} because host {} joined", link.number, link.host.id);
@@ -51,7 +51,7 @@ public final class LinkStates {
         listener.linkChanged(link.host.id, link.number, true);
     }
 
-    /** Takes a link down, because its heartbeat failed or its transport left; one that is down stays so. */
+    /** Takes a link down because its heartbeat failed or its transport was removed. It may already be down. */
     public void down(Link link) {
         link.pathMtu.abort();
         if (link.wentDown(loop.nanoTime())) {
@@ -63,7 +63,7 @@ public final class LinkStates {
         }
     }
 
-    /** Switches a link on or off; on counts as one down, as in libknet (knet-wire 4.4). */
+    /** Enables or disables a link. As in libknet, enabling counts as one down event (knet-wire 4.4). */
     public void switchTo(Link link, boolean on) {
         if (link.isSwitchedOn() == on) {
             return;
@@ -76,7 +76,7 @@ public final class LinkStates {
         }
     }
 
-    /** Takes what the search for a link's MTU found. */
+    /** Applies the result of path MTU discovery. */
     void mtuFound(Link link, int foundBytes) {
         int before = link.mtu.dataMtuBytes();
         boolean validBefore = link.mtu.isValid();
@@ -95,7 +95,7 @@ public final class LinkStates {
         mtuSettled(link, validBefore);
     }
 
-    /** Keeps data from a link for which the search found no MTU. */
+    /** Stops sending data on a link for which path MTU discovery failed. */
     void mtuNotFound(Link link) {
         boolean validBefore = link.mtu.isValid();
         link.mtu.notFound();
@@ -104,8 +104,8 @@ public final class LinkStates {
     }
 
     /**
-     * Notes that a packet was too long for the transport, and no probe under way. If it may have been data, smaller ones are sent until
-     * the path was searched again; a longer one was a probe that the transport reported late or twice.
+     * Handles a packet that was too long for the transport and was not the current probe. If it may have been data, the
+     * link uses the safe minimum until the next discovery. A longer packet was a probe that was reported late or twice.
      */
     public void packetTooLong(Link link, int packetSizeBytes) {
         int maxDataPacketBytes = crypto.overhead().encryptedBytes(Data.HEADER_BYTES + dataMtuBytes);
@@ -116,7 +116,7 @@ public final class LinkStates {
         }
     }
 
-    /** Searches all MTUs again, because packets are sealed another way, or the search has other settings. */
+    /** Restarts path MTU discovery on all links, because the encryption or the discovery settings have changed. */
     public void rediscoverMtus() {
         for (Host host : hosts.all()) {
             for (int number = 0; number < Knet.MAX_LINKS; number++) {
@@ -131,12 +131,15 @@ public final class LinkStates {
         updateDataMtu();
     }
 
-    /** Chooses anew among the links of a host of which one became usable or useless, and tells the listener. */
+    /** Selects a host's active links again after one became usable or unusable, and notifies the listener. */
     public void usableLinksChanged(Host host) {
         selectActiveLinks(host, true);
     }
 
-    /** Chooses the active links of a host. Like libknet, logs the best one whenever a link changed, also when it still is the best. */
+    /**
+     * Selects a host's active links. Like libknet, it logs the best link after every link change, even if that link is
+     * the same.
+     */
     private void selectActiveLinks(Host host, boolean linksChanged) {
         boolean reachableBefore = host.isReachable();
         Link bestBefore = host.active(0);
@@ -171,11 +174,11 @@ public final class LinkStates {
         }
     }
 
-    /** Looks, once a heartbeat, whether the process of the host has ended. */
+    /** Checks whether a host's process has exited. Call it once per heartbeat. */
     void checkProcessExit(Host host) {
         host.countHeartbeat();
         if (host.exitDetector.countHeartbeat()) {
-            LOG.info("host: host: {} refuses packets and is silent: its process has ended", host.id);
+            LOG.info("host: host: {} has closed its port and is silent: its process has exited", host.id);
             listener.hostGone(host.id);
         }
     }
@@ -214,8 +217,8 @@ public final class LinkStates {
         if (mtu != dataMtuBytes) {
             dataMtuBytes = mtu;
             if (mtu == crypto.overhead().safeMinimumDataMtu()) {
-                LOG.debug("pmtud: Global data MTU is the minimum until the links are searched: {}", mtu);
-            } else { // libknet says no word of the former
+                LOG.debug("pmtud: Global data MTU is the safe minimum until discovery finishes: {}", mtu);
+            } else { // libknet logs only this case
                 LOG.info("pmtud: Global data MTU changed to: {}", mtu);
             }
             listener.dataMtuChanged(mtu);

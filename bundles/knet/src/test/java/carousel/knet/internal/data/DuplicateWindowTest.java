@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** Copies are known as such, and new packets are not taken for copies (knet-wire 3.4). */
+/** Duplicates are detected, and new packets are not mistaken for duplicates (knet-wire 3.4). */
 class DuplicateWindowTest {
     private final DuplicateWindow window = new DuplicateWindow();
 

@@ -19,7 +19,7 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Fragments become messages again (knet-wire 3.5). */
+/** Tests the reassembly of fragments (knet-wire 3.5). */
 class ReassemblyTest {
     private final ReassemblyPool pool = new ReassemblyPool();
     private final Reassembly reassembly = new Reassembly(pool, new HandleCounters());

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Refusals that come when the last link is down already. */
+/** Tests closed-port reports that arrive after the last link has gone down. */
 class ProcessExitDetectorTest {
     private final ProcessExitDetector detector = new ProcessExitDetector();
 
-    /** Which of ten heartbeats, each behind a refusal, say that the process has ended. */
+    /** Runs ten heartbeats, each after a closed-port report, and returns those that detect an exit. */
     private List<Integer> detections() {
         return IntStream.rangeClosed(1, 10)
                 .filter(heartbeat -> {
