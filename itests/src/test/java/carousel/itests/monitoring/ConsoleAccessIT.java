@@ -40,7 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the console's access control, and its handling of invalid settings and requests. */
 class ConsoleAccessIT {
     private static final String STOP = "{\"kind\": \"STOP_NODE\", \"node\": 1, \"subject\": \"\"}";
-    private static final Pattern START = Pattern.compile("(The console is at|The web console is not available on this node:) (.*)\n");
+    private static final Pattern START =
+            Pattern.compile("(The console is at|The web console is not available on this node:) (.*)\n");
 
     @TempDir
     static Path directory;

@@ -28,8 +28,9 @@ class ConsoleLiveIT {
                     return import('./state.js').then(({state}) => [2, 3].every(id => state.details.get(id).traffic.length > 10))
                     """));
             page.awaitText("\u2713 Quorate");
-page.inspect("healthy"); // docs/images/console.png is a copy of this screenshot
-            ring.cluster().run("partition", "2", "3", "--link", "1"); // the serving node learns of this only from reports
+            page.inspect("healthy"); // docs/images/console.png is cropped from this screenshot
+            ring.cluster()
+                    .run("partition", "2", "3", "--link", "1"); // the serving node learns of this only from reports
             assertSeenSoon(page, "1 link down between members");
             ring.kill(3);
             assertSeenSoon(page, "Quorate 2 of 3 nodes in the ring. Missing: node3.");

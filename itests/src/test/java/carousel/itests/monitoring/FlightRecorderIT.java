@@ -163,8 +163,7 @@ class FlightRecorderIT {
         Await.until(
                 "the next process tells",
                 NamespaceRing.PATIENCE,
-                () -> node.log()
-                        .contains("Process " + dead + " did not exit cleanly. Its flight data is in " + state));
+                () -> node.log().contains("Process " + dead + " did not exit cleanly. Its flight data is in " + state));
         String text = replay(state.resolve("fdata"));
         assertTrue(text.contains("starting up"), text);
         assertTrue(text.contains("Completed service synchronization"), text);

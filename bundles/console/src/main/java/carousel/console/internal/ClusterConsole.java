@@ -75,7 +75,7 @@ public final class ClusterConsole {
             0,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(MAX_QUEUED_REQUESTS),
-            Blocking.threads("answers"));
+            Blocking.threads("requests"));
     private final NodeServices services;
     private final ActionRunner actions;
     private final NodeDiagnostics diagnostics;
