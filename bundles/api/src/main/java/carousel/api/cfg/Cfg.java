@@ -49,9 +49,6 @@ public interface Cfg {
     /**
      * Closes and reopens this node's log files ({@code corosync-cfgtool -L}). Fails with NOT_EXIST if the service that
      * writes log files is not running, and with FAILED_OPERATION if a file cannot be opened.
-     *
-     * <p>Unlike the other futures, this one is completed on the thread that writes the log. Dependent actions must not
-     * block.
      */
     CompletableFuture<Void> reopenLogFiles();
 

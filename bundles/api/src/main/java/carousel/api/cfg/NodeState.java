@@ -3,14 +3,14 @@ package carousel.api.cfg;
 import java.util.List;
 
 /**
- * A node of the nodelist as this node sees it ({@code corosync_cfg_node_status_get}; services reference 7).
+ * This node's view of a node in the nodelist ({@code corosync_cfg_node_status_get}; services reference 7).
  *
- * @param nodeId the node
+ * @param nodeId the id of the node that is described
  * @param local whether it is this node
- * @param reachable whether a link to it is up; true of this node itself
- * @param onwireVersion version of knet's packets that is spoken with it
- * @param links its configured links by their numbers, in ascending order
- * @param ringTransport {@code totem.transport}: {@code knet}, {@code udpu} or {@code udp}
+ * @param reachable whether a link to the node is up; always true for this node
+ * @param onwireVersion the version of the knet packet format that is used with the node
+ * @param links the configured links to the node, sorted by link number
+ * @param ringTransport the value of {@code totem.transport}: {@code knet}, {@code udpu} or {@code udp}
  */
 public record NodeState(
         int nodeId, boolean local, boolean reachable, int onwireVersion, List<NodeLink> links, String ringTransport) {

@@ -70,7 +70,7 @@ public sealed interface CmapValue {
          */
         public IntegerValue {
             if (!type.isInteger()) {
-                throw new IllegalArgumentException(type + " is no type of whole numbers");
+                throw new IllegalArgumentException(type + " is not an integer type");
             }
             int spareBits = Long.SIZE - 8 * type.sizeBytes();
             long stored = type.isSigned() ? number << spareBits >> spareBits : number << spareBits >>> spareBits;
@@ -100,7 +100,7 @@ public sealed interface CmapValue {
          */
         public DecimalValue {
             if (type != CmapType.FLOAT && type != CmapType.DOUBLE) {
-                throw new IllegalArgumentException(type + " is no type of numbers with a fraction");
+                throw new IllegalArgumentException(type + " is not a floating-point type");
             }
         }
 

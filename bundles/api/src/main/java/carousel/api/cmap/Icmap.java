@@ -72,8 +72,9 @@ public interface Icmap {
      * Watches a key until the returned handle is closed.
      *
      * @param kinds the kinds of change to report
-     * @param executor runs the listener. Like the event loop, it must run tasks one at a time, in order, and never
-     *     inside {@code execute}
+     * @param executor runs the listener, and must never do so inside {@code execute}. Changes are submitted in order.
+     *     The listener receives them in order and one at a time if the executor runs tasks that way, as the event loop
+     *     does
      */
     CmapTrack track(String key, Set<CmapEvent.Kind> kinds, Executor executor, CmapListener listener);
 

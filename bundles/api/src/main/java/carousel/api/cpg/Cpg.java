@@ -7,73 +7,95 @@ import java.util.concurrent.Executor;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Closed process groups (services reference 2): every member of a group sees the same messages and the same changes of
- * membership in the same order. A service of the cpg bundle; may be used from any thread and never blocks.
+ * Provides closed process groups (services reference 2). All members of a group in the same partition receive the same
+ * messages and membership changes in the same order. The cpg bundle registers this service.
  *
- * <p>Instead of calling {@link #join}, a bundle may register a {@link GroupListener} service with the property
- * {@link #GROUP_PROPERTY}: it is joined while it is registered.
+ * <p>All methods are thread-safe and do not block. Futures are completed on a thread of the JVM's common pool.
+ *
+ * <p>Instead of calling {@link #join}, a bundle can register a {@link GroupListener} as a service with the property
+ * {@link #GROUP_PROPERTY}. The listener is a member of the group for as long as it is registered.
  */
 @ProviderType
 public interface Cpg {
-    /** Service property of a {@link GroupListener}: the group to join, one string. */
+    /** The service property that names the group of a {@link GroupListener}. Its value is a single string. */
     String GROUP_PROPERTY = "cpg.group";
 
-    /** Longest group name in bytes of UTF-8. */
+    /** The maximum length of a group name in UTF-8 bytes. */
     int MAX_GROUP_NAME_BYTES = 128;
 
-    /** Longest message that travels in one piece; longer ones are cut and put together again. */
+    /** The maximum size of an unfragmented message. Longer messages are fragmented and reassembled. */
     int MAX_ATOMIC_MESSAGE_BYTES = 1_048_576 - 1024;
 
     /**
-     * Joins a group. The session's own join is the first thing the listener is told.
+     * Joins a group. The listener's first callback reports the session's own join.
      *
-     * @param request the group and how to join it
-     * @param listener told of messages and changes, one at a time and in order
-     * @throws carousel.api.CorosyncException LIBRARY when the bundle has stopped; for a process id that was given, EXIST when
-     *     that process is in the group already and TRY_AGAIN while its leave is on its way. ACCESS for an
-     *     application that joins an {@link InternalGroup} with a process id from 2<sup>30</sup> to 2<sup>31</sup>-1.
-     *     INVALID_PARAM for an {@link InternalGroupListener} with an ordinary group or a given process id
+     * @param request the group and the options
+     * @param listener receives the messages and membership changes, in order and one at a time
+     * @throws carousel.api.CorosyncException LIBRARY if the cpg bundle has stopped. EXIST if the request names a
+     *     process that is already in the group, and TRY_AGAIN if that process is still leaving it. ACCESS if an
+     *     application joins an {@link InternalGroup} with a process id from 2<sup>30</sup> to 2<sup>31</sup>-1.
+     *     INVALID_PARAM if an {@link InternalGroupListener} joins an ordinary group or specifies a process id
      */
     CpgSession join(JoinRequest request, GroupListener listener);
 
     /**
-     * Joins a group, with the listener run on the bundle's own threads.
+     * Joins a group, and runs the listener on the cpg bundle's threads.
      *
-     * @param group 1 to 128 bytes of UTF-8
-     * @param listener told of messages and changes, one at a time and in order
-     * @throws carousel.api.CorosyncException INVALID_PARAM for an empty, NAME_TOO_LONG for a too long name, LIBRARY when
-     *     the bundle has stopped
+     * @param group the name of the group, 1 to 128 UTF-8 bytes
+     * @param listener receives the messages and membership changes, in order and one at a time
+     * @throws carousel.api.CorosyncException INVALID_PARAM if the name is empty, NAME_TOO_LONG if it is too long, and
+     *     LIBRARY if the cpg bundle has stopped
      */
     default CpgSession join(String group, GroupListener listener) {
         return join(JoinRequest.of(group), listener);
     }
 
     /**
-     * Joins a group as {@link #join(String, GroupListener)} does.
+     * Joins a group like {@link #join(String, GroupListener)}, and runs the listener on an executor.
      *
-     * @param executor runs the listener; may have any number of threads
+     * @param executor may have any number of threads; callbacks still run one at a time
      */
     default CpgSession join(String group, GroupListener listener, Executor executor) {
         return join(JoinRequest.of(group).withExecutor(executor), listener);
     }
 
     /**
-     * Follows the ring until the result is closed; for those in no group. Told after all groups were told of the changes that a ring caused.
+     * Reports ring changes to a listener until the returned handle is closed, without joining a group. A ring is
+     * reported after the group membership changes that it caused.
      *
-     * @param executor runs the listener; must run one task after another in their order
+     * @param executor runs the listener; it must run tasks one at a time and in order
      */
-    AutoCloseable trackRing(Executor executor, RingListener listener);
+    default AutoCloseable trackRing(Executor executor, RingListener listener) {
+        return follow(executor, listener);
+    }
 
     /**
-     * Every group known to this node with its members, ascending, as they are at one place in the order of messages. Fails with
-     * LIBRARY while no node runs.
+     * Calls {@link #trackRing}. An implementation must override one of the two methods.
+     *
+     * @deprecated use {@link #trackRing}
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester")
+    default AutoCloseable follow(Executor executor, RingListener listener) {
+        return trackRing(executor, listener);
+    }
+
+    /**
+     * Returns a consistent snapshot of all groups, each with its members in ascending order. Fails with LIBRARY if the
+     * node is not running.
      */
     CompletableFuture<SortedMap<GroupName, List<GroupMember>>> groups();
 
-    /** The members of one group, ascending; none for a group that nobody knows. Fails with LIBRARY while no node runs. */
+    /**
+     * Returns the members of a group in ascending order, or an empty list if the group does not exist. Fails with
+     * LIBRARY if the node is not running.
+     */
     CompletableFuture<List<GroupMember>> members(GroupName group);
 
-    /** The members of one group by the text of its name. */
+    /**
+     * Returns the members of a group like {@link #members(GroupName)}. The name is validated by {@link
+     * GroupName#of(String)}.
+     */
     default CompletableFuture<List<GroupMember>> members(String group) {
         return members(GroupName.of(group));
     }

@@ -7,35 +7,38 @@ import java.util.concurrent.CompletableFuture;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Membership in one group. May be used from any thread, also from within its listener; nothing blocks.
+ * A membership in one process group. All methods except {@link #offer} are thread-safe. No method blocks, and all may
+ * be called from the session's listener.
  *
- * <p>A session outlives the node: while none runs it waits, and joins the next one's ring by itself. What depends on a result is
- * run on a thread of the JVM's common pool; results of several calls come in no particular order.
+ * <p>A session survives a restart of the node within the same JVM, and rejoins its group automatically. Futures are
+ * completed on a thread of the JVM's common pool, in no particular order.
  */
 @ProviderType
 public interface CpgSession extends AutoCloseable {
-    /** The group's name. */
+    /** Returns the name of the group. */
     String group();
 
-    /** This member as the others see it. The node id is 0 before a node has run. */
+    /** Returns this member's identity in the group. Its node id is 0 until the node has started. */
     GroupMember self();
 
     /**
-     * Done when the ring has ordered this session's join for the first time. Fails with BAD_HANDLE when the session is closed
-     * before, with LIBRARY when the cpg bundle stops.
+     * Returns a future that completes when this session's first join is delivered. It fails with BAD_HANDLE if the
+     * session is closed before that, and with LIBRARY if the cpg bundle stops.
      */
     CompletableFuture<Void> joined();
 
     /**
-     * Sends a message to the group, this member included. Messages of one session keep their order. Wait for the result before
-     * sending more than a few, and a slow ring slows the sender instead of filling its memory.
+     * Sends a message to all members of the group, including this one. The messages of one session keep their order.
+     * Limit the number of pending results, so that a slow ring slows the sender down instead of filling its memory.
      *
-     * @param message the bytes between position and limit, none allowed; not copied before the result is done, so leave
-     *     them alone until then
-     * @return done when the ring has taken the message: it then is delivered in order to every member that stays, if the node
-     *     does. Fails with a {@link carousel.api.CorosyncException}: TRY_AGAIN when {@link #MAX_PENDING_MESSAGES} wait already,
-     *     BAD_HANDLE after {@link #close} or {@link GroupListener#sessionEnded}, LIBRARY when the cpg bundle stopped, INTERRUPT when the
-     *     group changed between the pieces of a message longer than {@link Cpg#MAX_ATOMIC_MESSAGE_BYTES}: nobody gets it then
+     * @param message the payload between position and limit, which may be empty. It is not copied, so do not modify it
+     *     until the future completes
+     * @return a future that completes when the ring has accepted the message. Unless this node fails, every remaining
+     *     member then receives it. The future fails with a {@link carousel.api.CorosyncException}: TRY_AGAIN if {@link
+     *     #MAX_PENDING_MESSAGES} are already queued; BAD_HANDLE after {@link #close} or {@link
+     *     GroupListener#sessionEnded}; LIBRARY if the cpg bundle has stopped; INTERRUPT if the membership changed
+     *     between the fragments of a message longer than {@link Cpg#MAX_ATOMIC_MESSAGE_BYTES}, in which case no member
+     *     receives it
      */
     CompletableFuture<Void> multicast(ByteBuffer message);
 
@@ -46,35 +49,37 @@ public interface CpgSession extends AutoCloseable {
      */
     default CompletableFuture<Void> multicastToObservers(ByteBuffer message) {
         return CompletableFuture.failedFuture(new CorosyncException(
-                CorosyncStatus.NOT_SUPPORTED, "Only a service in an internal group can send to its observers."));
+                CorosyncStatus.NOT_SUPPORTED, "Only a participant of an internal group can send to its observers."));
     }
 
     /**
-     * Sends a message at once or not at all: on the node's loop only, for those who live there. Nothing waits, no result is made. Messages that
-     * wait by {@link #multicast} go first.
+     * Sends a message immediately or not at all, without a queue or a future. Call this method only on the node's event
+     * loop. Messages that {@link #multicast} has queued are sent first.
      *
-     * @param message the bytes between position and limit, at most {@link Cpg#MAX_ATOMIC_MESSAGE_BYTES}; copied, left as they are
-     * @return false when it was not sent, because the join is not through, the ring synchronises or has no room, or listeners of this node are
-     *     behind: {@link GroupListener#sendQueueAvailable} tells when it is worth another try
-     * @throws carousel.api.CorosyncException TOO_BIG for a longer message, BAD_HANDLE after {@link #close} or {@link GroupListener#sessionEnded}, LIBRARY
-     *     when the cpg bundle stopped
-     * @throws IllegalStateException on another thread
+     * @param message the payload between position and limit, at most {@link Cpg#MAX_ATOMIC_MESSAGE_BYTES}. The buffer
+     *     is copied and not modified
+     * @return false if the message was not sent: the join is not complete, other messages are queued, the ring is
+     *     synchronising or full, or the group's local listeners have a large backlog. {@link
+     *     GroupListener#sendQueueAvailable} signals when to retry
+     * @throws carousel.api.CorosyncException TOO_BIG if the message is too long; BAD_HANDLE after {@link #close} or
+     *     {@link GroupListener#sessionEnded}; LIBRARY if the cpg bundle has stopped
+     * @throws IllegalStateException if called on another thread
      */
     boolean offer(ByteBuffer message);
 
-    /** Most messages of a session that may wait for the ring. */
+    /** The maximum number of messages that one session can queue for the ring. */
     int MAX_PENDING_MESSAGES = 1024;
 
     /**
-     * Leaves the group. A listener that was told of its own join is told of everything up to its own leaving, and that last. What
-     * still waits fails with BAD_HANDLE.
+     * Leaves the group. A listener that has received its own join still receives all events up to its own leave, which
+     * is the last one. Queued messages fail with BAD_HANDLE.
      */
     @Override
     void close();
 
     /**
-     * Ends the session as if its process had died: the others are told that it left by PROCDOWN, the listener is told nothing
-     * more. For those who joined in the name of another process.
+     * Ends the session as if its process had crashed. The other members see it leave with the reason PROCDOWN, and the
+     * listener receives no further callbacks. This is meant for sessions that joined on behalf of another process.
      */
     void abandon();
 }

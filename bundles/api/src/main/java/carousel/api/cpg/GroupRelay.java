@@ -15,10 +15,36 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface GroupRelay {
     /** Sets the listener that forwards messages to the satellites, until {@link #removeListener} is called. */
-    void setListener(RelayListener listener);
+    default void setListener(RelayListener listener) {
+        carryBy(listener);
+    }
+
+    /**
+     * Calls {@link #setListener}. An implementation must override one of the two methods.
+     *
+     * @deprecated use {@link #setListener}
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester")
+    default void carryBy(RelayListener listener) {
+        setListener(listener);
+    }
 
     /** Removes the listener and dismisses all remaining satellites with {@link Reason#NODEDOWN}. */
-    void removeListener();
+    default void removeListener() {
+        end();
+    }
+
+    /**
+     * Calls {@link #removeListener}. An implementation must override one of the two methods.
+     *
+     * @deprecated use {@link #removeListener}
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester")
+    default void end() {
+        removeListener();
+    }
 
     /**
      * Admits a satellite. First its processes join their groups. When the ring has delivered those joins, the listener
@@ -33,7 +59,20 @@ public interface GroupRelay {
     void admit(int nodeId, List<ByteBuffer> joins);
 
     /** Sends the current ring and the members of all groups to a satellite again, as after {@link #admit}. */
-    void resendState(int nodeId);
+    default void resendState(int nodeId) {
+        tellAgain(nodeId);
+    }
+
+    /**
+     * Calls {@link #resendState}. An implementation must override one of the two methods.
+     *
+     * @deprecated use {@link #resendState}
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester")
+    default void tellAgain(int nodeId) {
+        resendState(nodeId);
+    }
 
     /**
      * Sends a message from a satellite's cpg service to the ring.

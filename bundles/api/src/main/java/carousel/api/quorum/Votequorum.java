@@ -7,45 +7,55 @@ import java.util.concurrent.CompletableFuture;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Votes of the cluster (votequorum(5), votequorum_overview(3), services reference 4). A service of the quorum bundle; may be used
- * from any thread and never blocks. What depends on a result is run on a thread of the JVM's common pool. Every result fails with a
- * {@link carousel.api.CorosyncException}: LIBRARY when no node runs that counts votes ({@code quorum.provider}) or
- * it stops meanwhile, TRY_AGAIN when too many requests wait for the ring.
+ * Reads and changes the votes of the cluster (votequorum(5), votequorum_overview(3), services reference 4). The quorum
+ * bundle registers this service.
+ *
+ * <p>All methods are thread-safe and do not block. Futures are completed on a thread of the JVM's common pool. They
+ * fail with a {@link carousel.api.CorosyncException}: LIBRARY if the node is not running or votequorum is not its
+ * {@code quorum.provider}, and TRY_AGAIN if too many requests are already queued for the ring.
  */
 @ProviderType
 public interface Votequorum {
     /**
-     * A node's votes, and the cluster's.
+     * Returns the votes of a node and of the cluster.
      *
-     * @param nodeId 0 for this node; fails with NOT_EXIST for a node that was never seen
+     * @param nodeId the node, or 0 for this node; the future fails with NOT_EXIST if the node is unknown
      */
     CompletableFuture<VotequorumInfo> info(int nodeId);
 
-    /** Every node that was seen since this one started, ascending. */
+    /** Returns all nodes that this node has seen since it started, sorted by node id. */
     CompletableFuture<List<NodeVotes>> nodes();
 
     /**
-     * Sets the expected votes on all nodes ({@code corosync-quorumtool -e}); done when the request is sent.
+     * Sets the expected votes on all nodes ({@code corosync-quorumtool -e}). The future completes when the request is
+     * queued for sending.
      *
-     * @param expectedVotes fails with INVALID_PARAM when fewer than the members' votes, or when a quorate cluster would lose quorum
+     * @param expectedVotes the new value; the future fails with INVALID_PARAM if it is less than the current total
+     *     votes, or if a quorate cluster would lose quorum
      */
     CompletableFuture<Void> setExpectedVotes(long expectedVotes);
 
     /**
-     * Sets a node's votes ({@code corosync-quorumtool -v}); done when the request is sent.
+     * Sets the votes of a node ({@code corosync-quorumtool -v}). The future completes when the request is queued for
+     * sending.
      *
-     * @param nodeId fails with NAME_NOT_FOUND for a node that was never seen; 0 is the quorum device
-     * @param votes fails with INVALID_PARAM when the cluster would need more votes than there are, or less than half of them would do
+     * @param nodeId the node, or 0 for the quorum device; the future fails with NAME_NOT_FOUND if the node is unknown
+     * @param votes the new value; the future fails with INVALID_PARAM if the cluster would have too few votes for
+     *     quorum, or if the required votes would fall below half of their current number
      */
     CompletableFuture<Void> setVotes(int nodeId, long votes);
 
-    /** No node waits for all others any more (the key {@code quorum.cancel_wait_for_all}); done when the request is sent. */
+    /**
+     * Ends {@code wait_for_all} on all nodes, like the key {@code quorum.cancel_wait_for_all}. The future completes
+     * when the request is queued for sending.
+     */
     CompletableFuture<Void> cancelWaitForAll();
 
     /**
-     * What a program attached to a node for all to see, empty when there is nothing ({@link #setExtraInformation}).
+     * Returns the data that was attached to a node with {@link #setExtraInformation}, or an empty array if there is
+     * none.
      *
-     * @param nodeId 0 for this node; fails with NOT_EXIST for a node that was never seen
+     * @param nodeId the node, or 0 for this node; the future fails with NOT_EXIST if the node is unknown
      */
     default CompletableFuture<byte[]> extraInformation(int nodeId) {
         return CompletableFuture.failedFuture(
@@ -53,9 +63,11 @@ public interface Votequorum {
     }
 
     /**
-     * Attaches information to this node, for instance a quorum device's; all members know it until the node stops or its quorum device unregisters. Done when it is sent.
+     * Attaches data to this node, for example the state of a quorum device. All members can read it until the node
+     * stops or its quorum device unregisters. The future completes when the data is queued for sending.
      *
-     * @param information at most 4096 bytes, else it fails with INVALID_PARAM; none take it away
+     * @param information the data, which is copied; an empty array removes it. The future fails with INVALID_PARAM if
+     *     it exceeds 4096 bytes
      */
     default CompletableFuture<Void> setExtraInformation(byte[] information) {
         return CompletableFuture.failedFuture(
@@ -70,9 +82,9 @@ public interface Votequorum {
         return setExtraInformation(information);
     }
 
-    /** For a quorum device. */
+    /** Returns the interface through which a quorum device registers and votes. */
     QuorumDevice device();
 
-    /** Follows votes until the track is closed. */
+    /** Reports the current votes and every later change to a listener, until the returned handle is closed. */
     QuorumTrack track(VotequorumListener listener);
 }

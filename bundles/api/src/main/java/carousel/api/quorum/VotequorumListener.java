@@ -5,22 +5,23 @@ import java.util.List;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Follows votes (votequorum_trackstart(3)). Called one call at a time on a thread of the JVM's common pool, in order; the first calls
- * tell how things stand.
+ * Receives changes of votes and quorum (votequorum_trackstart(3)). The first callbacks report the current state.
+ * Callbacks run in order on threads of the JVM's common pool, and never concurrently.
  */
 @ConsumerType
 public interface VotequorumListener {
-    /** A ring was formed; a quorum device has to vote for it now. */
+    /** Handles a new ring. A quorum device must now cast its vote for this ring. */
     default void nodesChanged(RingId ring, List<Integer> members) {}
 
     /**
-     * The cluster decided anew.
+     * Handles a quorum decision.
      *
-     * @param nodes every known node, dead ones too, ascending; first the device as node 0 while one is registered
+     * @param nodes all known nodes, including former members, sorted by node id. A registered quorum device is listed
+     *     first, as node 0
      */
     default void quorumChanged(boolean quorate, List<NodeVotes> nodes) {}
 
-    /** The expected votes are others, unsigned 32 bit. */
+    /** Handles a change of the expected votes, an unsigned 32-bit number. */
     default void expectedVotesChanged(long expectedVotes) {}
 
     /**

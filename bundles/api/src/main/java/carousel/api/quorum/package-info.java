@@ -1,4 +1,4 @@
-/** Who may go on: the cluster's quorum (votequorum(5), services reference 3 and 4). */
+/** Quorum and votes: whether this node's partition may provide service (votequorum(5), services reference 3 and 4). */
 @Export
 @NullMarked
 @Version("1.2.0")
