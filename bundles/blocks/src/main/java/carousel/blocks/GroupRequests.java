@@ -7,17 +7,11 @@ import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
+import carousel.api.cpg.PendingRequests;
+import carousel.api.cpg.SendQueue;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.Collection;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
@@ -39,9 +33,6 @@ public final class GroupRequests implements AutoCloseable {
     private static final byte RESPONSE = 1;
     private static final byte NO_RESPONSE = 2;
 
-    /** The maximum number of messages in flight, which is enough to saturate the ring. */
-    private static final int MAX_IN_FLIGHT = 64;
-
     /** Computes this member's response to a request. */
     @FunctionalInterface
     public interface Responder {
@@ -49,32 +40,18 @@ public final class GroupRequests implements AutoCloseable {
          * Responds to a request. Calls are serialized and follow the group's delivery order. This member receives no
          * other message of the group until the call returns.
          *
-         * @param question the request, read-only
+         * @param request the request, read-only
          * @return the response. If the method throws a runtime exception, it is logged and the result omits this member
          */
-        byte[] answer(GroupMember requester, ByteBuffer question);
-    }
-
-    /** A pending request of this member. */
-    private static final class PendingRequest {
-        final CompletableFuture<Map<GroupMember, byte[]>> result = new CompletableFuture<>();
-        final Map<GroupMember, byte[]> responses = new TreeMap<>();
-
-        /** The members that have not responded yet. Filled when the request is delivered to this member. */
-        final Set<GroupMember> missing = new HashSet<>();
-
-        boolean isDelivered;
+        byte[] answer(GroupMember requester, ByteBuffer request);
     }
 
     private final Responder responder;
-    private final Executor answers;
+    private final PendingRequests<GroupMember, byte[]> requests;
 
     // All guarded by this.
     private final CpgSession session;
-    private final Map<Long, PendingRequest> pending = new HashMap<>();
-    private final Deque<ByteBuffer> unsent = new ArrayDeque<>();
-    private List<GroupMember> members = List.of();
-    private int inFlight;
+    private final SendQueue sendQueue;
     private long lastNumber;
     private boolean closed;
 
@@ -83,35 +60,47 @@ public final class GroupRequests implements AutoCloseable {
         return new GroupRequests(cpg, group, responder, ForkJoinPool.commonPool());
     }
 
-    /** @param answers the executor that completes the returned futures */
-    GroupRequests(Cpg cpg, String group, Responder responder, Executor answers) {
+    /** @param completions the executor that completes the returned futures */
+    GroupRequests(Cpg cpg, String group, Responder responder, Executor completions) {
         this.responder = responder;
-        this.answers = answers;
+        requests = new PendingRequests<>(completions);
         synchronized (this) { // The listener may be called before session is assigned.
             session = cpg.join(group, new Listener());
+            sendQueue = new SendQueue(session::multicast);
         }
     }
 
     /**
      * Sends a request to all members. There is no timeout.
      *
-     * @param question the request; its remaining bytes are copied
+     * @param request the request; its remaining bytes are copied
      * @return a future with the responses by member, which completes when every recipient has responded or left. It
      *     omits members that left without responding or whose responder threw. It fails with a {@link
      *     CorosyncException} with status BAD_HANDLE if this object is closed
      */
-    public synchronized CompletableFuture<Map<GroupMember, byte[]>> request(ByteBuffer question) {
+    public synchronized CompletableFuture<Map<GroupMember, byte[]>> request(ByteBuffer request) {
         if (closed) {
             return CompletableFuture.failedFuture(closed());
         }
-        PendingRequest next = new PendingRequest();
-        pending.put(++lastNumber, next);
-        send(ByteBuffer.allocate(1 + Long.BYTES + question.remaining())
+        CompletableFuture<Map<GroupMember, byte[]>> result =
+                requests.open(++lastNumber).result();
+        sendQueue.send(ByteBuffer.allocate(1 + Long.BYTES + request.remaining())
                 .put(REQUEST)
                 .putLong(lastNumber)
-                .put(question.duplicate())
+                .put(request.duplicate())
                 .flip());
-        return next.result;
+        return result;
+    }
+
+    /**
+     * Sends a request to all members.
+     *
+     * @deprecated use {@link #request}
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester") // the annotation would add a dependency
+    public CompletableFuture<Map<GroupMember, byte[]>> ask(ByteBuffer question) {
+        return request(question);
     }
 
     private static CorosyncException closed() {
@@ -122,50 +111,22 @@ public final class GroupRequests implements AutoCloseable {
     @Override
     public void close() {
         session.close();
-        failPendingRequests();
+        failPending();
     }
 
-    private synchronized void failPendingRequests() {
+    private synchronized void failPending() {
         closed = true;
-        Collection<PendingRequest> left = List.copyOf(pending.values());
-        pending.clear();
-        left.forEach(one -> answers.execute(() -> one.result.completeExceptionally(closed())));
+        requests.failAll(closed());
     }
 
-    /**
-     * Queues a message. A session limits its pending messages, and a rejected response would leave the requester
-     * waiting.
-     */
-    private synchronized void send(ByteBuffer message) {
-        unsent.add(message);
-        sendNext();
-    }
-
-    private void sendNext() {
-        while (inFlight < MAX_IN_FLIGHT && !unsent.isEmpty()) {
-            inFlight++;
-            var unused = session.multicast(unsent.remove()).whenComplete((done, problem) -> sent());
-        }
-    }
-
-    private synchronized void sent() {
-        inFlight--;
-        sendNext();
+    private synchronized GroupMember self() {
+        return session.self();
     }
 
     private final class Listener implements GroupListener {
         @Override
         public void membershipChanged(GroupChange change) {
-            synchronized (GroupRequests.this) {
-                members = change.members();
-                List.copyOf(pending.keySet()).forEach(number -> {
-                    PendingRequest question = pending.get(number);
-                    if (question != null && question.isDelivered) {
-                        question.missing.retainAll(members);
-                        completeIfDone(number, question);
-                    }
-                });
-            }
+            requests.setPeers(change.members());
         }
 
         @Override
@@ -174,66 +135,50 @@ public final class GroupRequests implements AutoCloseable {
             try {
                 byte kind = bytes.get();
                 if (kind == REQUEST) {
-                    requestDelivered(sender, bytes.getLong(), bytes.slice().asReadOnlyBuffer());
-                } else if (new GroupMember(bytes.getInt(), bytes.getInt()).equals(session.self())) {
-                    responseDelivered(sender, bytes.getLong(), kind == RESPONSE, bytes);
+                    respond(sender, bytes.getLong(), bytes.slice().asReadOnlyBuffer());
+                } else if (new GroupMember(bytes.getInt(), bytes.getInt()).equals(self())) {
+                    long number = bytes.getLong();
+                    byte[] response = new byte[bytes.remaining()];
+                    bytes.get(response);
+                    requests.responded(number, sender, kind == RESPONSE ? response : null);
                 }
             } catch (BufferUnderflowException e) {
-                LOG.warn("{} has sent what is neither question nor answer", sender);
+                LOG.warn("Dropped a message from member {} that is neither a request nor a response", sender);
             }
         }
 
         @Override
         public void sessionEnded(String reason) {
-            failPendingRequests();
+            failPending();
+        }
+
+        /** An application's wrapper of {@link Cpg} may forward only the old callback. */
+        @Override
+        @SuppressWarnings("deprecation")
+        public void ended(String reason) {
+            failPending();
         }
     }
 
-    private void requestDelivered(GroupMember requester, long number, ByteBuffer question) {
-        if (requester.equals(session.self())) {
-            synchronized (this) {
-                PendingRequest own = pending.get(number);
-                if (own != null) {
-                    own.isDelivered = true;
-                    own.missing.addAll(members);
-                }
-            }
+    private void respond(GroupMember requester, long number, ByteBuffer request) {
+        if (requester.equals(self())) {
+            requests.expect(number, requests.peers());
         }
         byte kind = RESPONSE;
-        byte[] answer;
+        byte[] response;
         try {
-            answer = responder.answer(requester, question);
+            response = responder.answer(requester, request);
         } catch (RuntimeException e) {
-            LOG.error("A question of {} has no answer", requester, e);
+            LOG.error("The responder failed on a request from member {}", requester, e);
             kind = NO_RESPONSE;
-            answer = new byte[0];
+            response = new byte[0];
         }
-        send(ByteBuffer.allocate(1 + 2 * Integer.BYTES + Long.BYTES + answer.length)
+        sendQueue.send(ByteBuffer.allocate(1 + 2 * Integer.BYTES + Long.BYTES + response.length)
                 .put(kind)
                 .putInt(requester.nodeId())
                 .putInt(requester.processId())
                 .putLong(number)
-                .put(answer)
+                .put(response)
                 .flip());
-    }
-
-    private synchronized void responseDelivered(
-            GroupMember sender, long number, boolean hasResponse, ByteBuffer answer) {
-        PendingRequest question = pending.get(number);
-        if (question != null && question.missing.remove(sender)) {
-            if (hasResponse) {
-                byte[] bytes = new byte[answer.remaining()];
-                answer.get(bytes);
-                question.responses.put(sender, bytes);
-            }
-            completeIfDone(number, question);
-        }
-    }
-
-    private void completeIfDone(long number, PendingRequest question) {
-        if (question.missing.isEmpty()) {
-            pending.remove(number);
-            answers.execute(() -> question.result.complete(question.responses));
-        }
     }
 }

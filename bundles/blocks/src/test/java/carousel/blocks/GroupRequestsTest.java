@@ -62,7 +62,19 @@ class GroupRequestsTest {
         assertTrue(first.request(request(0)).isCompletedExceptionally());
     }
 
-    /** Whatever becomes of the rings, the asker hears of it: its own answer is always there. */
+    @Test
+    @SuppressWarnings("deprecation")
+    void deprecatedAskSendsRequest() {
+        SimulatedGroup group = new SimulatedGroup(1, NODES);
+        GroupRequests first = join(group, 1);
+        join(group, 2);
+        group.settle();
+        var result = first.ask(request(0));
+        group.settle();
+        assertEquals(List.of("1:10", "2:20"), text(result));
+    }
+
+    /** The result always contains the requester's own response. */
     @Test
     void completesEveryRequestDespitePartitions() {
         for (long seed = 1; seed <= SEEDS; seed++) {

@@ -8,6 +8,8 @@ import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.InternalGroupListener;
+import carousel.api.cpg.PendingRequests;
+import carousel.api.cpg.SendQueue;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -19,7 +21,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -31,11 +32,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests and replies among those members of the group that have the key. Other members are neither heard nor waited for.
+ * Exchanges requests and replies with the members of the group that have the administration key. All other members are
+ * ignored. Thread-safe.
  *
- * <p>A member becomes a peer when it returns, sealed, the challenge that was drawn when it came. From there on its messages count only with the same
- * incarnation and rising numbers, so a recorded message is worth nothing, also after a restart. A node challenges a newcomer before it answers the newcomer's
- * challenge; so whoever is my peer has my proof before my first request.
+ * <p>A member becomes a peer by returning, encrypted, the random challenge that was sent when it joined. Its later
+ * messages are accepted only with the same incarnation and increasing numbers, so a recorded message cannot be
+ * replayed, even after a restart. A node challenges a new member before it answers that member's challenge, so every
+ * peer receives this node's proof before its first request.
  */
 final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
     static final String GROUP = InternalGroup.ADMINISTRATION.groupName();
@@ -48,7 +51,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
     private static final int REQUEST = 3;
     private static final int REPLY = 4;
 
-    /** Called in the order of the group; does not wait. */
+    /** Receives the peers' events in delivery order. Its methods must not block. */
     interface Listener {
         void joined(GroupMember peer);
 
@@ -57,7 +60,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
         void requested(GroupMember sender, Request request, Consumer<Reply> reply);
     }
 
-    /** Names a message among all that were ever sent. */
+    /** Identifies a message uniquely, also across restarts. */
     private record Stamp(long incarnation, long number) {
         static Stamp read(ByteBuffer bytes) {
             return new Stamp(bytes.getLong(), bytes.getLong());
@@ -68,8 +71,6 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
         }
     }
 
-    private record Question(Stamp request, GroupMember peer) {}
-
     private final Function<GroupListener, CpgSession> group;
     private final MessageCipher cipher;
     private final RandomGenerator random;
@@ -79,10 +80,10 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
     private final Map<GroupMember, Long> challenged = new HashMap<>();
     private final SortedMap<GroupMember, Stamp> lastStamps = new TreeMap<>();
     private final Set<Integer> warnedNodes = new HashSet<>();
-    private final Map<Question, CompletableFuture<Reply>> unanswered = new HashMap<>();
+    private final PendingRequests<GroupMember, Reply> requests = new PendingRequests<>(Runnable::run);
     private @Nullable CpgSession session;
     private @Nullable Listener listener;
-    private CompletableFuture<Void> lastSent = CompletableFuture.completedFuture(null);
+    private @Nullable SendQueue sendQueue;
     private long sent;
 
     /** @param group joins the group */
@@ -95,52 +96,50 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
 
     synchronized void join(Listener newListener) {
         listener = newListener;
-        session = group.apply(this);
+        joinGroup();
     }
 
-    /** Ascending, with this node. */
+    private void joinGroup() {
+        session = group.apply(this);
+        sendQueue = new SendQueue(session::multicast);
+    }
+
+    /** Returns the peers, including this node, in ascending order. */
     synchronized List<GroupMember> all() {
         return List.copyOf(lastStamps.keySet());
     }
 
-    /** Null while this node is not in the group. */
+    /** Returns this member, or null until it has authenticated itself in the group. */
     synchronized @Nullable GroupMember self() {
         return session != null && lastStamps.containsKey(session.self()) ? session.self() : null;
     }
 
-    /** Sends a request whose replies nobody waits for. */
+    /** Sends a request without waiting for replies. */
     void sendOneWay(Collection<GroupMember> receivers, Request request) {
         send(encode(receivers, request));
     }
 
-    /** Gives a reply for each receiver: a failure for one that leaves or is late. The request is sent even if the thread is interrupted. */
+    /**
+     * Sends a request and waits for the replies. A receiver that leaves or times out is reported as failed. The request
+     * is sent even if the thread is interrupted.
+     */
     SortedMap<GroupMember, Reply> request(Collection<GroupMember> receivers, Request request, Duration timeout)
             throws InterruptedException {
-        Map<Question, CompletableFuture<Reply>> questions = new HashMap<>();
+        PendingRequests<GroupMember, Reply>.Request pending;
         synchronized (this) {
-            Stamp stamp = send(encode(receivers, request));
-            for (GroupMember peer : receivers) {
-                questions.put(
-                        new Question(stamp, peer),
-                        lastStamps.containsKey(peer)
-                                ? new CompletableFuture<>()
-                                : CompletableFuture.completedFuture(NODE_LEFT));
-            }
-            unanswered.putAll(questions);
+            long number = send(encode(receivers, request)).number;
+            pending = requests.open(number);
+            requests.expect(number, receivers);
         }
-        try {
-            CompletableFuture.allOf(questions.values().toArray(CompletableFuture<?>[]::new))
-                    .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        try (pending) {
+            pending.result().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            // told below, for each that is late
-        } finally {
-            synchronized (this) {
-                unanswered.keySet().removeAll(questions.keySet());
-            }
+            // reported below for each receiver that has not replied
         }
-        Reply late = Reply.failed("no answer within " + timeout.toSeconds() + " s");
-        SortedMap<GroupMember, Reply> replies = new TreeMap<>();
-        questions.forEach((question, reply) -> replies.put(question.peer, reply.getNow(late)));
+        SortedMap<GroupMember, Reply> replies = new TreeMap<>(pending.responses());
+        Reply timedOut = Reply.failed("no reply within " + timeout.toSeconds() + " s");
+        pending.unanswered().forEach(peer -> replies.put(peer, timedOut));
+        receivers.forEach(peer -> replies.putIfAbsent(peer, NODE_LEFT));
         return replies;
     }
 
@@ -152,12 +151,9 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
 
     private synchronized Stamp send(Wire body) {
         Stamp stamp = new Stamp(incarnation, ++sent);
-        CpgSession current = session;
-        if (current != null) {
-            ByteBuffer encrypted = cipher.encrypt(
-                    current.self(), stamp.write(new Wire()).put(body.buffer()).buffer());
-            // One after the other, since a session refuses when too many wait.
-            lastSent = lastSent.exceptionally(failure -> null).thenCompose(before -> current.multicast(encrypted));
+        if (session != null && sendQueue != null) {
+            sendQueue.send(cipher.encrypt(
+                    session.self(), stamp.write(new Wire()).put(body.buffer()).buffer()));
         }
         return stamp;
     }
@@ -180,11 +176,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
         if (lastStamps.remove(member) != null && listener != null) {
             listener.left(member);
         }
-        unanswered.forEach((question, reply) -> {
-            if (question.peer.equals(member)) {
-                reply.complete(NODE_LEFT);
-            }
-        });
+        requests.setPeers(lastStamps.keySet());
     }
 
     @Override
@@ -192,7 +184,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
         if (session == null || listener == null) {
             return;
         }
-        // What a stranger sends is not worth copying when it is long: challenge and proof are short.
+        // Challenges and proofs are short, so a long message from an unauthenticated member is not even copied.
         ByteBuffer message = lastStamps.containsKey(sender) || encrypted.remaining() <= Cpg.MAX_ATOMIC_MESSAGE_BYTES
                 ? cipher.decrypt(sender, encrypted)
                 : null;
@@ -205,7 +197,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
         try {
             received(session.self(), listener, sender, message);
         } catch (BufferUnderflowException e) {
-            LOG.warn("Dropped a truncated message of member {} of the group {}", sender, GROUP);
+            LOG.warn("Dropped a truncated message from member {} of the group {}", sender, GROUP);
         }
     }
 
@@ -217,6 +209,7 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
             case PROOF -> {
                 if (challenged.remove(sender, body.getLong())) {
                     lastStamps.put(sender, stamp);
+                    requests.setPeers(lastStamps.keySet());
                     receiver.joined(sender);
                 }
             }
@@ -227,16 +220,16 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
                 }
             }
             case REPLY -> {
-                CompletableFuture<Reply> reply = unanswered.get(new Question(Stamp.read(body), sender));
-                if (admit(sender, stamp) && reply != null) {
-                    reply.complete(Reply.read(body));
+                Stamp request = Stamp.read(body);
+                if (admit(sender, stamp) && request.incarnation == incarnation) {
+                    requests.responded(request.number, sender, Reply.read(body));
                 }
             }
-            default -> LOG.debug("Member {} has sent a message of a later version", sender);
+            default -> LOG.debug("Ignoring a message of unknown type from member {}", sender);
         }
     }
 
-    /** Lets each message of a peer pass once. */
+    /** Returns whether the message is from a peer and is not a replay. */
     private boolean admit(GroupMember sender, Stamp stamp) {
         Stamp last = lastStamps.get(sender);
         if (last == null || last.incarnation != stamp.incarnation || stamp.number <= last.number) {
@@ -247,11 +240,11 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
     }
 
     private void requested(Listener receiver, GroupMember sender, Stamp stamp, ByteBuffer body) {
-        Consumer<Reply> answer = reply -> send(reply.write(stamp.write(new Wire().put(REPLY))));
+        Consumer<Reply> respond = reply -> send(reply.write(stamp.write(new Wire().put(REPLY))));
         try {
-            receiver.requested(sender, Request.read(body), answer);
+            receiver.requested(sender, Request.read(body), respond);
         } catch (IllegalArgumentException | BufferUnderflowException e) {
-            answer.accept(Reply.failed("the request is not understood: " + e));
+            respond.accept(Reply.failed("the node cannot parse the request: " + e));
         }
     }
 
@@ -263,10 +256,10 @@ final class AuthenticatedPeers implements InternalGroupListener, AutoCloseable {
         }
         close();
         try {
-            session = group.apply(this);
-            LOG.warn("The group {} is joined again: {}", GROUP, reason);
+            joinGroup();
+            LOG.warn("Rejoined the group {} after the session ended: {}", GROUP, reason);
         } catch (CorosyncException e) {
-            LOG.debug("The group {} is left: {}", GROUP, reason);
+            LOG.debug("Left the group {}: {}", GROUP, reason);
         }
     }
 

@@ -8,24 +8,25 @@ import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.InternalGroup;
 import carousel.api.cpg.InternalGroupListener;
+import carousel.api.cpg.PendingRequests;
 import carousel.console.internal.view.NodeReport;
+import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls between the consoles of a ring, through a process group. Unlike with questions to a whole group, each node's answer counts by itself: one that hangs, or a
- * member that only listens, holds up nothing. A message is its {@link Kind} (1 byte), the node that it is for (4; 0 for all), the call's number (8), and a body.
+ * Exchanges messages between the consoles of a ring through a process group. Each call goes to one node, so a node that
+ * hangs delays only its own calls. Thread-safe.
+ *
+ * <p>A message consists of its {@link Kind} (1 byte), the target node (4 bytes; 0 for all), the number of the call (8
+ * bytes) and a body.
  */
 public final class ConsolePeers implements InternalGroupListener, AutoCloseable {
     static final String GROUP = InternalGroup.CONSOLE.groupName();
@@ -35,9 +36,9 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
     private static final long TIMEOUT_SECONDS = 20;
 
     public enum Kind {
-        /** To all: a page is open. */
+        /** A broadcast that requests reports, because a browser shows the console. */
         POLL('L'),
-        /** To all: a {@link NodeReport}. */
+        /** A broadcast that carries a {@link NodeReport}. */
         REPORT('R'),
         DETAILS('D'),
         PREVIEW('F'),
@@ -53,25 +54,24 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
         }
     }
 
-    /** This node's console. */
+    /** Handles the messages for this node. */
     public interface Handler {
-        /** Takes what was told to all; must not wait. */
+        /** Handles another node's broadcast. Must not block. */
         void broadcastReceived(int nodeId, Kind kind, byte[] body);
 
-        /** Answers a call, or throws a {@link ConsoleException}; may take its time. */
+        /** Returns the response to a call, or throws a {@link ConsoleException}. May block. */
         byte[] handle(int nodeId, Kind kind, byte[] body);
     }
 
-    private record Call(int nodeId, CompletableFuture<byte[]> answer) {}
+    private record Response(Kind kind, ByteBuffer body) {}
 
     private final Handler handler;
     private final Executor handlerThreads;
     private final AtomicLong numbers;
-    private final Map<Long, Call> calls = new ConcurrentHashMap<>();
+    private final PendingRequests<Integer, Response> calls = new PendingRequests<>(Runnable::run);
     private final CompletableFuture<CpgSession> session = new CompletableFuture<>();
-    private volatile Set<Integer> nodes = Set.of();
 
-    /** @param firstNumber above those of the console that ran here before, whose answers may still come */
+    /** @param firstNumber higher than the call numbers of any previous instance, whose responses may still arrive */
     public ConsolePeers(Handler handler, Executor handlerThreads, long firstNumber) {
         this.handler = handler;
         this.handlerThreads = handlerThreads;
@@ -86,35 +86,41 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
         return session.join().self().nodeId();
     }
 
-    /** Those with a console. */
+    /** Returns the ids of the nodes that run a console. */
     public Set<Integer> nodes() {
-        return nodes;
+        return calls.peers();
     }
 
-    /** Done when the ring has taken it. */
+    /** Sends a message to all consoles. The future completes when the ring has accepted it. */
     public Future<Void> broadcast(Kind kind, byte[] body) {
         return send(kind, ALL, 0, body);
     }
 
-    /** Waits for a node's answer. This node answers without the ring, so also when none comes about. */
+    /** Calls a node and waits for its response. A call to this node is handled directly, so it works without a ring. */
     public byte[] call(int nodeId, Kind kind, byte[] body) {
         if (nodeId == self()) {
             return handler.handle(nodeId, kind, body);
         }
-        long number = numbers.incrementAndGet();
-        Call call = new Call(nodeId, new CompletableFuture<>());
-        calls.put(number, call);
-        try {
-            if (!nodes.contains(nodeId)) {
-                throw new ConsoleException("Node " + nodeId + " is not in the ring, or has no console.");
-            }
-            return Blocking.result(
-                    send(kind, nodeId, number, body).thenCompose(sent -> call.answer()),
-                    TIMEOUT_SECONDS,
-                    "Node " + nodeId);
-        } finally {
-            calls.remove(number);
+        if (!nodes().contains(nodeId)) {
+            throw new ConsoleException("Node " + nodeId + " is not in the ring, or has no console.");
         }
+        long number = numbers.incrementAndGet();
+        Response response;
+        try (PendingRequests<Integer, Response>.Request call = calls.open(number)) {
+            calls.expect(number, Set.of(nodeId));
+            response = Blocking.result(
+                            send(kind, nodeId, number, body).thenCompose(sent -> call.result()),
+                            TIMEOUT_SECONDS,
+                            "Node " + nodeId)
+                    .get(nodeId);
+        }
+        if (response == null) {
+            throw new ConsoleException("Node " + nodeId + " left before it responded.");
+        }
+        if (response.kind() == Kind.ERROR) {
+            throw new ConsoleException(UTF_8.decode(response.body()).toString());
+        }
+        return response.body().array();
     }
 
     private CompletableFuture<Void> send(Kind kind, int nodeId, long number, byte[] body) {
@@ -150,64 +156,46 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
         try {
             switch (kind) {
                 case POLL, REPORT -> handler.broadcastReceived(from, kind, body);
-                case RESPONSE -> answerTo(from, number).ifPresent(answer -> answer.complete(body));
-                case ERROR ->
-                    answerTo(from, number)
-                            .ifPresent(answer ->
-                                    answer.completeExceptionally(new ConsoleException(new String(body, UTF_8))));
+                case RESPONSE, ERROR -> calls.responded(number, from, new Response(kind, ByteBuffer.wrap(body)));
                 case DETAILS, PREVIEW, PERFORM, DIAGNOSTICS ->
-                    handlerThreads.execute(() -> answer(from, kind, number, body));
+                    handlerThreads.execute(() -> respond(from, kind, number, body));
             }
         } catch (RejectedExecutionException e) {
-            refuse(from, number, "The console of node " + self() + " is busy; try again.");
+            sendError(from, number, "The console of node " + self() + " is busy; try again.");
         } catch (ConsoleException e) {
-            LOG.debug("A message of node {} is dropped: {}", from, e.getMessage());
+            LOG.debug("Dropped a message from node {}: {}", from, e.getMessage());
         }
     }
 
-    private Optional<CompletableFuture<byte[]>> answerTo(int from, long number) {
-        return Optional.ofNullable(calls.get(number))
-                .filter(call -> call.nodeId() == from)
-                .map(Call::answer);
-    }
-
-    private void answer(int from, Kind kind, long number, byte[] body) {
+    private void respond(int from, Kind kind, long number, byte[] body) {
         try {
-            var unused = send(Kind.RESPONSE, from, number, handler.handle(from, kind, body));
+            Futures.logFailureAtDebug(
+                    send(Kind.RESPONSE, from, number, handler.handle(from, kind, body)), LOG, "Sending a response");
         } catch (RuntimeException e) {
-            refuse(from, number, ConsoleException.messageOf(e));
+            sendError(from, number, ConsoleException.messageOf(e));
         }
     }
 
-    private void refuse(int from, long number, String message) {
-        var unused = send(Kind.ERROR, from, number, message.getBytes(UTF_8));
+    private void sendError(int from, long number, String message) {
+        Futures.logFailureAtDebug(send(Kind.ERROR, from, number, message.getBytes(UTF_8)), LOG, "Sending an error");
     }
 
     @Override
     public void membershipChanged(GroupChange change) {
-        keepOnly(change.members().stream().map(GroupMember::nodeId).collect(Collectors.toUnmodifiableSet()));
-    }
-
-    private void keepOnly(Set<Integer> present) {
-        nodes = present;
-        for (Call call : calls.values()) {
-            if (!present.contains(call.nodeId())) {
-                call.answer()
-                        .completeExceptionally(
-                                new ConsoleException("Node " + call.nodeId() + " left before it answered."));
-            }
-        }
+        calls.setPeers(change.members().stream().map(GroupMember::nodeId).toList());
     }
 
     @Override
     public void sessionEnded(String reason) {
-        LOG.warn("The console hears of no other node until its bundle is started again: {}", reason);
-        keepOnly(Set.of());
+        LOG.warn(
+                "The console has lost contact with the other nodes. Restart its bundle to reconnect. Cause: {}",
+                reason);
+        calls.setPeers(Set.of());
     }
 
     @Override
     public void close() {
         session.join().close();
-        keepOnly(Set.of());
+        calls.setPeers(Set.of());
     }
 }
