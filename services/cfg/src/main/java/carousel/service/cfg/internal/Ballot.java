@@ -4,6 +4,7 @@ import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cfg.ShutdownListener;
 import carousel.api.cfg.ShutdownMode;
+import carousel.text.log.Futures;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,9 +45,13 @@ final class Ballot {
      * pending.
      */
     void open() {
-        var unused = finished.orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
-                .whenCompleteAsync((none, failure) -> close(failure), executor);
-        unused = result.whenComplete((none, failure) -> finished.complete(null));
+        Futures.logFailure(
+                finished.orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
+                        .handle((none, failure) -> failure)
+                        .thenAcceptAsync(this::close, executor),
+                LOG,
+                "Closing the shutdown vote");
+        Futures.whenDone(result, LOG, "Ending the shutdown vote", (none, failure) -> finished.complete(null));
         open = true;
         count();
     }
@@ -64,8 +69,12 @@ final class Ballot {
         CompletableFuture<Boolean> vote = new CompletableFuture<>();
         if (!isFinished() && votes.putIfAbsent(listener, vote) == null) {
             executor.execute(() -> requestVote(listener, vote));
-            var unused = vote.whenComplete((agreed, failure) -> count());
-            var unusedToo = finished.whenComplete((none, failure) -> executor.execute(() -> vote.cancel(false)));
+            Futures.whenDone(vote, LOG, "Counting a shutdown vote", (agreed, failure) -> count());
+            Futures.whenDone(
+                    finished,
+                    LOG,
+                    "Cancelling a shutdown vote",
+                    (none, failure) -> executor.execute(() -> vote.cancel(false)));
         }
     }
 
@@ -79,7 +88,10 @@ final class Ballot {
                     failed(vote, failure);
                 }
             });
-            var unused = vote.whenComplete(
+            Futures.whenDone(
+                    vote,
+                    LOG,
+                    "Cancelling a shutdown vote",
                     (agreed, failure) -> response.toCompletableFuture().cancel(false));
         } catch (RuntimeException | LinkageError e) {
             failed(vote, e);
@@ -89,7 +101,7 @@ final class Ballot {
     /** Counts a failed listener as agreeing, like a client that crashed. */
     private static void failed(CompletableFuture<Boolean> vote, @Nullable Throwable failure) {
         if (vote.complete(true)) {
-            LOG.error("A shutdown listener failed; that counts as yes", failure);
+            LOG.error("A shutdown listener failed, which counts as agreeing to the shutdown", failure);
         }
     }
 
@@ -126,8 +138,8 @@ final class Ballot {
         CorosyncException rejection = new CorosyncException(
                 CorosyncStatus.BUSY,
                 timeout == null
-                        ? "A shutdown listener said no."
-                        : "A shutdown listener did not answer within " + timeoutMillis + " ms.");
+                        ? "A shutdown listener vetoed the shutdown."
+                        : "A shutdown listener did not respond within " + timeoutMillis + " ms.");
         if (timeout != null) {
             rejection.initCause(timeout);
         }

@@ -14,6 +14,7 @@ import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.Icmap;
 import carousel.api.log.LogTargets;
 import carousel.api.service.ClusterService;
+import carousel.text.log.Futures;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -31,11 +32,14 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The cfg bundle's face: the {@link Cfg} service, and service 1 for the engine. */
+/** Publishes the {@link Cfg} service and registers cluster service 1 with the engine. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = Cfg.class, immediate = true)
 @Capability(namespace = ClusterService.NAMESPACE, attribute = "name=cfg")
 public final class CfgComponent implements Cfg {
+    private static final Logger LOG = LoggerFactory.getLogger("CFG");
     private static final String SHUTDOWN_TIMEOUT = "cfg.shutdown_timeout";
     private static final long SHUTDOWN_TIMEOUT_MILLIS = 5000;
 
@@ -44,26 +48,24 @@ public final class CfgComponent implements Cfg {
     private final ShutdownVote vote = new ShutdownVote(ForkJoinPool.commonPool(), this::shutdownTimeoutMillis);
     private final ServiceRegistration<ClusterService> registration;
 
-    /** Called by DS. */
     @Activate
     public CfgComponent(BundleContext bundle) {
         registration = bundle.registerService(ClusterService.class, service, null);
     }
 
-    /** Called by DS. */
     @Deactivate
     void deactivate() {
         registration.unregister();
     }
 
-    /** Where the log goes, when somebody writes files. */
+    /** Absent if no service writes log files. */
     @Reference(
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.OPTIONAL)
     volatile @Nullable LogTargets logTargets;
 
-    /** Knows the addresses of satellites. */
+    /** Provides the addresses of satellites. */
     @Reference(
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY,
@@ -142,16 +144,21 @@ public final class CfgComponent implements Cfg {
     public CompletableFuture<Void> reopenLogFiles() {
         LogTargets targets = logTargets;
         if (targets == null) {
-            return CompletableFuture.failedFuture(
-                    new CorosyncException(CorosyncStatus.NOT_EXIST, "Nothing here writes log files."));
+            return CompletableFuture.failedFuture(new CorosyncException(
+                    CorosyncStatus.NOT_EXIST, "Cannot reopen the log files: the logging service is not running."));
         }
-        return targets.reopen().handle((unused, failure) -> {
-            if (failure != null) {
-                throw new CorosyncException(
-                        CorosyncStatus.FAILED_OPERATION, "A log file cannot be opened: " + failure.getMessage());
-            }
-            return null;
-        });
+        // The log thread completes the reopen. A blocking action of the caller must not stop the log.
+        return targets.reopen()
+                .handleAsync(
+                        (unused, failure) -> {
+                            if (failure != null) {
+                                throw new CorosyncException(
+                                        CorosyncStatus.FAILED_OPERATION,
+                                        "A log file cannot be opened: " + failure.getMessage());
+                            }
+                            return null;
+                        },
+                        ForkJoinPool.commonPool());
     }
 
     @Override
@@ -160,7 +167,7 @@ public final class CfgComponent implements Cfg {
         if (bytes.length > MAX_REASON_BYTES) {
             return CompletableFuture.failedFuture(new CorosyncException(
                     CorosyncStatus.NAME_TOO_LONG,
-                    "A reason of " + bytes.length + " bytes, expected at most " + MAX_REASON_BYTES + "."));
+                    "The reason has " + bytes.length + " bytes, expected at most " + MAX_REASON_BYTES + "."));
         }
         return service.request((ring, result) -> service.killNode(ring, nodeId, bytes, result));
     }
@@ -186,7 +193,7 @@ public final class CfgComponent implements Cfg {
         CompletableFuture<Void> voteResult = vote.start(mode);
         CompletableFuture<Void> done =
                 voteResult.thenCompose(allowed -> service.<Void>request((ring, result) -> service.shutDown(result)));
-        var unused = done.whenComplete((none, failure) -> {
+        Futures.whenDone(done, LOG, "Withdrawing the shutdown request", (none, failure) -> {
             if (done.isCancelled()) {
                 voteResult.cancel(false);
             }

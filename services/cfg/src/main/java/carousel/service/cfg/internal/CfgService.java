@@ -12,6 +12,7 @@ import carousel.api.service.LoopCalls;
 import carousel.api.service.NodeControl;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
+import carousel.text.log.Futures;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -55,7 +56,7 @@ final class CfgService implements ClusterService {
     private final ReloadKeys keys;
 
     CfgService(Executor results, ReloadKeys keys) {
-        this.calls = new LoopCalls(results, "The node does not run.");
+        this.calls = new LoopCalls(results, "The node is not running.");
         this.keys = keys;
     }
 
@@ -114,7 +115,10 @@ final class CfgService implements ClusterService {
 
     private boolean send(ByteBuffer message, CompletableFuture<?> result) {
         if (sendQueue.size() >= MAX_QUEUED) {
-            calls.fail(result, CorosyncStatus.TRY_AGAIN, MAX_QUEUED + " requests wait for the ring already.");
+            calls.fail(
+                    result,
+                    CorosyncStatus.TRY_AGAIN,
+                    MAX_QUEUED + " requests are already queued for the ring; try again.");
             return false;
         }
         send(message);
@@ -175,7 +179,7 @@ final class CfgService implements ClusterService {
         pending.clear();
         current = null;
         reloads.forEach(
-                result -> calls.fail(result, CorosyncStatus.LIBRARY, "The node stopped before the reload came round."));
+                result -> calls.fail(result, CorosyncStatus.LIBRARY, "The node stopped before the reload completed."));
         reloads.clear();
     }
 
@@ -184,7 +188,11 @@ final class CfgService implements ClusterService {
         ServiceContext ring = calls.context();
         String error = CfgMessages.validate(function, message);
         if (error != null || ring == null) {
-            LOG.warn("Dropped message {} of node {}: {}", function, Integer.toUnsignedString(senderNodeId), error);
+            LOG.warn(
+                    "Dropped a malformed message of type {} from node {}: {}",
+                    function,
+                    Integer.toUnsignedString(senderNodeId),
+                    error);
             return;
         }
         boolean own = senderNodeId == ring.nodeId();
@@ -229,9 +237,9 @@ final class CfgService implements ClusterService {
     private void reloaded(ServiceContext ring, int sender) {
         LOG.info(Priority.NOTICE, "Config reload requested by node {}", Integer.toUnsignedString(sender));
         if (current != null) {
-            LOG.info("The reload waits until the host names of the last one are known");
+            LOG.info("The reload waits until the host names of the previous reload are resolved");
         } else if (cryptoPhases.isBusy() || !pending.isEmpty()) {
-            LOG.info("The reload waits until all nodes use the key of the last one");
+            LOG.info("The reload waits until all nodes use the key of the previous reload");
         }
         pending.add(Reload.of(ring.control(), sender));
         reloadNext();
@@ -252,11 +260,11 @@ final class CfgService implements ClusterService {
             end(ring, reload, change);
             return;
         }
-        LOG.debug("Host names are looked up");
+        LOG.debug("Resolving host names for the reload");
         if (ring.control().isCryptoChanging()) {
             cryptoPhases.expect();
         }
-        var unused = change.whenComplete((plan, failure) -> {
+        Futures.whenDone(change, LOG, "Finishing the reload", (plan, failure) -> {
             if (reload.equals(current)) {
                 end(ring, reload, change);
                 reloadNext();

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Nodes and links by what is configured and how the link manager sees them. */
+/** Combines the configured nodes and links with the link manager's view of them. */
 final class NodeStates {
     /** The only version that libknet has had so far (knet-wire 2). */
     private static final int ONWIRE_VERSION = 1;
@@ -21,7 +21,7 @@ final class NodeStates {
 
     private NodeStates() {}
 
-    /** In ascending order of their ids. */
+    /** Returns all nodes, sorted by node id. */
     static List<NodeState> of(ClusterConfiguration configuration, List<LinkStatus> links) {
         return configuration.nodes().stream()
                 .sorted(Comparator.comparing(NodeConfiguration::nodeId))

@@ -30,7 +30,7 @@ final class ReloadReport {
                     + link.kind().name().toLowerCase(Locale.ROOT));
         }
         if (change.cryptoChanged()) {
-            changes.add("crypto: a new configuration, taken into use in turn with the other nodes");
+            changes.add("crypto: changed; all nodes switch to the new settings together");
         }
         change.keys().forEach((key, values) -> changes.add(describe(key, values)));
         return new ReloadResult(List.of(), change.notices(), List.copyOf(changes));

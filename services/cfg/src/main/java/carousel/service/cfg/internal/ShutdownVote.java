@@ -4,15 +4,19 @@ import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cfg.ShutdownListener;
 import carousel.api.cfg.ShutdownMode;
+import carousel.text.log.Futures;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Asks all registered listeners whether the node may shut down (services reference 7, ipc-wire 8). Thread-safe. */
 final class ShutdownVote {
+    private static final Logger LOG = LoggerFactory.getLogger("CFG");
     private final Executor executor;
     private final LongSupplier timeoutMillis;
 
@@ -26,7 +30,7 @@ final class ShutdownVote {
      * Creates a vote without listeners.
      *
      * @param executor calls the listeners and completes the results
-     * @param timeoutMillis supplies the response timeout in milliseconds ({@code cfg.shutdown_timeout})
+     * @param timeoutMillis supplies the response timeout ({@code cfg.shutdown_timeout})
      */
     ShutdownVote(Executor executor, LongSupplier timeoutMillis) {
         this.executor = executor;
@@ -70,12 +74,12 @@ final class ShutdownVote {
         synchronized (this) {
             if (ballot != null && !ballot.isFinished()) {
                 return CompletableFuture.failedFuture(
-                        new CorosyncException(CorosyncStatus.EXIST, "Another request to shut down is under way."));
+                        new CorosyncException(CorosyncStatus.EXIST, "Another shutdown request is in progress."));
             }
             ballot = own;
             listeners.forEach(own::requestVote);
         }
-        var unused = own.result().whenComplete((none, failure) -> forget(own));
+        Futures.whenDone(own.result(), LOG, "Ending the shutdown vote", (none, failure) -> forget(own));
         own.open();
         return own.result();
     }

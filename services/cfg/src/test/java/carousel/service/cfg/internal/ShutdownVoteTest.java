@@ -150,6 +150,6 @@ class ShutdownVoteTest {
         CompletionException failure = assertThrows(CompletionException.class, hasty.start(ShutdownMode.REQUEST)::join);
         CorosyncException rejection = assertInstanceOf(CorosyncException.class, failure.getCause());
         assertInstanceOf(TimeoutException.class, rejection.getCause());
-        assertEquals("A shutdown listener did not answer within 1 ms.", rejection.getMessage());
+        assertEquals("A shutdown listener did not respond within 1 ms.", rejection.getMessage());
     }
 }
