@@ -67,11 +67,11 @@ final class CmapMessage {
         int at = FIRST_ITEM;
         for (int i = 0; i < items; i++) {
             if (message.remaining() - at < VALUE_OFFSET) {
-                return "it ends within item " + i;
+                return "truncated in item " + i;
             }
             long length = message.getLong(message.position() + at + VALUE_LENGTH_OFFSET);
             if (length < 0 || length > message.remaining() - at - VALUE_OFFSET) {
-                return "it ends within the value of item " + i;
+                return "truncated in the value of item " + i;
             }
             if (Short.toUnsignedInt(message.getShort(message.position() + at)) > KEY_CAPACITY) {
                 return "a key longer than " + KEY_CAPACITY + " bytes";

@@ -73,7 +73,11 @@ final class CmapService implements ClusterService {
     public void deliver(int function, int senderNodeId, ByteBuffer message) {
         String error = function == CmapMessage.MCAST ? CmapMessage.validate(message) : "an unknown function";
         if (error != null) {
-            LOG.warn("Dropped message {} of node {}: {}", function, Integer.toUnsignedString(senderNodeId), error);
+            LOG.warn(
+                    "Dropped a malformed message of type {} from node {}: {}",
+                    function,
+                    Integer.toUnsignedString(senderNodeId),
+                    error);
         } else if (CmapMessage.isSynchronisation(message)) {
             long version = CmapMessage.version(message);
             keys.version(senderNodeId, version);

@@ -37,7 +37,8 @@ final class FlightDump {
     void start() {
         FlightRecorder current = recorder;
         if (current == null) {
-            LOG.warn("There is no flight data: the bundle carousel.recorder is not there or does not run");
+            LOG.warn(
+                    "Cannot dump the flight data (blackbox): the bundle carousel.recorder is not installed or not active");
             return;
         }
         last = node.queryAsync(control -> current.dump(control.stateDirectory()))

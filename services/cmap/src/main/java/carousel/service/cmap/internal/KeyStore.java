@@ -82,7 +82,7 @@ public final class KeyStore implements Icmap {
         if (prefix.isEmpty()) {
             throw new CorosyncException(
                     CorosyncStatus.INVALID_PARAM,
-                    "The prefix of keys to delete is empty, expected at least a character.");
+                    "The prefix of keys to delete is empty, expected at least one character.");
         }
         List.copyOf(below(prefix).keySet()).forEach(this::remove);
     }

@@ -140,10 +140,9 @@ final class MapAccess implements Cmap {
     private CompletableFuture<Void> change(String key, @Nullable CmapValue value) {
         return node.queryAsync(control -> control.change(key, value)).handle((plan, failure) -> {
             if (failure instanceof ConfigurationException invalid) {
-                invalid.problems().forEach(problem -> LOG.warn("The key {} stays as it is: {}", key, problem));
+                invalid.problems().forEach(problem -> LOG.warn("Rejected a change of the key {}: {}", key, problem));
                 throw new CorosyncException(
-                        CorosyncStatus.INVALID_PARAM,
-                        "The node cannot run with this " + key + ": " + invalid.getMessage());
+                        CorosyncStatus.INVALID_PARAM, "Cannot change " + key + ": " + invalid.getMessage());
             }
             if (failure != null) {
                 throw new CompletionException(failure);
@@ -180,14 +179,14 @@ final class MapAccess implements Cmap {
     private static CorosyncException writeOnly(String key, String operation) {
         return new CorosyncException(
                 key.startsWith(CLEAR) ? CorosyncStatus.NOT_SUPPORTED : CorosyncStatus.ACCESS,
-                "The key " + key + " of the statistics cannot be " + operation + ".");
+                "The statistics key " + key + " cannot be " + operation + ".");
     }
 
     @Override
     public CompletableFuture<Void> adjust(CmapMap map, String key, int step) {
         return handle(() -> {
             if (map == CmapMap.STATS) {
-                throw writeOnly(key, "counted up or down");
+                throw writeOnly(key, "incremented or decremented");
             }
             KeyRules.check(key);
             ReadOnlyKeys.check(key);
@@ -241,7 +240,7 @@ final class MapAccess implements Cmap {
         if (!kinds.contains(CmapEvent.Kind.ADD) || !kinds.contains(CmapEvent.Kind.DELETE)) {
             throw new CorosyncException(
                     CorosyncStatus.NOT_SUPPORTED,
-                    "Statistics by prefix are followed for both added and deleted keys, or not at all.");
+                    "Tracking statistics by prefix requires both the ADD and the DELETE event.");
         }
         SerialExecutor serial = new SerialExecutor(threads);
         CmapListener inOrder = event -> serial.execute(() -> listener.changed(event));

@@ -4,15 +4,19 @@ import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.service.NodeControl;
 import carousel.api.service.ServiceContext;
+import carousel.text.log.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Gives other threads access to the node that the service is attached to. */
 final class NodeAccess {
+    private static final Logger LOG = LoggerFactory.getLogger("CMAP");
     /** Completes the futures, so that their callbacks do not run on the loop. */
     private final Executor results;
 
@@ -52,7 +56,7 @@ final class NodeAccess {
     void execute(Consumer<NodeControl> task) {
         ServiceContext node = context;
         if (node != null) {
-            var unused = node.loop().tryExecute(() -> {
+            node.loop().tryExecute(() -> {
                 if (node.equals(context)) {
                     task.accept(node.control());
                 }
@@ -63,37 +67,41 @@ final class NodeAccess {
     /** Starts an asynchronous operation on the node's loop. */
     <T> CompletableFuture<T> queryAsync(Function<NodeControl, CompletableFuture<T>> query) {
         ServiceContext node = context;
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        if (node == null || !node.loop().tryExecute(() -> run(query, answer))) {
-            answer.completeExceptionally(notRunning());
+        CompletableFuture<T> result = new CompletableFuture<>();
+        if (node == null || !node.loop().tryExecute(() -> run(query, result))) {
+            result.completeExceptionally(notRunning());
         }
-        return answer;
+        return result;
     }
 
-    private <T> void run(Function<NodeControl, CompletableFuture<T>> query, CompletableFuture<T> answer) {
+    private <T> void run(Function<NodeControl, CompletableFuture<T>> query, CompletableFuture<T> result) {
         ServiceContext node = context;
         try {
             if (node == null) {
                 throw notRunning();
             }
-            var unused = query.apply(node.control()).whenComplete((value, failure) -> complete(answer, value, failure));
+            Futures.whenDone(
+                    query.apply(node.control()),
+                    LOG,
+                    "Completing a cmap request",
+                    (value, failure) -> complete(result, value, failure));
         } catch (RuntimeException e) {
-            complete(answer, null, e);
+            complete(result, null, e);
         }
     }
 
-    private <T> void complete(CompletableFuture<T> answer, @Nullable T value, @Nullable Throwable failure) {
+    private <T> void complete(CompletableFuture<T> result, @Nullable T value, @Nullable Throwable failure) {
         results.execute(() -> {
             if (failure == null) {
-                answer.complete(value);
+                result.complete(value);
             } else {
                 Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                answer.completeExceptionally(cause == null ? failure : cause);
+                result.completeExceptionally(cause == null ? failure : cause);
             }
         });
     }
 
     private static CorosyncException notRunning() {
-        return new CorosyncException(CorosyncStatus.LIBRARY, "The node does not run.");
+        return new CorosyncException(CorosyncStatus.LIBRARY, "The node is not running.");
     }
 }

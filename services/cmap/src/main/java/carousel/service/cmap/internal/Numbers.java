@@ -18,7 +18,7 @@ final class Numbers {
         if (!(value instanceof CmapValue.IntegerValue number)) {
             throw new CorosyncException(
                     CorosyncStatus.INVALID_PARAM,
-                    "The value of " + key + " is of type " + value.type().shortName() + ", expected a whole number.");
+                    "The value of " + key + " is of type " + value.type().shortName() + ", expected an integer.");
         }
         CmapType type = number.type();
         int spareBits = Long.SIZE - Byte.SIZE * type.sizeBytes();

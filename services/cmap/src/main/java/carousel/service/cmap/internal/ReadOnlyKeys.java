@@ -49,7 +49,7 @@ final class ReadOnlyKeys {
 
     static void check(String key) {
         if (KEYS.contains(key) || PREFIXES.stream().anyMatch(key::startsWith)) {
-            throw new CorosyncException(CorosyncStatus.ACCESS, "The key " + key + " is written by the node only.");
+            throw new CorosyncException(CorosyncStatus.ACCESS, "The key " + key + " is read-only.");
         }
     }
 }

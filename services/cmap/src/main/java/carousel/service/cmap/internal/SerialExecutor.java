@@ -39,7 +39,7 @@ final class SerialExecutor implements Executor {
             try {
                 task.run();
             } catch (RuntimeException | LinkageError e) {
-                LOG.error("A follower failed", e);
+                LOG.error("A cmap listener failed", e);
             }
         }
     }

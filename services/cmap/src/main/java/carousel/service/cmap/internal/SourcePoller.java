@@ -72,7 +72,7 @@ final class SourcePoller implements CmapTrack {
                 }
                 last = now;
             } else {
-                LOG.debug("{} cannot be looked at", keyOrPrefix, failure);
+                LOG.debug("Cannot poll {}", keyOrPrefix, failure);
             }
             pollScheduler.execute(() -> {
                 if (!closed.get()) {
@@ -105,7 +105,7 @@ final class SourcePoller implements CmapTrack {
         try {
             listener.changed(event);
         } catch (RuntimeException | LinkageError e) {
-            LOG.error("A follower of {} failed", keyOrPrefix, e);
+            LOG.error("A cmap listener for {} failed", keyOrPrefix, e);
         }
     }
 
@@ -113,7 +113,7 @@ final class SourcePoller implements CmapTrack {
     public void close() {
         if (!closed.compareAndSet(false, true)) {
             throw new CorosyncException(
-                    CorosyncStatus.BAD_HANDLE, "The track of " + keyOrPrefix + " is closed already.");
+                    CorosyncStatus.BAD_HANDLE, "The tracker of " + keyOrPrefix + " is already closed.");
         }
     }
 

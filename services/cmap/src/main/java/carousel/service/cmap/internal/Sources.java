@@ -6,6 +6,7 @@ import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.StatisticsSource;
+import carousel.text.log.Futures;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,11 +50,14 @@ final class Sources {
             track = announcing.remove(source);
         }
         if (track != null) {
-            var unused = read(source).thenAccept(keys -> {
-                track.close();
-                keys.forEach((key, value) ->
-                        announced(source.map(), new CmapEvent(CmapEvent.Kind.DELETE, key, null, value)));
-            });
+            Futures.logFailure(
+                    read(source).thenAccept(keys -> {
+                        track.close();
+                        keys.forEach((key, value) ->
+                                announced(source.map(), new CmapEvent(CmapEvent.Kind.DELETE, key, null, value)));
+                    }),
+                    LOG,
+                    "Reporting deleted statistics keys");
         }
     }
 

@@ -53,7 +53,7 @@ final class Trackers {
             try {
                 executor.execute(() -> call(event));
             } catch (RejectedExecutionException e) {
-                LOG.debug("A follower of {} is gone", key, e);
+                LOG.debug("The executor of a cmap listener for {} rejected an event", key, e);
             }
         }
 
@@ -63,7 +63,7 @@ final class Trackers {
                     listener.changed(event);
                 }
             } catch (RuntimeException | LinkageError e) {
-                LOG.error("A follower of {} failed", key, e);
+                LOG.error("A cmap listener for {} failed", key, e);
             }
         }
 
@@ -72,7 +72,7 @@ final class Trackers {
             synchronized (Trackers.this) {
                 if (!open) {
                     throw new CorosyncException(
-                            CorosyncStatus.BAD_HANDLE, "The track of " + key + " is closed already.");
+                            CorosyncStatus.BAD_HANDLE, "The tracker of " + key + " is already closed.");
                 }
                 open = false;
                 trackers.remove(this);

@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What waits for the listeners of a node, and how much may, in shares of the Java heap: better that a slow application loses its
- * place than that the whole node runs out of memory, or that the ring waits for it.
+ * Counts the bytes queued for a node's listeners, and sets their limits as fractions of the Java heap. A slow listener
+ * is evicted, so that the node does not run out of memory and the ring never waits for it. Thread-safe.
  */
 final class Backlog {
     private final long heapBytes;
@@ -17,12 +17,14 @@ final class Backlog {
         this.heapBytes = heapBytes;
     }
 
-    /** What one listener may have waiting, besides the newest message. */
+    /** Returns the backlog limit of one listener, not counting the newest message. */
     long sessionLimitBytes() {
         return heapBytes / 4;
     }
 
-    /** What all listeners together may have waiting; also what long messages may have that are not complete yet. */
+    /**
+     * Returns the backlog limit of all listeners together. The same limit applies to incomplete fragmented messages.
+     */
     long limitBytes() {
         return heapBytes / 8 * 3;
     }
@@ -42,10 +44,10 @@ final class Backlog {
             return false;
         }
         wasHigh.set(true);
-        return queuedBytes.get() > pauseBytes(); // a listener that was done in between has not seen the flag
+        return queuedBytes.get() > pauseBytes(); // a listener may have drained its queue before the flag was set
     }
 
-    /** Whether {@link #isHigh} has stopped somebody since the last call. */
+    /** Returns whether {@link #isHigh} has seen a high backlog since the last call. */
     boolean takeWasHigh() {
         return wasHigh.get() && wasHigh.getAndSet(false);
     }

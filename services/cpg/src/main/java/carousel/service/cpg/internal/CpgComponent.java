@@ -131,7 +131,10 @@ public final class CpgComponent implements Cpg {
     void bindListener(GroupListener listener, Map<String, Object> properties) {
         Object group = properties.get(Cpg.GROUP_PROPERTY);
         if (!(group instanceof String name)) {
-            LOG.error("A group listener's property {} is {}, expected one string", Cpg.GROUP_PROPERTY, group);
+            LOG.error(
+                    "Ignoring a group listener: its property {} is {}, expected a single string",
+                    Cpg.GROUP_PROPERTY,
+                    group);
             return;
         }
         try {
@@ -140,7 +143,7 @@ public final class CpgComponent implements Cpg {
                 whiteboard.put(serviceId(properties), session);
             }
         } catch (CorosyncException e) {
-            LOG.error("A group listener cannot join: {}", e.getMessage());
+            LOG.error("A group listener cannot join group {}: {}", name, e.getMessage());
         }
     }
 

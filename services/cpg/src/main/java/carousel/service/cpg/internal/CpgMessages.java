@@ -1,6 +1,7 @@
 package carousel.service.cpg.internal;
 
 import carousel.api.cpg.Cpg;
+import carousel.api.cpg.CpgWireFormat;
 import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
@@ -29,14 +30,14 @@ import org.jspecify.annotations.Nullable;
  * {@link Participants}). A daemon sends zeros there and does not read them.
  */
 final class CpgMessages {
-    static final int SERVICE_ID = 2;
+    static final int SERVICE_ID = CpgWireFormat.SERVICE_ID;
 
-    static final int PROCJOIN = 0;
-    static final int PROCLEAVE = 1;
-    static final int JOINLIST = 2;
+    static final int PROCJOIN = CpgWireFormat.PROCJOIN;
+    static final int PROCLEAVE = CpgWireFormat.PROCLEAVE;
+    static final int JOINLIST = CpgWireFormat.JOINLIST;
     static final int MCAST = 3;
     static final int DOWNLIST_OLD = 4;
-    static final int DOWNLIST = 5;
+    static final int DOWNLIST = CpgWireFormat.DOWNLIST;
     static final int PARTIAL = 6;
 
     static final int FIRST = 1;
@@ -49,9 +50,9 @@ final class CpgMessages {
     private static final int MAX_JOINLIST_ENTRIES = 1000;
 
     private static final int SIZE = 8;
-    private static final int NAME = 16;
+    private static final int NAME = CpgWireFormat.NAME_OFFSET;
     private static final int NAME_VALUE = 8;
-    private static final int PROC_PID = 152;
+    private static final int PROC_PID = CpgWireFormat.PROCESS_ID_OFFSET;
     private static final int PROC_REASON = 160;
     private static final int PROC_LENGTH = 168;
     private static final int JOINLIST_ENTRIES = 24;
@@ -83,17 +84,17 @@ final class CpgMessages {
         return message;
     }
 
-    /** A message with the name of a group, and zeros behind it. */
+    /** Returns a message that contains a group name, followed by zeros. */
     static ByteBuffer named(int function, GroupName group, int length) {
         ByteBuffer message = message(function, length, length);
         putName(message, NAME, group);
         return message;
     }
 
-    /** One process of a join list. */
+    /** A process in a group, as in one entry of a join list. */
     record GroupProcess(int processId, GroupName group) {}
 
-    /** As many lists as it takes to keep each short; receivers add up the lists of a node. */
+    /** Splits the processes into as many lists as needed to keep each short. Receivers merge the lists of a node. */
     static List<ByteBuffer> joinLists(List<GroupProcess> processes) {
         List<ByteBuffer> lists = new ArrayList<>();
         for (int from = 0; from < processes.size(); from += MAX_JOINLIST_ENTRIES) {
@@ -130,7 +131,7 @@ final class CpgMessages {
         return downList.putInt(DOWNLIST_FLAGS, RESERVES_PROCESS_IDS);
     }
 
-    /** A buffer whose header {@link #putMcast} fills again and again. */
+    /** Returns a reusable header for {@link #putMcast}. */
     static ByteBuffer newMcastHeader() {
         return message(MCAST, MCAST_HEADER, MCAST_HEADER);
     }
@@ -146,14 +147,14 @@ final class CpgMessages {
         return header.putInt(SIZE, MCAST_HEADER + length).putInt(MESSAGE_LENGTH, length);
     }
 
-    /** A whole message that says a number. */
+    /** Returns a complete multicast whose payload is one number. */
     static ByteBuffer mcast(GroupName group, GroupMember sender, long number) {
         ByteBuffer message = message(MCAST, MCAST_HEADER + Long.BYTES, MCAST_HEADER + Long.BYTES);
         putMcast(message, group, sender, Long.BYTES);
         return message.putLong(MCAST_HEADER, number);
     }
 
-    /** A buffer whose header {@link #putPartial} fills again and again. */
+    /** Returns a reusable header for {@link #putPartial}. */
     static ByteBuffer newPartialHeader() {
         return message(PARTIAL, PARTIAL_HEADER, PARTIAL_HEADER);
     }
@@ -179,14 +180,13 @@ final class CpgMessages {
         message.putInt(at, group.length());
         group.put(message, at + NAME_VALUE);
         for (int end = group.length(); end < Cpg.MAX_GROUP_NAME_BYTES; end++) {
-            message.put(
-                    at + NAME_VALUE + end, (byte) 0); // C programs read it as a string, and the buffer is used again
+            message.put(at + NAME_VALUE + end, (byte) 0); // C clients read it as a string, and the buffer is reused
         }
     }
 
     // ---- reading; offsets count from the message's position
 
-    /** What is wrong with a message, or null: afterwards the readers below stay inside it. */
+    /** Returns why a message is invalid, or null if the methods below can read it safely. */
     static @Nullable String validate(int function, ByteBuffer message) {
         return switch (function) {
             case PROCJOIN, PROCLEAVE -> processError(message);
@@ -303,7 +303,7 @@ final class CpgMessages {
         return GroupName.of(bytes);
     }
 
-    /** The reason of a procleave, NODEDOWN for that of a satellite; LEAVE for numbers that none has. */
+    /** Returns the reason of a procleave. NODEDOWN is sent only for satellites. An unknown number counts as LEAVE. */
     static Reason leaveReason(ByteBuffer message) {
         int number = message.getInt(message.position() + PROC_REASON);
         return number == Reason.PROCDOWN.number()
@@ -325,7 +325,7 @@ final class CpgMessages {
         return new GroupProcess(message.getInt(at), name(message, name + NAME_VALUE, message.getInt(name)));
     }
 
-    /** What {@link #mcast} said; 0 for a message that is too short. */
+    /** Returns the number that {@link #mcast} wrote, or 0 if the message is too short. */
     static long number(ByteBuffer message) {
         return message.remaining() < MCAST_HEADER + Long.BYTES ? 0 : message.getLong(message.position() + MCAST_HEADER);
     }

@@ -30,14 +30,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Service 2: keeps the groups in step with the ordered messages. Sessions belong to it for longer than the node does: when the
- * node goes, they wait for the next one and join again.
+ * Service 2: applies the ordered messages to the groups. Sessions survive a restart of the node: they wait while the
+ * service is detached, and rejoin when it is attached again.
  */
 final class CpgService implements ClusterService {
     private static final int FUNCTIONS = 7;
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
 
-    /** Real process ids are below this (the kernel's limit on 64 bits), so its multiples make new ones. */
+    /** The kernel's limit for process ids on 64-bit systems. Adding multiples of it gives ids that no process has. */
     private static final int PROCESS_ID_STEP = 1 << 22;
 
     private final Executor results;
@@ -49,7 +49,7 @@ final class CpgService implements ClusterService {
     private final Relay relay = new Relay(this, groups, sender);
     private final MembershipSync sync = new MembershipSync(this, groups, relay);
 
-    /** Every session that is not over; changed by any thread. */
+    /** The sessions that have not ended. Modified by any thread. */
     private final List<Session> sessions = new CopyOnWriteArrayList<>();
 
     /** Set by the loop, read by any thread. */
@@ -62,10 +62,10 @@ final class CpgService implements ClusterService {
 
     private final AtomicBoolean pumpScheduled = new AtomicBoolean();
 
-    /** Set once by any thread: no session is taken, and those that are here end when the node is gone. */
+    /** Set once, by any thread. New sessions are then rejected, and existing ones end when the service is detached. */
     private volatile @Nullable Stop stop;
 
-    /** Messages delivered so far, to tell what a session has seen from its beginning. */
+    /** The number of delivered messages. It shows whether a session joined before a fragmented message began. */
     private long deliveries;
 
     private @Nullable LoopTimer lingerTimer;
@@ -73,9 +73,11 @@ final class CpgService implements ClusterService {
     private record Stop(String reason, Runnable onStopped) {}
 
     /**
-     * @param results completes the futures of applications, so that none of their code runs on the loop; must not let one wait
-     *     for another
-     * @param backlog what may wait for listeners
+     * Creates a detached service.
+     *
+     * @param results completes the futures of applications, so that their code never runs on the loop. One task must
+     *     not have to wait for another
+     * @param backlog limits the data queued for listeners
      */
     CpgService(Executor results, Backlog backlog) {
         this.results = results;
@@ -85,7 +87,7 @@ final class CpgService implements ClusterService {
 
     // ---- from any thread
 
-    /** Makes a session; its process id is the given, or the Java process's, or above all real ones when that is taken. */
+    /** Creates a session. By default it has the JVM's process id, or a synthetic id if that is already in the group. */
     Session join(JoinRequest request, GroupListener listener, Executor executor) {
         Session session;
         synchronized (sessions) {
@@ -130,19 +132,20 @@ final class CpgService implements ClusterService {
         return processId;
     }
 
-    /** A process is in a group once (services reference 2.2). */
+    /** A process can be in a group only once (services reference 2.2). */
     private void requireAbsent(GroupName name, int processId) {
         Session present = ownSession(name, processId);
         if (present != null) {
             String process = "Process " + Integer.toUnsignedString(processId);
             throw present.isClosed()
                     ? new CorosyncException(
-                            CorosyncStatus.TRY_AGAIN, process + " is just leaving group " + name + "; try again.")
-                    : new CorosyncException(CorosyncStatus.EXIST, process + " has joined group " + name + " already.");
+                            CorosyncStatus.TRY_AGAIN, process + " is still leaving group " + name + "; try again.")
+                    : new CorosyncException(
+                            CorosyncStatus.EXIST, process + " is already a member of group " + name + ".");
         }
     }
 
-    /** The session was closed. */
+    /** Starts the leave of a closed session. */
     void leave(Session session) {
         if (context == null && sessions.contains(session)) {
             finish(session);
@@ -151,7 +154,7 @@ final class CpgService implements ClusterService {
         }
     }
 
-    /** Has the loop look at what sessions want, once however often this is called before it does. */
+    /** Schedules one run of the sender on the loop, however often this method is called before it runs. */
     void wake() {
         ServiceContext attached = context;
         if (attached != null
@@ -162,7 +165,7 @@ final class CpgService implements ClusterService {
         }
     }
 
-    /** A listener has nothing waiting any more: senders that waited for it may go on. */
+    /** Resumes paused senders after a listener has emptied its queue. */
     void listenerDrained() {
         if (backlog.takeWasHigh()) {
             wake();
@@ -173,12 +176,12 @@ final class CpgService implements ClusterService {
         return nodeId;
     }
 
-    /** For satellites; on the loop. */
+    /** Returns the relay for satellites. Use it only on the loop. */
     Relay relay() {
         return relay;
     }
 
-    /** Null while no node runs. */
+    /** Returns the node's context, or null while the service is detached. */
     @Nullable
     ServiceContext context() {
         return context;
@@ -196,12 +199,12 @@ final class CpgService implements ClusterService {
         return backlog;
     }
 
-    /** Bytes of long messages that are not complete; on the loop. */
+    /** Returns the size of all incomplete fragmented messages. Call only on the loop. */
     long assembledBytes() {
         return groups.assembledBytes();
     }
 
-    /** Has a result told, so that none of the application's code runs on the loop. */
+    /** Completes a result on another thread, so that application code never runs on the loop. */
     void complete(Runnable result) {
         results.execute(result);
     }
@@ -210,7 +213,7 @@ final class CpgService implements ClusterService {
         results.execute(() -> future.completeExceptionally(problem));
     }
 
-    /** Has a listener told of the rings to come. */
+    /** Reports future rings to a listener. */
     AutoCloseable trackRing(Executor executor, RingListener listener) {
         RingTracker tracker = new RingTracker(executor, listener);
         ringTrackers.add(tracker);
@@ -221,7 +224,7 @@ final class CpgService implements ClusterService {
         return ringTrackers;
     }
 
-    /** All groups with their members, taken on the loop. */
+    /** Returns all groups with their members, read on the loop. */
     CompletableFuture<SortedMap<GroupName, List<GroupMember>>> groups() {
         return queryOnLoop(() -> {
             SortedMap<GroupName, List<GroupMember>> snapshot = new TreeMap<>();
@@ -230,7 +233,7 @@ final class CpgService implements ClusterService {
         });
     }
 
-    /** The members of one group, taken on the loop. */
+    /** Returns the members of one group, read on the loop. */
     CompletableFuture<List<GroupMember>> members(GroupName name) {
         return queryOnLoop(() -> {
             Group group = groups.find(name);
@@ -247,16 +250,16 @@ final class CpgService implements ClusterService {
                     results.execute(() -> result.complete(value));
                 });
         if (!isSubmitted) {
-            fail(result, new CorosyncException(CorosyncStatus.LIBRARY, "The node does not run."));
+            fail(result, new CorosyncException(CorosyncStatus.LIBRARY, "The node is not running."));
         }
         return result;
     }
 
     /**
-     * The bundle stops: every session is over, as soon as the service has left the node.
+     * Ends all sessions as soon as the service is detached, because the bundle is stopping.
      *
-     * @param reason what applications are told
-     * @param onStopped run when all are told, perhaps twice
+     * @param reason the message for applications
+     * @param onStopped runs when all sessions have ended; it may run twice
      */
     void stop(String reason, Runnable onStopped) {
         Stop stopped = new Stop(reason, onStopped);
@@ -307,7 +310,7 @@ final class CpgService implements ClusterService {
     public void attach(ServiceContext newContext) {
         nodeId = newContext.nodeId();
         sync.reset();
-        pumpScheduled.set(false); // the loop may be another one
+        pumpScheduled.set(false); // the new node may have a different loop
         context = newContext;
     }
 
@@ -375,7 +378,10 @@ final class CpgService implements ClusterService {
         }
     }
 
-    /** Looks again soon, and is not woken until then: the loop would take the processor from a brisk sender for each of its messages. */
+    /**
+     * Polls again soon and ignores wake-ups until then. Otherwise the loop would preempt a busy sender at every
+     * message.
+     */
     private void linger(ServiceContext attached) {
         LoopTimer timer = lingerTimer;
         if (timer == null) {
@@ -387,9 +393,12 @@ final class CpgService implements ClusterService {
         }
     }
 
-    /** Only when what stood in the way is gone: who is told tries again at once, and that must not go round in circles. */
+    /**
+     * Notifies a blocked sender only when the cause has gone. It retries immediately, which must not become a busy
+     * loop.
+     */
     private void notifyIfUnblocked(Session session, boolean ringHasCapacity) {
-        boolean isUnblocked = switch (session.refusal) {
+        boolean isUnblocked = switch (session.blockReason) {
             case NONE -> false;
             case JOINING -> session.state == Session.State.JOINED;
             case PENDING -> !session.isPending();
@@ -397,7 +406,7 @@ final class CpgService implements ClusterService {
             case RING -> ringHasCapacity;
         };
         if (isUnblocked && !session.isClosed()) {
-            session.refusal = Session.BlockReason.NONE;
+            session.blockReason = Session.BlockReason.NONE;
             session.mailbox.post(0, session.listener::sendQueueAvailable);
         }
     }
@@ -411,14 +420,15 @@ final class CpgService implements ClusterService {
         return group != null && group.backlogBytes(sender) > backlog.pauseBytes();
     }
 
-    /** Sends a message at once, or tells why that is not possible now. */
+    /** Sends a message immediately, or returns why it cannot be sent now. */
     Session.BlockReason offer(Session session, ByteBuffer message) {
         ServiceContext attached = context;
         if (attached == null) {
             return Session.BlockReason.RING;
         }
         if (!attached.loop().inEventLoop()) {
-            throw new IllegalStateException("A message was offered on another thread than the node's loop.");
+            throw new IllegalStateException(
+                    "offer() must be called on the node's event loop. Use multicast() on other threads.");
         }
         if (session.state != Session.State.JOINED) {
             return Session.BlockReason.JOINING;
@@ -434,14 +444,14 @@ final class CpgService implements ClusterService {
                 : Session.BlockReason.RING;
     }
 
-    /** A session's last word was said. */
+    /** Removes a session that has left its group. */
     void finish(Session session) {
         sessions.remove(session);
         session.mailbox.close();
         session.end("The session of group " + session.name() + " was closed.");
     }
 
-    /** The group's changes so far; 0 for one without members. */
+    /** Returns the number of membership changes of the session's group, or 0 if the group has no members. */
     long changesOf(Session session) {
         Group group = groups.find(session.name());
         return group == null ? 0 : group.changes(session);
@@ -457,7 +467,11 @@ final class CpgService implements ClusterService {
                 ? MemberLists.validate(message)
                 : CpgMessages.validate(function, message);
         if (error != null) {
-            LOG.warn("Dropped message {} of node {}: {}", function, Integer.toUnsignedString(senderNodeId), error);
+            LOG.warn(
+                    "Dropped a malformed message of type {} from node {}: {}",
+                    function,
+                    Integer.toUnsignedString(senderNodeId),
+                    error);
             return;
         }
         deliveries++;

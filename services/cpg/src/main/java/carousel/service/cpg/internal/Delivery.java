@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings messages to the sessions of their groups, and puts long ones together before. On the loop only. */
+/** Delivers messages to the local sessions of their groups, and reassembles fragmented ones. Use only on the loop. */
 final class Delivery {
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
 
@@ -21,17 +21,17 @@ final class Delivery {
     private final Runnable endTurn = this::endTurn;
     private @Nullable GroupMember lastSender;
 
-    /** The group that the parcel is for; null while that is empty. */
+    /** The group of the current batch, or null while the batch is empty. */
     private @Nullable Group batchGroup;
 
     private MessageBatch batch = new MessageBatch();
     private boolean isFlushScheduled;
 
     /**
-     * Ready.
+     * Creates the delivery.
      *
-     * @param sessions every session that is not over, live
-     * @param endOfTurn runs a task on the loop, when that is done with what has come
+     * @param sessions a live view of the sessions that have not ended
+     * @param endOfTurn runs a task on the loop after the input that is currently available has been processed
      */
     Delivery(GroupTable groups, Backlog backlog, List<Session> sessions, Executor endOfTurn) {
         this.endOfTurn = endOfTurn;
@@ -40,11 +40,11 @@ final class Delivery {
         this.sessions = sessions;
     }
 
-    /** A message in one piece. Listeners on the loop borrow the bytes; all others share one copy, which is theirs. */
+    /** Delivers an unfragmented message. Listeners on the loop borrow the buffer; all others share one copy. */
     void multicastReceived(int node, ByteBuffer message) {
         Group group = groups.find(message);
         if (group == null || !group.hasMemberOn(node)) {
-            LOG.debug("Unknown node -> we will not deliver message"); // services reference 2.3, 4
+            LOG.debug("Unknown node -> we will not deliver message"); // Corosync's message (services reference 2.3)
             return;
         }
         List<Session> localSessions = group.sessions();
@@ -58,7 +58,7 @@ final class Delivery {
         int at = message.position() + CpgMessages.MCAST_HEADER;
         int length = message.limit() - at;
         if (group.isInternal()) {
-            flush(); // a parcel goes to all sessions of a group, so these messages cannot be packed
+            flush(); // a batch goes to all sessions of a group, so these messages cannot be batched
             deliver(group, from, copy(message, at, length), Long.MAX_VALUE);
             return;
         }
@@ -89,13 +89,13 @@ final class Delivery {
         }
     }
 
-    /** The loop's turn is over, or the node. */
+    /** Posts the batch at the end of a loop iteration, or when the node stops. */
     void endTurn() {
         isFlushScheduled = false;
         flush();
     }
 
-    /** Posts the messages so far. Has to go before all else that listeners are told in the order of the ring. */
+    /** Posts the current batch. Call this before posting any other event, to preserve the ring's order. */
     void flush() {
         Group group = batchGroup;
         if (group == null) {
@@ -111,7 +111,7 @@ final class Delivery {
         }
     }
 
-    /** Most messages are of the same sender as the one before. */
+    /** Caches the member object, because consecutive messages usually have the same sender. */
     private GroupMember sender(int node, int processId) {
         GroupMember last = lastSender;
         if (last == null || last.nodeId() != node || last.processId() != processId) {
@@ -122,15 +122,15 @@ final class Delivery {
     }
 
     /**
-     * A piece of a long message.
+     * Handles one fragment of a long message.
      *
-     * @param now the service's count of deliveries
+     * @param now the service's count of delivered messages
      */
     void fragmentReceived(int node, ByteBuffer message, long now) {
         Group group = groups.find(message);
         GroupMember from = new GroupMember(node, CpgMessages.processId(CpgMessages.PARTIAL, message));
         if (group == null || !group.members().contains(from) || group.sessions().isEmpty()) {
-            return; // services reference 2.2: long messages are refused before the join
+            return; // only members can send long messages (services reference 2.2)
         }
         if (group.isInternal() && group.sessions().stream().noneMatch(session -> group.reaches(from, session))) {
             group.dropAssembly(from);
@@ -141,12 +141,15 @@ final class Delivery {
                 ? group.startAssembly(from, CpgMessages.totalLength(message), now)
                 : group.assembly(from);
         if (assembly == null) {
-            return; // its beginning was before our time, or given up by its sender
+            return; // the first fragment preceded the local join, or the sender aborted the message
         }
         ByteBuffer fragment = message.slice(
                 message.position() + CpgMessages.PARTIAL_HEADER, message.remaining() - CpgMessages.PARTIAL_HEADER);
         if (!assembly.add(fragment)) {
-            LOG.warn("Dropped a message of {} to group {}: longer than announced", from, group.name());
+            LOG.warn(
+                    "Dropped a message from {} to group {}: its fragments exceed the announced length",
+                    from,
+                    group.name());
             group.dropAssembly(from);
         } else if (type == CpgMessages.LAST) {
             group.dropAssembly(from);
@@ -159,7 +162,9 @@ final class Delivery {
         }
     }
 
-    /** Ends the sessions of the group that uses the most memory, which need not be the one that got the last piece. */
+    /**
+     * Evicts the sessions of the group that uses the most memory, which need not be the one that got the last fragment.
+     */
     private void limitAssemblies() {
         while (groups.assembledBytes() > backlog.limitBytes()) {
             Group group = groups.withMostAssembledBytes();
@@ -168,8 +173,10 @@ final class Delivery {
                 if (group.reaches(from, session)) {
                     evict(
                             session,
-                            "The unfinished long messages of group " + group.name() + " have more than "
-                                    + (backlog.limitBytes() >> 20) + " MiB, three eighths of the Java heap.");
+                            "The session of group " + group.name()
+                                    + " was ended: incomplete fragmented messages exceed "
+                                    + (backlog.limitBytes() >> 20)
+                                    + " MiB (3/8 of the Java heap). Send smaller messages or increase the heap.");
                 }
             }
             group.dropAssemblies(from);
@@ -195,7 +202,7 @@ final class Delivery {
         return copy;
     }
 
-    @SuppressWarnings("CatchingUnchecked") // whatever a listener throws, it is told what comes next
+    @SuppressWarnings("CatchingUnchecked") // a listener that throws still gets the next calls
     private static void deliverInline(Session session, GroupMember from, ByteBuffer bytes) {
         try {
             session.listener.delivered(from, bytes);
@@ -208,10 +215,10 @@ final class Delivery {
 
     private void post(Session session, MessageBatch messages) {
         if (messages.postTo(session) > backlog.sessionLimitBytes()) {
-            evict(session, backlogMessage(session, backlog.sessionLimitBytes(), "a quarter of the Java heap."));
+            evict(session, backlogMessage(session, backlog.sessionLimitBytes(), "which is 1/4 of the Java heap."));
         }
         if (backlog.isOverLimit()) {
-            String share = "the most on a node whose listeners have three eighths of the Java heap waiting.";
+            String share = "the largest backlog, while all backlogs together exceed 3/8 of the Java heap.";
             slowest().ifPresent(slow -> evict(slow, backlogMessage(slow, slow.mailbox.queuedBytes(), share)));
         }
     }
@@ -224,7 +231,7 @@ final class Delivery {
 
     private static String backlogMessage(Session session, long bytes, String share) {
         return "The listener of group " + session.name() + " fell behind by more than " + (bytes >> 20) + " MiB, "
-                + share;
+                + share + " Its session was ended. Process messages faster or increase the heap.";
     }
 
     private static void evict(Session session, String reason) {

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** One group as this node knows it: its members everywhere, and the sessions here. On the loop only. */
+/** One group: its members on all nodes, and its local sessions. Use only on the loop. */
 final class Group {
     private final GroupName name;
     private final String text;
@@ -65,7 +65,10 @@ final class Group {
         return sessions;
     }
 
-    /** Number of changes of membership so far: a long message whose pieces span one is given up (services 2.1). */
+    /**
+     * Returns the number of membership changes. A change between the fragments of a message aborts it (services
+     * reference 2.1).
+     */
     long changes(Session sender) {
         return (view != null && sender.isService()) ? view.changes() : changes;
     }
@@ -75,12 +78,12 @@ final class Group {
     }
 
     /**
-     * Which of some nodes have members; worked out again only when either has changed.
+     * Returns those of the given nodes that have a member. The result is cached until the nodes or the members change.
      *
-     * @param nodeChanges the changes of the nodes so far
+     * @param nodeChanges the number of changes of {@code nodes} so far
      */
     List<Integer> nodesAmong(Collection<Integer> nodes, long nodeChanges) {
-        if (satellitesVersion != changes + nodeChanges) { // both only grow
+        if (satellitesVersion != changes + nodeChanges) { // both counters only increase
             satellites = nodes.stream().filter(this::hasMemberOn).toList();
             satellitesVersion = changes + nodeChanges;
         }
@@ -102,7 +105,7 @@ final class Group {
         return members.isEmpty() && sessions.isEmpty();
     }
 
-    /** Tells every joined session here of a change that has been made to the members. */
+    /** Notifies the local sessions of a change that has been applied to the members. */
     void announce(List<Changed> left, List<Changed> joined) {
         changes++;
         for (Changed changed : left) {
@@ -132,7 +135,7 @@ final class Group {
         }
     }
 
-    /** The session is told nothing more. Without one, nobody waits for the rest of a long message. */
+    /** Stops delivering to a session. Incomplete messages are dropped with the last session. */
     void removeSession(Session session) {
         sessions.remove(session);
         if (sessions.isEmpty()) {
@@ -140,13 +143,16 @@ final class Group {
         }
     }
 
-    /** The pieces of a long message by this sender that came so far, or null. */
+    /** Returns the incomplete message of a sender, or null. */
     @Nullable
     Assembly assembly(GroupMember sender) {
         return assemblies.get(sender);
     }
 
-    /** Takes the place of one that its sender has given up; null when this one is only to say so, with nothing to come. */
+    /**
+     * Starts a new message and drops the sender's incomplete one. Returns null for length 0, which only signals an
+     * abort.
+     */
     @Nullable
     Assembly startAssembly(GroupMember sender, int totalLength, long startedAt) {
         if (totalLength == 0) {
@@ -176,7 +182,7 @@ final class Group {
                 .getKey();
     }
 
-    /** Bytes of long messages that are not complete. */
+    /** Returns the size of all incomplete messages. */
     long assembledBytes() {
         long sum = 0;
         for (Assembly assembly : assemblies.values()) {
@@ -185,7 +191,7 @@ final class Group {
         return sum;
     }
 
-    /** A long message being put together; memory grows with what really comes, not with what is announced. */
+    /** A message being reassembled. Memory grows with the received fragments, not with the announced length. */
     static final class Assembly {
         private final int totalLength;
         private final long startedAt;
@@ -201,7 +207,7 @@ final class Group {
             return startedAt;
         }
 
-        /** Adds a piece; false when there is more than was announced. */
+        /** Adds a fragment. Returns false if the message would exceed its announced length. */
         boolean add(ByteBuffer fragment) {
             if (fragment.remaining() > totalLength - length) {
                 return false;
@@ -213,7 +219,7 @@ final class Group {
             return true;
         }
 
-        /** The whole message, or null when something is missing. */
+        /** Returns the complete message, or null if data is missing. */
         byte @Nullable [] whole() {
             if (length != totalLength) {
                 return null;

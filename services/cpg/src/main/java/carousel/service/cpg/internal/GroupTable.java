@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Every group that has members or sessions here; on the loop only. */
+/** The groups that have members or local sessions. Use only on the loop. */
 final class GroupTable {
     private final TreeMap<GroupName, Group> groups = new TreeMap<>();
     private final Participants participants = new Participants();
@@ -25,7 +25,9 @@ final class GroupTable {
         return groups.get(name);
     }
 
-    /** The group that a message names; most messages go to the same group as the one before. */
+    /**
+     * Returns the group that a message names. The last group is cached, because consecutive messages usually share it.
+     */
     @Nullable
     Group find(ByteBuffer message) {
         Group previous = last;
@@ -50,7 +52,7 @@ final class GroupTable {
         }
     }
 
-    /** Bytes of long messages that are not complete, of all groups. */
+    /** Returns the size of the incomplete messages of all groups. */
     long assembledBytes() {
         long sum = 0;
         for (Group group : groups.values()) {
@@ -68,7 +70,7 @@ final class GroupTable {
         new ArrayList<>(groups.values()).forEach(action);
     }
 
-    /** Every group; none is left here. */
+    /** Removes and returns all groups. */
     List<Group> removeAll() {
         List<Group> all = new ArrayList<>(groups.values());
         groups.clear();

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class Mailbox {
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
 
-    /** The heap overhead of a letter (objects, buffer views, queue slot), so that many short messages count too. */
+    /** The heap overhead of an entry (objects, buffer views, queue slot), so that many short messages count too. */
     static final int ENTRY_OVERHEAD_BYTES = 256;
 
     /** A batch of listener calls, numbered from 0. */
@@ -30,7 +30,7 @@ final class Mailbox {
     /** Guarded by this. */
     private final Queue<Batch> batches = new ArrayDeque<>();
 
-    /** The size of the letters that the listener has not finished. Guarded by this. */
+    /** The size of the batches that the listener has not finished. Guarded by this. */
     private long queuedBytes;
 
     /** Guarded by this. */
@@ -39,7 +39,7 @@ final class Mailbox {
     /** Guarded by this. */
     private boolean closed;
 
-    /** The letter being delivered, or null if its remaining calls are discarded. Written with the lock held. */
+    /** The batch being delivered, or null if its remaining calls are discarded. Written with the lock held. */
     private volatile @Nullable Batch current;
 
     /**
@@ -90,7 +90,7 @@ final class Mailbox {
         try {
             executor.execute(this::run);
         } catch (RejectedExecutionException e) {
-            LOG.warn("A group listener's executor refuses work; the listener is told nothing more", e);
+            LOG.warn("A group listener's executor rejected a task, so the listener leaves its group", e);
             synchronized (this) {
                 running = false;
             }

@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The part of cpg in a synchronisation: every node sends the list of nodes it lost and the list of its processes; at the end
- * the groups are brought in line with them (services reference 2.4). On the loop only.
+ * Synchronises the groups after a ring change. Every node sends the nodes that it lost (down list) and its processes
+ * (join lists). On activation, the groups are updated to match (services reference 2.4). Use only on the loop.
  */
 final class MembershipSync {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
@@ -35,7 +35,7 @@ final class MembershipSync {
 
     private List<Integer> members = List.of();
     private RingId ring = RingId.NONE;
-    /** Those of {@link #activated} that did not come along at some change since. */
+    /** The nodes of {@link #activated} that have left in any ring change since then. */
     private final TreeSet<Integer> left = new TreeSet<>();
 
     private final Map<GroupName, ListedMembers> joinLists = new TreeMap<>();
@@ -43,10 +43,10 @@ final class MembershipSync {
     private final Set<Integer> reserving = new TreeSet<>();
 
     private boolean downListSent;
-    /** Lists of processes that are still to be sent, this node's and its satellites'. */
+    /** The join lists of this node and its satellites that have not been sent yet. */
     private final Queue<JoinList> unsent = new ArrayDeque<>();
 
-    /** A list and the node in whose name it goes out. */
+    /** A join list and the node on whose behalf it is sent. */
     private record JoinList(int nodeId, ByteBuffer message) {}
 
     MembershipSync(CpgService service, GroupTable groups, Relay relay) {
@@ -55,17 +55,17 @@ final class MembershipSync {
         this.relay = relay;
     }
 
-    /** Members of the ring whose synchronisation was complete last. */
+    /** Returns the members of the last ring whose synchronisation completed. */
     List<Integer> ringMembers() {
         return activated;
     }
 
-    /** That ring. */
+    /** Returns the last ring whose synchronisation completed. */
     RingId ring() {
         return activatedRing;
     }
 
-    /** The service came into a node: nothing is known of others. */
+    /** Forgets all other nodes when the service is attached. */
     void reset() {
         activated = List.of();
         left.clear();
@@ -76,11 +76,11 @@ final class MembershipSync {
         abort();
         members = newMembers;
         ring = newRing;
-        // Also those that a round without end lost: they are gone, even if they came back with the next ring.
+        // Nodes lost during an aborted synchronisation stay in the set. They count as lost even if they have rejoined.
         activated.stream().filter(node -> !transitional.contains(node)).forEach(left::add);
     }
 
-    /** Sends the two lists; false when the ring wants to be asked again. */
+    /** Sends the down list and the join lists. Returns false if the ring is full and the call must be repeated. */
     boolean process(ServiceContext context) {
         if (!downListSent) {
             downListSent = context.multicast(
@@ -139,7 +139,7 @@ final class MembershipSync {
         downListSent = false;
     }
 
-    /** Everybody has sent theirs. */
+    /** Updates the groups after all nodes have sent their lists. */
     void activate() {
         ServiceContext context = service.context();
         // A satellite does not get the real lists of the ring. Its parent has already filtered what it receives.
@@ -159,14 +159,17 @@ final class MembershipSync {
         abort();
     }
 
-    /** Tells a session of the ring that is (services reference 2.4). */
+    /** Reports the current ring to a session (services reference 2.4). */
     void notifyRing(Session session) {
         RingId now = activatedRing;
         List<Integer> nodes = activated;
         session.mailbox.post(0, () -> session.listener.ringChanged(now, nodes));
     }
 
-    /** A satellite is no member of any ring: whether it is still there, the lists tell. */
+    /**
+     * Removes the members on lost nodes. Satellites are not ring members, so only the join lists show whether they
+     * remain.
+     */
     private void dropLostNodes(Group group) {
         List<Changed> lost = new ArrayList<>();
         for (GroupMember member : group.members().list()) {

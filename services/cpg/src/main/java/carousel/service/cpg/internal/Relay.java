@@ -19,33 +19,35 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The satellites of this node, in whose name it speaks. On the loop only. */
+/** Sends and receives group messages on behalf of this node's satellites. Use only on the loop. */
 final class Relay implements GroupRelay {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
-    /** A message for a service that nobody has, which all members drop (totem-wire 12). */
+    /** A message for a service that does not exist, which all members drop (totem-wire 12). */
     private static final ByteBuffer NO_OP_MESSAGE =
             RequestHeader.message(RequestHeader.MAX_SERVICE_ID, 0, RequestHeader.LENGTH);
 
-    /** A group that nobody is in. What this node says there only marks a place in the order of the ring. */
+    /** A group without members. This node sends markers to it, to identify a position in the ring's message order. */
     private static final GroupName MARKER_GROUP = GroupName.of("carousel marks");
 
-    /** The most processes of one satellite in all groups. Every node of the ring keeps them in memory. */
+    /** The maximum number of processes of one satellite in all groups. Every ring node keeps them in memory. */
     static final int MAX_PROCESSES = 100_000;
 
-    /** One satellite. */
     private static final class Satellite {
-        /** Processes whose join was sent, and no leave. */
+        /** The processes for which a join but no leave was sent. */
         final Set<CpgMessages.GroupProcess> processes = new LinkedHashSet<>();
-        /** Joins that have to come round before it is told anything. */
+        /** The joins that must be delivered before the satellite receives anything. */
         final Set<CpgMessages.GroupProcess> pendingJoins = new HashSet<>();
-        /** Says where those joins begin: one before it is by another parent, from a time that the satellite knows already. */
+        /** The marker that precedes those joins. A join delivered before it was sent by a previous parent. */
         long marker;
 
         boolean isMarkerDelivered;
-        /** Leaves of its own that are on their way. */
+        /** The leaves that the satellite has requested and that have not been delivered yet. */
         final List<CpgMessages.GroupProcess> pendingLeaves = new ArrayList<>();
-        /** Set when somebody else has said that a process left: the place from which it is back, and messages keep their order. */
+        /**
+         * Nonzero while a process rejoins after another node reported it as gone. New messages wait for this marker, to
+         * keep their order.
+         */
         long rejoinMarker;
 
         final SentMessages sent = new SentMessages();
@@ -57,9 +59,9 @@ final class Relay implements GroupRelay {
     private final GroupTable groups;
     private final Sender sender;
     private final TreeMap<Integer, Satellite> satellites = new TreeMap<>();
-    /** Those that are told of everything. */
+    /** The admitted satellites, which receive all changes. */
     private List<Integer> admitted = List.of();
-    /** Grows with each change of {@link #admitted}. */
+    /** Incremented with each change of {@link #admitted}. */
     private long changes;
 
     private @Nullable RelayListener listener;
@@ -88,23 +90,23 @@ final class Relay implements GroupRelay {
         Satellite satellite = new Satellite();
         for (ByteBuffer join : joins) {
             if (SatelliteMessages.function(join) != CpgMessages.PROCJOIN) {
-                throw SatelliteMessages.invalid("no join");
+                throw SatelliteMessages.invalid("expected a join");
             }
             satellite.processes.add(process(CpgMessages.PROCJOIN, join));
         }
         satellite.pendingJoins.addAll(satellite.processes);
         satellites.put(nodeId, satellite);
-        // A parent before this one may have died in the middle of a message: then members drop the next frame in the
-        // satellite's name.
+        // The previous parent may have crashed in the middle of a fragmented message. Members then drop the next frame
+        // from this satellite, so the first frame must contain nothing of value.
         sender.sendFirst(nodeId, NO_OP_MESSAGE);
-        satellite.marker = sendMarker(); // ends the frame, too
+        satellite.marker = sendMarker(); // the change of sender also ends that frame
         satellite.processes.forEach(process -> sender.sendFirst(
                 nodeId, CpgMessages.process(CpgMessages.PROCJOIN, process.group(), process.processId(), Reason.JOIN)));
         service.wake();
         admitIfJoined(nodeId, satellite);
     }
 
-    /** Once all members know the satellite's processes, and agree on who is in which group. */
+    /** Admits a satellite once its joins are delivered and the groups are synchronised. */
     private void admitIfJoined(int nodeId, Satellite satellite) {
         ServiceContext ring = service.context();
         if (!satellite.isAdmitted && satellite.pendingJoins.isEmpty() && ring != null && ring.isSynchronised()) {
@@ -128,29 +130,29 @@ final class Relay implements GroupRelay {
     }
 
     /**
-     * Tells a satellite the ring and all members.
+     * Sends the ring and the members of all groups to a satellite.
      *
-     * @param transitional whom it knows already
+     * @param transitional the ring members that the satellite already knows
      */
     private void sendState(int nodeId, List<Integer> transitional) {
         RelayListener current = listener;
         ServiceContext ring = service.context();
         if (current == null || ring == null || !ring.isSynchronised() || !admitted.contains(nodeId)) {
-            return; // with the next ring it is told anyway
+            return; // the satellite gets the state with the next ring
         }
         List<Integer> recipient = List.of(nodeId);
         current.ringChanging(recipient, transitional, service.ringMembers(), service.ring());
         sendMembers(current, recipient);
     }
 
-    /** Ends a change of the ring. */
+    /** Sends the members of all groups, which completes a ring change. */
     private void sendMembers(RelayListener current, List<Integer> recipients) {
         groups.forEach(group -> MemberLists.of(group.name(), group.members().list())
                 .forEach(list -> current.delivered(recipients, MemberLists.SENDER, list)));
         current.ringChanged(recipients);
     }
 
-    /** The members of all groups on some nodes, by their nodes. */
+    /** Returns the group processes on the given nodes, by node id. */
     private Map<Integer, List<CpgMessages.GroupProcess>> processes(Set<Integer> nodes) {
         Map<Integer, List<CpgMessages.GroupProcess>> processes = new TreeMap<>();
         groups.forEach(group -> {
@@ -174,7 +176,7 @@ final class Relay implements GroupRelay {
             return false;
         }
         if (function == CpgMessages.PROCJOIN && satellite.processes.size() >= MAX_PROCESSES) {
-            throw SatelliteMessages.invalid("a join beyond the limit of " + MAX_PROCESSES + " processes");
+            throw SatelliteMessages.invalid("the join exceeds the limit of " + MAX_PROCESSES + " processes");
         }
         boolean mustWait = satellite.rejoinMarker != 0 || sender.hasPriorityMessages();
         if (mustWait || !ring.isSynchronised() || !ring.multicastAs(nodeId, message, EMPTY)) {
@@ -217,17 +219,17 @@ final class Relay implements GroupRelay {
 
     // ---- from the service
 
-    /** The node loses its groups, or its satellites their carrier. */
+    /** Dismisses all satellites, because the service is detached or the listener is removed. */
     void dismissAll() {
         List.copyOf(satellites.keySet()).forEach(node -> dismiss(node, Reason.NODEDOWN));
     }
 
-    /** The processes of each satellite that are in their groups, for the synchronisation. */
+    /** Returns the processes of each satellite for the join lists. */
     Map<Integer, List<CpgMessages.GroupProcess>> listed() {
         return satellites.isEmpty() ? Map.of() : processes(satellites.keySet());
     }
 
-    /** A message was delivered and has had its effect here. */
+    /** Forwards a message after it has been applied locally. */
     void delivered(int function, int senderNodeId, ByteBuffer message) {
         if (satellites.isEmpty()) {
             return;
@@ -250,7 +252,7 @@ final class Relay implements GroupRelay {
             case CpgMessages.MCAST, CpgMessages.PARTIAL -> {
                 boolean isSentHere = satellite.sent.take(message);
                 if (isSentHere && satellite.rejoinMarker != 0 && !reachesMembers(senderNodeId, function, message)) {
-                    satellite.sent.add(message); // it may be said in vain once more
+                    satellite.sent.add(message); // the resent message may be dropped again
                     resend(senderNodeId, message);
                 }
             }
@@ -265,7 +267,7 @@ final class Relay implements GroupRelay {
     }
 
     private boolean handleMarker(ByteBuffer message) {
-        // A local client can join the group of the marks, but never with process id 0.
+        // A local client can join the marker group, but never with process id 0.
         if (CpgMessages.processId(CpgMessages.MCAST, message) != 0
                 || CpgMessages.nameLength(message) != MARKER_GROUP.length()
                 || !CpgMessages.group(message).equals(MARKER_GROUP)) {
@@ -286,7 +288,10 @@ final class Relay implements GroupRelay {
         }
     }
 
-    /** A parent of before, which was apart for a while, may say late that the satellite is gone; all members believe it. */
+    /**
+     * Rejoins a process that a previous parent reported as gone. Such a leave can arrive late after a partition, and
+     * all members apply it.
+     */
     private void left(int node, Satellite satellite, CpgMessages.GroupProcess process) {
         boolean isRequestedBySatellite = satellite.pendingLeaves.remove(process);
         if (!isRequestedBySatellite
@@ -307,7 +312,10 @@ final class Relay implements GroupRelay {
         service.wake();
     }
 
-    /** Whether a message comes to the members of its group: a short one does if anybody of its node is one (services reference 2.3). */
+    /**
+     * Returns whether the group's members receive a message. An unfragmented one is delivered if the sender's node has
+     * any member (services reference 2.3).
+     */
     private boolean reachesMembers(int node, int function, ByteBuffer message) {
         Group group = groups.find(message);
         return group != null
@@ -316,7 +324,9 @@ final class Relay implements GroupRelay {
                         : group.members().contains(new GroupMember(node, CpgMessages.processId(function, message))));
     }
 
-    /** Everybody knows all members, but hears only what is said in groups of its own. */
+    /**
+     * Returns the satellites that receive a message. All get joins and leaves, but multicasts only of their own groups.
+     */
     private List<Integer> recipients(int function, int senderNodeId, ByteBuffer message) {
         return switch (function) {
             case CpgMessages.MCAST, CpgMessages.PARTIAL -> {

@@ -25,9 +25,9 @@ final class RingTracker {
         try {
             executor.execute(() -> listener.ringChanged(ring, members));
         } catch (RejectedExecutionException e) {
-            LOG.warn("The executor of somebody who follows the ring refuses work", e);
+            LOG.warn("A ring listener missed a ring change, because its executor rejected the task", e);
         } catch (Exception | LinkageError e) {
-            LOG.error("A listener to the ring failed", e);
+            LOG.error("A ring listener failed", e);
         }
     }
 }

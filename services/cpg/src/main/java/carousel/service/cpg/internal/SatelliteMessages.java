@@ -25,11 +25,11 @@ final class SatelliteMessages {
                 || function == CpgMessages.MCAST
                 || function == CpgMessages.PARTIAL;
         if (RequestHeader.service(id) != CpgMessages.SERVICE_ID || !isKnown) {
-            throw invalid("of another kind (" + id + ")");
+            throw invalid("message id " + id + " is not allowed for satellites");
         }
         String error = RequestHeader.size(message) == message.remaining()
                 ? CpgMessages.validate(function, message)
-                : "of another length than it says";
+                : "its length differs from the size in its header";
         if (error != null) {
             throw invalid(error);
         }
@@ -37,6 +37,7 @@ final class SatelliteMessages {
     }
 
     static CorosyncException invalid(String problem) {
-        return new CorosyncException(CorosyncStatus.MESSAGE_ERROR, "A message of a satellite is " + problem + ".");
+        return new CorosyncException(
+                CorosyncStatus.MESSAGE_ERROR, "The satellite sent an invalid message: " + problem + ".");
     }
 }

@@ -13,11 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 
-/** Brings what sessions want to say into the ring, as fast as the ring takes it. On the loop only. */
+/** Sends the joins, leaves and messages of sessions as fast as the ring accepts them. Use only on the loop. */
 final class Sender {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
-    /** A join or leave of a process that has no session here. */
+    /** A message that belongs to no local session. */
     private record PriorityMessage(int nodeId, ByteBuffer message) {}
 
     private final CpgService service;
@@ -27,7 +27,7 @@ final class Sender {
     /** Index of the session whose turn it is. */
     private int turn;
 
-    /** Messages whose senders have yet to be told. */
+    /** Sent messages whose results have not been completed yet. */
     private List<Session.Pending> accepted = new ArrayList<>();
 
     Sender(CpgService service) {
@@ -35,21 +35,20 @@ final class Sender {
     }
 
     /**
-     * Has something said before all that sessions want to say: a join of this node was delivered that belongs to none any more, or a
-     * satellite came or went.
+     * Queues a message ahead of all session messages. It is used for satellites, and to undo a delivered join whose
+     * session no longer exists.
      *
-     * @param nodeId in whose name, this node's or a satellite's
+     * @param nodeId the sender: this node or one of its satellites
      */
     void sendFirst(int nodeId, ByteBuffer message) {
         priorityQueue.add(new PriorityMessage(nodeId, message));
     }
 
-    /** Whether something is still to be said before all else. */
     boolean hasPriorityMessages() {
         return !priorityQueue.isEmpty();
     }
 
-    /** Sends until nothing is left or the ring refuses; answers how many messages of sessions it took. */
+    /** Sends until the queues are empty or the ring is full. Returns the number of session messages sent. */
     int pump(ServiceContext ring, List<Session> sessions) {
         sendAll(ring, sessions);
         List<Session.Pending> done = accepted;
@@ -64,7 +63,7 @@ final class Sender {
         if (!sendPriorityMessages(ring) || !sendJoinsAndLeaves(ring, sessions)) {
             return;
         }
-        // One message of each session in turn, from where the ring stopped us: none can starve the others.
+        // Round robin, resuming where the ring last became full, so that no session starves the others.
         Session[] all = sessions.toArray(Session[]::new);
         int idle = 0;
         while (idle < all.length) {
@@ -123,7 +122,7 @@ final class Sender {
         return true;
     }
 
-    /** Sends a message of a session on the spot; false when the ring refused. */
+    /** Sends a session's message immediately. Returns false if the ring is full. */
     boolean offer(ServiceContext ring, Session session, ByteBuffer message) {
         return ring.multicast(session.header(message.remaining()), message);
     }
@@ -132,7 +131,7 @@ final class Sender {
         return ring.multicast(CpgMessages.process(CpgMessages.PROCLEAVE, group, processId, reason), EMPTY);
     }
 
-    /** Sends a message, or as many pieces of a long one as the ring takes; false when the ring refused. */
+    /** Sends a message, or as many fragments of a long one as fit. Returns false if the ring is full. */
     private boolean send(ServiceContext ring, Session session, Session.Pending request) {
         if (request.sizeBytes() > Cpg.MAX_ATOMIC_MESSAGE_BYTES) {
             return sendFragments(ring, session, request);
@@ -158,8 +157,8 @@ final class Sender {
         int length = request.sizeBytes();
         long changes = service.changesOf(session);
         if (request.sentBytes > 0 && request.groupChanges != changes) {
-            // An empty beginning takes the place of the pieces that receivers hold: they would wait for the rest for
-            // ever.
+            // An empty first fragment makes receivers drop the fragments that they hold. Otherwise they would wait for
+            // the rest forever.
             CpgMessages.putPartial(partialHeader, session.name(), self, 0, 0, CpgMessages.FIRST);
             if (!ring.multicast(partialHeader, EMPTY)) {
                 return false;
@@ -170,8 +169,8 @@ final class Sender {
                         new CorosyncException(
                                 CorosyncStatus.INTERRUPT,
                                 "The membership of group " + session.name()
-                                        + " changed between the pieces of a message of " + length
-                                        + " bytes; nobody gets it."));
+                                        + " changed between the fragments of a message of " + length
+                                        + " bytes. No member received it; send it again."));
             }
             return true;
         }
@@ -198,12 +197,12 @@ final class Sender {
         }
     }
 
-    /** The node or the service goes: tells the others that the sessions here are gone, as far as the ring takes it. */
+    /** Sends a leave for each local session when the service is detached, as far as the ring accepts them. */
     void sendFinalLeaves(ServiceContext ring, List<Session> sessions) {
         boolean isSent = sendPriorityMessages(ring);
         priorityQueue.clear();
         if (!isSent) {
-            return; // the others find out when the ring changes
+            return; // the other nodes notice at the next ring change
         }
         for (Session session : sessions) {
             boolean known = session.state == Session.State.JOIN_SENT
@@ -211,7 +210,7 @@ final class Sender {
                     || session.state == Session.State.LEAVING;
             Reason reason = session.isClosed() ? session.leaveReason() : Reason.PROCDOWN;
             if (known && !sendLeave(ring, session.name(), session.processId(), reason)) {
-                return; // the others find out when the ring changes
+                return; // the other nodes notice at the next ring change
             }
         }
     }

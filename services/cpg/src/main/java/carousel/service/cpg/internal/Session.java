@@ -19,39 +19,39 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** An application's membership in one group. The fields without a word are the loop's. */
+/** An application's membership in one group. Fields are confined to the loop unless their comment says otherwise. */
 final class Session implements CpgSession {
-    /** Where the session stands in its group. */
+    /** The progress of the session's join and leave. */
     enum State {
-        /** Its procjoin is still to be sent. */
+        /** The procjoin has not been sent yet. */
         JOINING,
-        /** Its procjoin is on its way. */
+        /** The procjoin has been sent but not delivered. */
         JOIN_SENT,
-        /** Its join was delivered. */
+        /** The procjoin has been delivered. */
         JOINED,
-        /** Its procleave is still to be sent. */
+        /** The procleave has not been sent yet. */
         LEAVING,
-        /** Its procleave is on its way. */
+        /** The procleave has been sent but not delivered. */
         LEAVE_SENT,
-        /** It is over. */
+        /** The session has ended. */
         ENDED
     }
 
-    /** Why a message that was offered was not taken: what has to happen before its sender is told to try again. */
+    /** Why an offered message was rejected. The sender is notified when this cause has gone. */
     enum BlockReason {
-        /** It was taken, or its sender was told. */
+        /** The message was accepted, or the sender has been notified. */
         NONE,
-        /** The join is not through. */
+        /** The join has not been delivered yet. */
         JOINING,
-        /** Others of the session go first. */
+        /** The session has queued messages, which go first. */
         PENDING,
-        /** Listeners are behind. */
+        /** The group's local listeners have a large backlog. */
         BACKLOG,
-        /** The ring synchronises or has no room. */
+        /** The ring is synchronising or full. */
         RING
     }
 
-    /** A message that waits for the ring, how much of it was sent, and its result. Run, it tells the result. */
+    /** A queued message and its result. {@link #run} completes the result. */
     static final class Pending extends CompletableFuture<Void> implements Runnable {
         final ByteBuffer message;
         final boolean isForObservers;
@@ -85,15 +85,18 @@ final class Session implements CpgSession {
     final GroupListener listener;
     final Mailbox mailbox;
     State state = State.JOINING;
-    /** Why the last message that was offered was not taken. */
-    BlockReason refusal = BlockReason.NONE;
-    /** The service's count of deliveries when the join was delivered: what began before is not for this session. */
+    /** Why the last offered message was rejected. */
+    BlockReason blockReason = BlockReason.NONE;
+    /** The service's count of deliveries at the join. Fragmented messages that began earlier are not delivered. */
     long joinedAt;
 
     /** Filled by any thread. */
     private final ConcurrentLinkedQueue<Pending> pending = new ConcurrentLinkedQueue<>();
 
-    /** The message whose turn it is, off the queue already. Set by the loop alone; whoever takes it out has it. */
+    /**
+     * The next message to send, already removed from the queue. Only the loop sets it. The thread that clears it owns
+     * it.
+     */
     private final AtomicReference<@Nullable Pending> current = new AtomicReference<>();
 
     /** Changed by any thread. */
@@ -101,16 +104,18 @@ final class Session implements CpgSession {
 
     final CompletableFuture<Void> joined = new CompletableFuture<>();
 
-    /** Set once by any thread: the owner wants no more, or must not have more. */
+    /** Set once, by any thread, when the application closes the session or the session is evicted. */
     private volatile boolean closed;
 
-    /** What the others are told when the session leaves. Set before {@link #closed} is. */
+    /** The reason that the other members see. Set before {@link #closed}. */
     private volatile Reason leaveReason = Reason.LEAVE;
 
-    /** The process ended that it joined for: it had heard that it joined, so the others hear of it, too. */
+    /** Whether the client process has exited. It was told that it had joined, so its join and leave are still sent. */
     private volatile boolean abandoned;
 
-    /** Why nothing can be sent any more; written by any thread, before {@link #closed} is set or together with ENDED. */
+    /**
+     * Why the session can no longer send. Written by any thread, before {@link #closed} is set or together with ENDED.
+     */
     private volatile @Nullable String endReason;
 
     Session(CpgService service, JoinRequest request, int processId, GroupListener listener, Executor executor) {
@@ -124,7 +129,7 @@ final class Session implements CpgSession {
                 executor,
                 service.backlog(),
                 service::listenerDrained,
-                () -> close("The executor of group " + name + " refuses work."));
+                () -> close("The executor of group " + name + " rejected a task, so the session was closed."));
     }
 
     GroupName name() {
@@ -135,7 +140,7 @@ final class Session implements CpgSession {
         return processId;
     }
 
-    /** For a message of this length; valid until the next call. */
+    /** Returns the header for a message of this length. It is valid until the next call. */
     ByteBuffer header(int lengthBytes) {
         if (headerNodeId != service.nodeId()) {
             headerNodeId = service.nodeId();
@@ -153,7 +158,7 @@ final class Session implements CpgSession {
         return currentRing;
     }
 
-    /** Whether the listener is called while a message is delivered, and only borrows it. */
+    /** Returns whether the listener is called directly during delivery, and only borrows the buffer. */
     boolean isInline() {
         EventLoop ownLoop = loop;
         return ownLoop != null && ownLoop.inEventLoop();
@@ -167,7 +172,7 @@ final class Session implements CpgSession {
         return closed;
     }
 
-    /** Whether its owner wants no more of it before anybody was told of it. */
+    /** Returns whether the session was closed before its join was sent. */
     boolean isClosedBeforeJoin() {
         return closed && !abandoned && state == State.JOINING;
     }
@@ -205,26 +210,26 @@ final class Session implements CpgSession {
     private static CorosyncException tooBig(ByteBuffer message) {
         return new CorosyncException(
                 CorosyncStatus.TOO_BIG,
-                "A message of " + message.remaining() + " bytes is offered, expected at most "
-                        + Cpg.MAX_ATOMIC_MESSAGE_BYTES + ".");
+                "The message has " + message.remaining() + " bytes, expected at most " + Cpg.MAX_ATOMIC_MESSAGE_BYTES
+                        + ".");
     }
 
     private CompletableFuture<Void> enqueue(ByteBuffer message, boolean isForObservers) {
         String endedWith = endReason;
         if (endedWith != null) {
-            return CompletableFuture.failedFuture(refusal(endedWith));
+            return CompletableFuture.failedFuture(failure(endedWith));
         }
         if (pendingCount.incrementAndGet() > MAX_PENDING_MESSAGES) {
             pendingCount.decrementAndGet();
             return CompletableFuture.failedFuture(new CorosyncException(
                     CorosyncStatus.TRY_AGAIN,
                     "The session of group " + name + " has " + MAX_PENDING_MESSAGES
-                            + " messages waiting for the ring already."));
+                            + " messages queued already. Wait for their results and try again."));
         }
         Pending request = new Pending(message.slice(), isForObservers);
         pending.add(request);
         service.wake();
-        if (endReason != null) { // since the check above: nobody might look at the queue any more
+        if (endReason != null) { // ended concurrently, so the loop may never read the queue again
             failQueue();
         }
         return request;
@@ -237,18 +242,18 @@ final class Session implements CpgSession {
         }
         String endedWith = endReason;
         if (endedWith != null) {
-            throw refusal(endedWith);
+            throw failure(endedWith);
         }
-        refusal = service.offer(this, message);
-        return refusal == BlockReason.NONE;
+        blockReason = service.offer(this, message);
+        return blockReason == BlockReason.NONE;
     }
 
-    /** Whether messages wait that are to go first; on the loop. */
+    /** Returns whether messages are queued. Call only on the loop. */
     boolean isPending() {
         return first() != null;
     }
 
-    private CorosyncException refusal(String reason) {
+    private CorosyncException failure(String reason) {
         return new CorosyncException(closed ? CorosyncStatus.BAD_HANDLE : CorosyncStatus.LIBRARY, reason);
     }
 
@@ -261,13 +266,13 @@ final class Session implements CpgSession {
     public void abandon() {
         mailbox.clear();
         abandoned = true;
-        if (!closed) { // who has left has left, whatever becomes of the process
+        if (!closed) { // a session that is already leaving keeps its reason
             leaveReason = Reason.PROCDOWN;
         }
         close("The process " + Integer.toUnsignedString(processId) + " in group " + name + " ended.");
     }
 
-    /** Closes it for another reason than its owner's wish. */
+    /** Closes the session with the error message for later calls. */
     void close(String reason) {
         if (!closed) {
             endReason = reason;
@@ -276,7 +281,7 @@ final class Session implements CpgSession {
         }
     }
 
-    /** The message whose turn it is, or null; on the loop. */
+    /** Returns the next message to send, or null. Call only on the loop. */
     @Nullable
     Pending first() {
         Pending first = current.get();
@@ -287,7 +292,7 @@ final class Session implements CpgSession {
         return first;
     }
 
-    /** Takes the message whose turn it is; false when it was failed in the meantime. */
+    /** Removes the current message. Returns false if it has been failed in the meantime. */
     boolean take(Pending message) {
         boolean waiting = current.compareAndSet(message, null);
         if (waiting) {
@@ -296,7 +301,7 @@ final class Session implements CpgSession {
         return waiting;
     }
 
-    /** Fails everything that waits in a session that is over; on the loop, or while there is no node. */
+    /** Fails all queued messages of an ended session. Call on the loop, or while the service is detached. */
     void failPending() {
         Pending first = current.getAndSet(null);
         if (first != null) {
@@ -314,10 +319,10 @@ final class Session implements CpgSession {
     private void fail(Pending message) {
         pendingCount.decrementAndGet();
         String reason = endReason;
-        service.fail(message, refusal(reason == null ? "The session of group " + name + " is over." : reason));
+        service.fail(message, failure(reason == null ? "The session of group " + name + " has ended." : reason));
     }
 
-    /** The node is gone: it joins the next one, and begins a message that was sent in part anew. */
+    /** Prepares to join again after the node restarts. A partly sent message is then sent from its start. */
     void rejoin() {
         state = State.JOINING;
         Pending first = current.get();
@@ -326,7 +331,7 @@ final class Session implements CpgSession {
         }
     }
 
-    /** The session can do nothing any more, if not because it was closed then because of this. */
+    /** Ends the session. The reason applies only if the session was not closed earlier. */
     void end(String reason) {
         state = State.ENDED;
         String endedWith = endReason;
@@ -335,6 +340,6 @@ final class Session implements CpgSession {
             endReason = reason;
         }
         failPending();
-        service.fail(joined, refusal(endedWith));
+        service.fail(joined, failure(endedWith));
     }
 }

@@ -15,6 +15,7 @@ import carousel.api.quorum.VotequorumInfo;
 import carousel.api.quorum.VotequorumListener;
 import carousel.api.service.ClusterService;
 import carousel.api.service.LoopCalls;
+import carousel.text.log.Futures;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,10 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The quorum bundle's face: {@link Quorum} and {@link Votequorum}, their whiteboards, and services 3 and 5 for the engine. */
+/**
+ * Publishes {@link Quorum} and {@link Votequorum}, tracks their whiteboard listeners, and registers cluster services 3
+ * and 5 with the engine.
+ */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = {Quorum.class, Votequorum.class},
@@ -64,7 +68,6 @@ public final class QuorumComponent implements Quorum, Votequorum {
 
     private final List<ServiceRegistration<ClusterService>> registrations;
 
-    /** Called by DS. */
     @Activate
     public QuorumComponent(BundleContext bundle) {
         registrations = services().stream()
@@ -72,17 +75,17 @@ public final class QuorumComponent implements Quorum, Votequorum {
                 .toList();
     }
 
-    /** Without a framework: whoever makes it brings its {@link #services} into a node. */
+    /** Creates the component outside OSGi. The caller attaches its {@link #services} to a node. */
     public QuorumComponent() {
         registrations = List.of();
     }
 
-    /** Services 5 and 3. */
+    /** Returns the cluster services votequorum (5) and quorum (3). */
     public List<ClusterService> services() {
         return List.of(votequorum, quorum);
     }
 
-    /** Called by DS: the services leave the node, and who follows is told that nobody decides any more. */
+    /** Detaches the services from the node. Listeners are notified that the node is no longer quorate. */
     @Deactivate
     void deactivate() {
         registrations.forEach(ServiceRegistration::unregister);
@@ -94,6 +97,7 @@ public final class QuorumComponent implements Quorum, Votequorum {
             cardinality = ReferenceCardinality.OPTIONAL)
     void bindIcmap(Icmap map) {
         keys.bind(map);
+        // The order of the events does not matter: each one resets the key, and cancelling twice has no effect.
         CmapTrack track = map.track(
                 CANCEL_WAIT_FOR_ALL,
                 Set.of(CmapEvent.Kind.ADD, CmapEvent.Kind.MODIFY),
@@ -118,10 +122,13 @@ public final class QuorumComponent implements Quorum, Votequorum {
     private void cancelKeySet(Icmap map, CmapEvent event) {
         if (event.newValue() instanceof CmapValue.IntegerValue value && value.number() == 1) {
             map.set(CANCEL_WAIT_FOR_ALL, OFF);
-            var unused = calls.cancelWaitForAll().exceptionally(failure -> {
-                LOG.warn("{} had no effect: {}", CANCEL_WAIT_FOR_ALL, failure.getMessage());
-                return null;
-            });
+            Futures.logFailure(
+                    calls.cancelWaitForAll().exceptionally(failure -> {
+                        LOG.warn("{} had no effect: {}", CANCEL_WAIT_FOR_ALL, failure.getMessage());
+                        return null;
+                    }),
+                    LOG,
+                    "Cancelling wait_for_all");
         }
     }
 

@@ -14,19 +14,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The quorum device of this node: its name, whether it is alive, and how it votes (services reference 4.5). On the loop only. */
+/**
+ * The state of this node's quorum device: its name, whether it is alive, and its vote (services reference 4.5). Use
+ * only on the loop.
+ */
 final class QuorumDeviceState {
     private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
 
     private static final String DISABLED =
-            "The configuration that was read again does not go together with a quorum device; the log says why.";
+            "The quorum device is disabled because the reloaded configuration conflicts with it. See the log for details.";
 
-    /** What is asked of the cluster. */
+    /** The operations that the device state needs from the service. */
     interface Cluster {
-        /** Sends a message when the ring takes it. */
+        /** Sends a message as soon as the ring accepts it. */
         void send(ByteBuffer message);
 
-        /** The others, and this node in turn, learn how this node and its device stand. */
+        /** Sends the votes and flags of this node and its device to all members. */
         void announce();
 
         /** Replaces this node's extra information; an empty array removes it. */
@@ -38,14 +41,14 @@ final class QuorumDeviceState {
     private final LoopTimer pollTimeout;
     private final LoopCalls calls;
 
-    /** The device's name, the same on all nodes; empty while none has a device. */
+    /** The device's name, which is the same on all nodes. Empty while no node has a device. */
     private String name = "";
 
-    /** Answers the program whose registration is on its way round the ring. */
+    /** The result of a registration that has been sent but not delivered yet. */
     private @Nullable CompletableFuture<@Nullable Void> registration;
-    /** The synchronisation waits for the device's vote. */
+    /** Whether the synchronisation is waiting for the device's vote. */
     private boolean isPollAwaited;
-    /** The device has voted since the ring was formed. */
+    /** Whether the device has voted since the ring was formed. */
     private boolean polledForRing;
 
     QuorumDeviceState(Cluster cluster, VoteCount count, LoopTimerFactory timers, LoopCalls calls) {
@@ -55,7 +58,7 @@ final class QuorumDeviceState {
         pollTimeout = timers.newTimer(this::pollTimedOut);
     }
 
-    /** Makes a timer of the loop. */
+    /** Creates timers on the loop. */
     interface LoopTimerFactory {
         LoopTimer newTimer(Runnable task);
     }
@@ -68,17 +71,17 @@ final class QuorumDeviceState {
         return count.own().has(VoterFlags.DEVICE_REGISTERED);
     }
 
-    /** The node has left its ring. */
+    /** Cancels the timeout and fails a pending registration when the service is detached. */
     void close() {
         pollTimeout.cancel();
         CompletableFuture<@Nullable Void> waiting = registration;
         registration = null;
         if (waiting != null) {
-            calls.fail(waiting, CorosyncStatus.LIBRARY, "The node stopped before the cluster knew the device.");
+            calls.fail(waiting, CorosyncStatus.LIBRARY, "The node stopped before the quorum device was registered.");
         }
     }
 
-    // ---- what the device says
+    // ---- calls from the device
 
     void register(String newName, CompletableFuture<@Nullable Void> result) {
         String error = nameError(newName);
@@ -92,9 +95,12 @@ final class QuorumDeviceState {
             calls.done(result);
         } else if (isRegistered() || (!name.isEmpty() && !newName.equals(name))) {
             LOG.warn("A new qdevice with different name (new: {} old: {}) is trying to re-register!", newName, name);
-            calls.fail(result, CorosyncStatus.EXIST, "The cluster has the quorum device " + name + " already.");
+            calls.fail(result, CorosyncStatus.EXIST, "The cluster already has the quorum device " + name + ".");
         } else if (registration != null) {
-            calls.fail(result, CorosyncStatus.TRY_AGAIN, "A quorum device is just being registered.");
+            calls.fail(
+                    result,
+                    CorosyncStatus.TRY_AGAIN,
+                    "Another registration of a quorum device is in progress; try again.");
         } else {
             registration = result;
             cluster.send(VoteMessages.deviceRegistration(true, newName));
@@ -109,7 +115,7 @@ final class QuorumDeviceState {
         pollTimeout.cancel();
         isPollAwaited = false;
         setFlags(count.own().flags
-                & ~VoterFlags.DEVICE); // first: daemons forget the name only when nobody has the device
+                & ~VoterFlags.DEVICE); // must be sent first: Corosync drops the name only when no node has the device
         cluster.send(VoteMessages.deviceRegistration(false, oldName));
     }
 
@@ -126,8 +132,8 @@ final class QuorumDeviceState {
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;
         return bytes > 0 && bytes <= QuorumDevice.MAX_NAME_BYTES && name.indexOf('\0') < 0
                 ? null
-                : "A quorum device's name of " + bytes + " bytes, expected 1 to " + QuorumDevice.MAX_NAME_BYTES
-                        + " without a zero.";
+                : "The name of the quorum device has " + bytes + " bytes, expected 1 to " + QuorumDevice.MAX_NAME_BYTES
+                        + " bytes without a NUL character.";
     }
 
     void poll(String device, boolean castVote, RingId ring) {
@@ -136,7 +142,7 @@ final class QuorumDeviceState {
         if (!ring.equals(count.ring())) {
             throw new CorosyncException(
                     CorosyncStatus.MESSAGE_ERROR,
-                    "The device judged ring " + ring + ", the present one is " + count.ring() + ".");
+                    "The quorum device voted for ring " + ring + ", but the current ring is " + count.ring() + ".");
         }
         polledForRing = true;
         isPollAwaited = false;
@@ -152,7 +158,7 @@ final class QuorumDeviceState {
         setFlags(VoterFlags.with(count.own().flags, VoterFlags.DEVICE_MASTER_WINS, wins));
     }
 
-    /** What a device that is there already said last counts until it is silent for its timeout. */
+    /** Rejects calls of a disabled device. Its last vote still counts until its timeout expires. */
     private void requireEnabled() {
         if (count.rules().device().disabled()) {
             throw new CorosyncException(CorosyncStatus.ACCESS, DISABLED);
@@ -169,7 +175,7 @@ final class QuorumDeviceState {
         requireRegistered();
         if (!device.equals(name)) {
             throw new CorosyncException(
-                    CorosyncStatus.INVALID_PARAM, "The quorum device is " + name + ", not " + device + ".");
+                    CorosyncStatus.INVALID_PARAM, "The registered quorum device is " + name + ", not " + device + ".");
         }
     }
 
@@ -186,9 +192,9 @@ final class QuorumDeviceState {
         setFlags(count.own().flags & ~(VoterFlags.DEVICE_ALIVE | VoterFlags.DEVICE_CASTS_VOTE));
     }
 
-    // ---- what the cluster says
+    // ---- messages from the ring
 
-    /** A node registered its device, or took it away. */
+    /** Handles a node's registration or unregistration of its device. */
     void registrationReceived(boolean registers, String device, boolean isOwn, int senderNodeId) {
         LOG.debug(
                 "Received qdevice op {} req from node {} [{}]",
@@ -210,11 +216,11 @@ final class QuorumDeviceState {
     private void registered(String device) {
         CompletableFuture<@Nullable Void> result = registration;
         if (result == null) {
-            return; // the name, said again in a synchronisation
+            return; // the name is repeated in each synchronisation
         }
         registration = null;
         if (!name.isEmpty() && !name.equals(device)) {
-            calls.fail(result, CorosyncStatus.EXIST, "The cluster has the quorum device " + name + " already.");
+            calls.fail(result, CorosyncStatus.EXIST, "The cluster already has the quorum device " + name + ".");
             return;
         }
         name = device;
@@ -229,7 +235,7 @@ final class QuorumDeviceState {
         }
     }
 
-    /** A node's device has another name. */
+    /** Handles the renaming of the device. */
     void renameReceived(String oldName, String newName, int senderNodeId) {
         LOG.debug(
                 "Received qdevice name change req from node {} [from: {} to: {}]",
@@ -244,7 +250,7 @@ final class QuorumDeviceState {
 
     // ---- in a synchronisation
 
-    /** A ring was formed, for which the device has not voted yet. */
+    /** Records a new ring, for which the device has not voted yet. */
     void ringFormed() {
         polledForRing = false;
         isPollAwaited = false;

@@ -151,7 +151,7 @@ final class QuorumService implements GroupService {
 
     @Override
     public void deliver(int function, int senderNodeId, ByteBuffer message) {
-        LOG.warn("Dropped message {} of node {}: unknown", function, Integer.toUnsignedString(senderNodeId));
+        LOG.warn("Dropped a message of unknown type {} from node {}", function, Integer.toUnsignedString(senderNodeId));
     }
 
     @Override

@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The highest expected votes that a node ever saw, in {@code ev_tracking} of the state directory: an unsigned 32-bit number in native
- * order, as Corosync reads it (votequorum(5)). Corosync 3.1.7 never writes it; here it is, beside the loop.
+ * Stores the highest expected votes that this node has seen, in the file {@code ev_tracking} in the state directory.
+ * The format is Corosync's: an unsigned 32-bit number in native byte order (votequorum(5)). Corosync 3.1.7 never writes
+ * the file. This class writes it outside the loop.
  */
 final class TrackingFile {
     private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
@@ -36,7 +37,7 @@ final class TrackingFile {
         thread.start();
     }
 
-    /** 0 when there is none yet, or it cannot be used. */
+    /** Returns the stored number, or 0 if the file is missing or unusable. */
     long load() {
         try {
             byte[] bytes = Files.readAllBytes(file);
@@ -47,14 +48,14 @@ final class TrackingFile {
             LOG.warn(
                     "Unable to load ev_tracking file! {} has {} bytes, expected {}", file, bytes.length, Integer.BYTES);
         } catch (NoSuchFileException e) {
-            LOG.debug("{} is not there yet", file);
+            LOG.debug("{} does not exist yet", file);
         } catch (IOException e) {
             LOG.warn("Unable to load ev_tracking file! {}", e.toString());
         }
         return 0;
     }
 
-    /** Returns at once; the newest number is written last. */
+    /** Queues a write without blocking. Writes run in order. */
     void store(long expectedVotes) {
         last = last.thenRunAsync(() -> write(expectedVotes), threads);
     }

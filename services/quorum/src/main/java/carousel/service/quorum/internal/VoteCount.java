@@ -15,36 +15,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts votes and decides whether this node's side may go on (services reference 4.2 to 4.4). Knows neither time nor messages:
- * it is told what arrives, in the order that all members see, and tells what follows.
+ * Counts votes and decides whether this node's partition is quorate (services reference 4.2 to 4.4). It has no timers
+ * and sends no messages. The service passes it events in delivery order, and it reports the results to an {@link
+ * Observer}.
  *
- * <p>Unlike corosync 3.1.7, which keeps quorum in eight bits, votes are 32-bit numbers here.
+ * <p>Votes have 32 bits, whereas Corosync 3.1.7 keeps the quorum in 8 bits.
  */
 final class VoteCount {
     private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
 
-    /** What follows from what the count is told. */
+    /** Receives the results of a count. */
     interface Observer {
-        /** This side may go on now, or may not any more. */
+        /** Signals that the partition has gained or lost quorum. */
         void quorumChanged();
 
-        /** This node expects another number of votes. */
+        /** Signals that this node's expected votes have changed. */
         void expectedVotesChanged(long expectedVotes);
 
-        /** Something shown by {@link VoteCount} is different. */
+        /** Signals that any published value may have changed. */
         void stateChanged();
 
-        /** More votes were seen than ever; only told with tracking. */
+        /** Signals a new maximum of the expected votes. Called only if tracking is enabled. */
         void trackingBarrierRaised(long expectedVotes);
     }
 
-    /** Why votes are counted again. */
+    /** The cause of a recalculation. */
     private enum Reason {
-        /** Somebody told something: more votes may be needed than before, fewer may not. */
+        /** A node has reported its state. The required votes may rise, but not fall. */
         NODE_INFO,
-        /** An administrator or a quorate node set numbers, which may lower quorum. */
+        /** An administrator or a quorate node has set the votes. The required votes may fall. */
         RECONFIGURED,
-        /** Some have left for good: the members are all that is expected. */
+        /** Nodes have left permanently. The expected votes become those of the remaining members. */
         LEFT
     }
 
@@ -58,18 +59,23 @@ final class VoteCount {
     private long quorum;
     private boolean quorate;
     private boolean waitsForAll;
-    /** Whether {@link #waitsForAll} has ever been of interest. */
+    /** Whether {@link #waitsForAll} has ever applied, and is therefore published. */
     private boolean hasWaitStatus;
 
-    /** The device of this node was last asked to let its vote alone decide, or not to; false before. */
+    /** The local device's latest request for master wins; initially false. */
     private boolean masterWins;
 
     private long trackingBarrier;
-    /** The expected votes that the file or an administrator asked for last: nodes that leave in order do not bring them below. */
+    /**
+     * The expected votes last set by the file or an administrator. Clean leaves never lower the expected votes below
+     * this.
+     */
     private long barrier;
 
     /**
-     * @param trackingBarrier the highest expected votes that this node ever saw, 0 without tracking
+     * Creates the count of a node that has seen no other node yet.
+     *
+     * @param trackingBarrier the highest expected votes that this node has ever seen, or 0 without tracking
      */
     VoteCount(int nodeId, VoteRules rules, long trackingBarrier, Observer observer) {
         this.rules = rules;
@@ -84,7 +90,7 @@ final class VoteCount {
         applyConfiguredVotes();
     }
 
-    /** Takes this node's votes, the device's and the expected ones from the file. */
+    /** Applies the configured votes of this node and the device, and the expected votes. */
     private void applyConfiguredVotes() {
         VoteRules.Votes votes = rules.votes();
         if (votes == null) {
@@ -92,8 +98,8 @@ final class VoteCount {
         }
         own.votes = votes.own();
         if (rules.start().allowDownscale()) {
-            // The file's number is what nodes that leave in order bring it down to, and nothing else does: this may be
-            // a part cut off.
+            // The configured value is only the minimum for clean leaves. A reload must not lower the expected votes,
+            // because this node may be in a minority partition.
             own.expectedVotes = Math.max(votes.expected(), own.expectedVotes);
             barrier = votes.expected();
         } else {
@@ -105,17 +111,20 @@ final class VoteCount {
         }
     }
 
-    /** With tracking this node never expects less than it saw, as a daemon; but for those who leave with allow_downscale. */
+    /**
+     * Returns the lower limit of the expected votes. As in Corosync, it is the tracked maximum, unless {@code
+     * allow_downscale} is set.
+     */
     private long leastExpected() {
         return rules.start().tracking() && !rules.start().allowDownscale() ? trackingBarrier : 0;
     }
 
-    // ---- what happens
+    // ---- events
 
     /**
-     * A ring was formed.
+     * Records a new ring.
      *
-     * @return whether the last men standing are to be counted if it lasts
+     * @return whether the last man standing timer must be started
      */
     boolean ringFormed(List<Integer> members, RingId newRing) {
         ring = newRing;
@@ -134,14 +143,16 @@ final class VoteCount {
         return isLastManStanding() && (enough || half);
     }
 
-    /** The last men have stood long enough: if they may go on, they are all that is expected. */
+    /**
+     * Lowers the expected votes to those of the remaining members, if they are still quorate at the end of the window.
+     */
     void lastManStandingWindowElapsed() {
         if (quorate && isLastManStanding()) {
             recalculate(Reason.LEFT);
         }
     }
 
-    /** Takes what a node tells of itself. This node knows its own votes, but counts them only when its message has come round. */
+    /** Handles a node's report. This node knows its own votes, but recounts only when its own report is delivered. */
     void nodeInfo(int nodeId, long votes, long expectedVotes, int flags) {
         if (nodeId == own.nodeId) {
             checkLastManStanding(own);
@@ -169,7 +180,7 @@ final class VoteCount {
             recalculate(isLeaving ? Reason.LEFT : isAuthoritative ? Reason.RECONFIGURED : Reason.NODE_INFO);
         }
         if (voter.has(VoterFlags.QUORATE) && !voter.has(VoterFlags.WAIT_FOR_ALL_STATUS)) {
-            waitsForAll = false; // takes effect with the next count, at the latest when the round is over
+            waitsForAll = false; // takes effect at the next count, at the latest when the synchronisation ends
         }
     }
 
@@ -181,12 +192,12 @@ final class VoteCount {
         }
     }
 
-    /** All members have told of themselves: the round's decision. */
+    /** Decides quorum at the end of a synchronisation, when all members have reported. */
     void recount() {
         recalculate(Reason.NODE_INFO);
     }
 
-    /** A node's device is gone. */
+    /** Records that a node's device has unregistered. */
     void deviceUnregistered(int nodeId) {
         Voter voter = voters.get(nodeId);
         if (voter != null) {
@@ -194,12 +205,12 @@ final class VoteCount {
         }
     }
 
-    /** Whether a member has a device. */
+    /** Returns whether any member has a registered device. */
     boolean isDeviceRegistered() {
         return members().stream().anyMatch(voter -> voter.has(VoterFlags.DEVICE_REGISTERED));
     }
 
-    /** Takes the votes that a node tells of its quorum device. */
+    /** Handles a node's report of the device's votes. */
     void deviceInfo(int senderNodeId, long votes) {
         Voter sender = voters.get(senderNodeId);
         boolean isAuthoritative = sender != null && sender.has(VoterFlags.QUORATE) && !quorate;
@@ -210,7 +221,7 @@ final class VoteCount {
         }
     }
 
-    /** Sets the expected votes of all members, as an administrator or a reload asks. */
+    /** Sets the expected votes of all members, at the request of an administrator or after a reload. */
     void setExpectedVotes(long expectedVotes) {
         if (expectedVotes != 0) {
             members().forEach(voter -> voter.expectedVotes = expectedVotes);
@@ -232,26 +243,26 @@ final class VoteCount {
         recalculate(Reason.RECONFIGURED);
     }
 
-    /** An administrator ended the waiting for all. */
+    /** Ends {@code wait_for_all} at an administrator's request. */
     void cancelWaitForAll() {
         waitsForAll = false;
         hasWaitStatus = true;
         recalculate(Reason.NODE_INFO);
     }
 
-    /** What this node's device does. A count follows when the node's own {@link #nodeInfo} has come round. */
+    /** Sets the flags of the local device. The votes are recounted when this node's {@link #nodeInfo} is delivered. */
     void setDeviceFlags(int deviceFlags) {
         own.flags = (own.flags & ~VoterFlags.DEVICE) | (deviceFlags & VoterFlags.DEVICE);
     }
 
-    /** Whether the vote of this node's device, or of another's, alone decides for this node. */
+    /** Sets whether the vote of any member's device alone makes this node quorate. */
     void setMasterWins(boolean wins) {
         masterWins = wins;
     }
 
     /**
-     * The file was read again. All that follows from it holds at once, and nothing is counted before the others hear of it: new votes
-     * beside old expected ones would look as if all were there.
+     * Applies the rules of a reload in one step, without recounting. A count with new votes but old expected votes
+     * could wrongly conclude that all nodes are present.
      */
     void rulesChanged(VoteRules next) {
         rules = next;
@@ -275,7 +286,7 @@ final class VoteCount {
         return members().stream().mapToLong(voter -> voter.votes).sum();
     }
 
-    /** With the device's when it votes for this node. */
+    /** Returns the members' votes, plus those of the device if it votes for this node. */
     long totalVotes() {
         return memberVotes() + (deviceCastsVote() ? deviceVotes : 0);
     }
@@ -284,7 +295,7 @@ final class VoteCount {
         return own.has(VoterFlags.DEVICE_CASTS_VOTE);
     }
 
-    /** What the members expect at most. */
+    /** Returns the highest expected votes of any member. */
     long highestExpected() {
         return members().stream().mapToLong(voter -> voter.expectedVotes).max().orElse(0);
     }
@@ -314,12 +325,12 @@ final class VoteCount {
         observer.stateChanged();
     }
 
-    /** More than half of what is expected, and of what is here. */
+    /** Returns the votes required for quorum: more than half of both the expected and the present votes. */
     private long requiredVotes(long expected) {
         return isOneVoteEnough() ? 1 : Math.max((expected + 2) / 2, (totalVotes() + 2) / 2);
     }
 
-    /** With {@code two_node} each of two goes on alone; a device that votes is one of them. */
+    /** Returns whether {@code two_node} lets one vote suffice. A voting device counts as one of the two nodes. */
     private boolean isOneVoteEnough() {
         return rules.twoNode() && members().size() + (deviceCastsVote() ? 1 : 0) <= 2;
     }
@@ -365,15 +376,15 @@ final class VoteCount {
                 .anyMatch(voter -> voter.has(VoterFlags.DEVICE_MASTER_WINS | VoterFlags.DEVICE_CASTS_VOTE));
     }
 
-    // ---- what may be asked of all
+    // ---- validation of requests
 
-    /** Whether the cluster could go on with this many expected votes. */
+    /** Returns whether the expected votes cover the present votes and keep a quorate cluster quorate. */
     boolean isValidExpectedVotes(long expectedVotes) {
         long total = totalVotes();
         return expectedVotes >= total && (!quorate || requiredVotes(expectedVotes) <= total);
     }
 
-    /** Whether a node (0 for the device) may have this many votes. */
+    /** Returns whether a node (0 for the device) may be given this many votes. */
     boolean isValidNodeVotes(int nodeId, long votes) {
         Voter voter = voters.get(nodeId);
         long before = voter == null ? deviceVotes : voter.votes;
@@ -400,7 +411,7 @@ final class VoteCount {
         return own;
     }
 
-    /** This node's flags as the others are to see them. */
+    /** Returns the flags that this node reports to the others. */
     int ownFlags() {
         int flags = VoterFlags.with(own.flags, VoterFlags.QUORATE, quorate);
         return VoterFlags.with(flags, VoterFlags.WAIT_FOR_ALL_STATUS, waitsForAll);
@@ -411,7 +422,7 @@ final class VoteCount {
         return voters.get(nodeId);
     }
 
-    /** Every node that was seen, ascending. */
+    /** Returns all known nodes, sorted by node id. */
     Collection<Voter> voters() {
         return Collections.unmodifiableCollection(voters.values());
     }

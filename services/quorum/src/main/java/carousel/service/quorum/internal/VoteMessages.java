@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The executive messages of service 5, little endian (totem-wire 12.3). All begin with the request header of 16 bytes; nothing is
- * aligned behind it.
+ * The executive messages of service 5, little endian (totem-wire 12.3). All begin with the request header of 16 bytes; the
+ * fields after it are not aligned.
  *
  * <pre>
  * nodeinfo 0 (32):            u32 nodeid @16 (0: the sender's quorum device), u32 votes @20, u32 expected_votes @24, u32 flags @28
@@ -29,16 +29,16 @@ final class VoteMessages {
     /** How many functions have counters ({@code runtime.services.*}). Daemons up to 3.1.10 have none for message 4. */
     static final int FUNCTIONS = 5;
 
-    /** Most bytes of extra information. */
+    /** The maximum size of extra information. */
     static final int MAX_EXTRA_BYTES = 4096;
 
-    /** {@link #param}: expected votes. */
+    /** The {@link #param} that sets the expected votes. */
     static final int PARAM_EXPECTED_VOTES = 1;
 
-    /** {@link #param}: votes of a node. */
+    /** The {@link #param} that sets the votes of a node. */
     static final int PARAM_NODE_VOTES = 2;
 
-    /** {@link #param}: nobody waits for all nodes any more. */
+    /** The {@link #param} that ends {@code wait_for_all}. */
     static final int PARAM_CANCEL_WAIT_FOR_ALL = 3;
 
     private static final int NODEID_OFFSET = 16;
@@ -67,7 +67,7 @@ final class VoteMessages {
         return RequestHeader.message(SERVICE_ID, function, length);
     }
 
-    /** What a node tells of itself, or with id 0 of its device. */
+    /** Builds a node's report of its own votes, or with node id 0 of its device's votes. */
     static ByteBuffer nodeInfo(int nodeId, long votes, long expectedVotes, int flags) {
         return message(NODEINFO)
                 .putInt(NODEID_OFFSET, nodeId)
@@ -92,7 +92,7 @@ final class VoteMessages {
         return putName(putName(message(QDEVICE_RECONFIGURE), OLD_NAME_OFFSET, oldName), NEW_NAME_OFFSET, newName);
     }
 
-    /** Extra information of a node; no bytes take it back. */
+    /** Builds the message with a node's extra information. An empty array removes the information. */
     static ByteBuffer extraInformation(int nodeId, byte[] information) {
         return message(EXTRA_INFORMATION, EXTRA_OFFSET + information.length)
                 .putInt(NODEID_OFFSET, nodeId)
@@ -100,13 +100,13 @@ final class VoteMessages {
                 .put(EXTRA_OFFSET, information);
     }
 
-    /** A name has fewer than 255 bytes, so that a zero ends it. */
+    /** Writes a name. It has fewer than 255 bytes, so it is always NUL-terminated. */
     private static ByteBuffer putName(ByteBuffer message, int offset, String name) {
         byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
         return message.put(offset, bytes);
     }
 
-    /** What is wrong with a message, or null. */
+    /** Returns why the message is invalid, or null if it is valid. */
     static @Nullable String validate(int function, ByteBuffer message) {
         if (function == EXTRA_INFORMATION) {
             return extraError(message);
@@ -126,7 +126,8 @@ final class VoteMessages {
         }
         long length = message.getInt(message.position() + EXTRA_LENGTH_OFFSET) & UNSIGNED;
         return length > Math.min(availableBytes, MAX_EXTRA_BYTES)
-                ? length + " bytes of information in " + availableBytes
+                ? length + " bytes of extra information announced, but " + availableBytes + " present and at most "
+                        + MAX_EXTRA_BYTES + " allowed"
                 : null;
     }
 

@@ -9,6 +9,7 @@ import carousel.api.quorum.VotequorumInfo.Flag;
 import carousel.api.quorum.VotequorumListener;
 import carousel.api.service.LoopCalls;
 import carousel.api.totem.RingId;
+import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -19,11 +20,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** What programs ask of votequorum, from any thread (services reference 4.5 and 4.6). */
+/** Runs the votequorum calls of applications on the loop (services reference 4.5 and 4.6). Thread-safe. */
 final class VotequorumCalls implements QuorumDevice {
-    /** What programs are told while there is no node. */
-    static final String NOT_RUNNING = "No node runs that counts votes.";
+    private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
+    /** The error message while the service is detached. */
+    static final String NOT_RUNNING =
+            "Votequorum is not available: the node is not running, or quorum.provider is not corosync_votequorum.";
 
     private static final long MAX_VOTES = 0xffff_ffffL;
 
@@ -37,7 +42,7 @@ final class VotequorumCalls implements QuorumDevice {
         this.listeners = listeners;
     }
 
-    /** Runs a question on the loop; what it throws is the result, too. */
+    /** Runs a query on the loop. A {@link CorosyncException} from it fails the future. */
     private <T> CompletableFuture<T> query(Function<VotequorumService.Session, T> query) {
         return calls.call((ring, result) -> {
             VotequorumService.Session session = service.session();
@@ -79,7 +84,8 @@ final class VotequorumCalls implements QuorumDevice {
     }
 
     private static String unknown(int nodeId) {
-        return "Node " + Integer.toUnsignedString(nodeId) + " was never seen.";
+        return "Node " + Integer.toUnsignedString(nodeId)
+                + " is unknown: it has not been a member since this node started.";
     }
 
     private static Set<Flag> flags(VoteCount count) {
@@ -128,7 +134,7 @@ final class VotequorumCalls implements QuorumDevice {
             if (copy.length > VoteMessages.MAX_EXTRA_BYTES) {
                 throw new CorosyncException(
                         CorosyncStatus.INVALID_PARAM,
-                        "Extra information of " + copy.length + " bytes, expected at most "
+                        "The extra information has " + copy.length + " bytes, expected at most "
                                 + VoteMessages.MAX_EXTRA_BYTES + ".");
             }
             if (needsDevice) {
@@ -145,8 +151,9 @@ final class VotequorumCalls implements QuorumDevice {
             if (expectedVotes < 1 || expectedVotes > MAX_VOTES || !count.isValidExpectedVotes(expectedVotes)) {
                 throw new CorosyncException(
                         CorosyncStatus.INVALID_PARAM,
-                        "Expected votes of " + expectedVotes + ", expected at least the " + count.totalVotes()
-                                + " that are here, and no more than leave a quorate cluster quorate.");
+                        "Cannot set the expected votes to " + expectedVotes + ": the value must be at least the "
+                                + count.totalVotes()
+                                + " votes present, and must not make a quorate cluster lose quorum.");
             }
             send(VoteMessages.reconfigure(VoteMessages.PARAM_EXPECTED_VOTES, count.own().nodeId, expectedVotes));
         });
@@ -161,8 +168,8 @@ final class VotequorumCalls implements QuorumDevice {
             if (votes < 0 || votes > MAX_VOTES || !count.isValidNodeVotes(nodeId, votes)) {
                 throw new CorosyncException(
                         CorosyncStatus.INVALID_PARAM,
-                        "Votes of " + votes + " for node " + Integer.toUnsignedString(nodeId)
-                                + " would leave the cluster without quorum, or halve what it needs.");
+                        "Cannot set the votes of node " + Integer.toUnsignedString(nodeId) + " to " + votes
+                                + ": the cluster would have no quorum, or would need less than half of the votes that it needs now.");
             }
             send(VoteMessages.reconfigure(VoteMessages.PARAM_NODE_VOTES, nodeId, votes));
         });
@@ -180,7 +187,8 @@ final class VotequorumCalls implements QuorumDevice {
 
     private void requireCapacity() {
         if (service.outbox().isFull()) {
-            throw new CorosyncException(CorosyncStatus.TRY_AGAIN, "Too many requests wait for the ring already.");
+            throw new CorosyncException(
+                    CorosyncStatus.TRY_AGAIN, "Too many requests are queued for the ring; try again.");
         }
     }
 
@@ -218,9 +226,12 @@ final class VotequorumCalls implements QuorumDevice {
         return execute(session -> session.device().masterWins(name, wins));
     }
 
-    // ---- who follows
+    // ---- listeners
 
-    /** Taken on the loop, where all is told: the listener misses nothing and hears nothing twice. */
+    /**
+     * Adds a listener. Its initial state is read on the loop, which also reports changes, so no event is missed or
+     * repeated.
+     */
     void addListener(VotequorumListener listener) {
         listeners.expect(listener);
         CompletableFuture<@Nullable Void> added = execute(session -> {
@@ -242,10 +253,13 @@ final class VotequorumCalls implements QuorumDevice {
                 target.quorumChanged(quorate, nodes);
             });
         });
-        var unused = added.exceptionally(absent -> {
-            listeners.begin(listener, target -> {}); // the first ring is still to come
-            return null;
-        });
+        Futures.logFailure(
+                added.exceptionally(absent -> {
+                    listeners.begin(listener, target -> {}); // the node is not running, so there is no initial state
+                    return null;
+                }),
+                LOG,
+                "Adding a votequorum listener");
     }
 
     void removeListener(VotequorumListener listener) {

@@ -19,22 +19,25 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Service 5: brings votes from node to node, and what was counted to those who follow. On the loop, but for its listeners. */
+/**
+ * Service 5: exchanges votes between nodes and reports the results to listeners. Use only on the loop. Listeners are
+ * called on other threads.
+ */
 final class VotequorumService implements ClusterService, VoteCount.Observer, QuorumDeviceState.Cluster {
     private static final Logger LOG = LoggerFactory.getLogger("VOTEQ");
     private static final String KEYS = "quorum.";
 
-    /** Hears whether this node may go on. */
+    /** Receives the quorum decision. */
     interface Decision {
         void decided(boolean quorate, RingId ring, List<Integer> members);
     }
 
-    /** Opens the file that remembers expected votes. */
+    /** Opens the file that stores the highest expected votes. */
     interface Tracking {
         TrackingFile open(ServiceContext context);
     }
 
-    /** What the service is while it is in a node. */
+    /** The state of the service while it is attached. */
     record Session(
             ServiceContext ring,
             VoteCount count,
@@ -51,9 +54,9 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
 
     private @Nullable Session session;
     private boolean synchronising;
-    /** What this node has to tell in this round. */
+    /** Whether this node has sent its state in the current synchronisation. */
     private boolean isStateSent;
-    /** This node is different from what the others know. */
+    /** Whether this node's state has changed since it was last sent. */
     private boolean changed;
 
     VotequorumService(
@@ -69,7 +72,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
         this.tracking = tracking;
     }
 
-    /** Null while it is in no node. */
+    /** Returns null while the service is detached. */
     @Nullable
     Session session() {
         return session;
@@ -140,7 +143,11 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
         Session running = session;
         String error = VoteMessages.validate(function, message);
         if (error != null || running == null) {
-            LOG.warn("Dropped message {} of node {}: {}", function, Integer.toUnsignedString(senderNodeId), error);
+            LOG.warn(
+                    "Dropped a malformed message of type {} from node {}: {}",
+                    function,
+                    Integer.toUnsignedString(senderNodeId),
+                    error);
             return;
         }
         boolean isOwn = senderNodeId == running.ring.nodeId();
@@ -185,7 +192,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
             count.nodeInfo(nodeId, votes, VoteMessages.expectedVotes(message), VoteMessages.flags(message));
         } else {
             LOG.warn(
-                    "Dropped what node {} told of node {}",
+                    "Dropped a message in which node {} reported the votes of another node, {}",
                     Integer.toUnsignedString(senderNodeId),
                     Integer.toUnsignedString(nodeId));
         }
@@ -198,7 +205,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
         }
     }
 
-    /** Attaches information to this node, or with no bytes takes it away. */
+    /** Attaches information to this node. An empty array removes it. */
     @Override
     public void setExtraInformation(byte[] information) {
         Session running = session;
@@ -225,7 +232,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
             }
             default ->
                 LOG.warn(
-                        "Dropped a change of {} by node {}, which this version does not know",
+                        "Dropped a change of the unknown parameter {} from node {}",
                         VoteMessages.param(message),
                         Integer.toUnsignedString(senderNodeId));
         }
@@ -267,7 +274,10 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
         return !running.device.isAwaited();
     }
 
-    /** Sends all that others need to know of this node. When the ring refuses a part, all is sent again: hearing it twice changes nothing. */
+    /**
+     * Sends this node's complete state. If the ring rejects a part, the caller resends everything; the messages are
+     * idempotent.
+     */
     private static boolean sendState(Session running) {
         return Outbox.sendNow(running.ring, ownInfo(running.count, 0))
                 && Outbox.sendNow(running.ring, deviceInfo(running.count))
@@ -303,7 +313,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
 
     @Override
     public void syncAbort() {
-        // the next round begins anew
+        // the next synchronisation starts from scratch
     }
 
     @Override
@@ -322,7 +332,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
         synchronised();
     }
 
-    /** Takes a key of {@code quorum} that was set for a reload, as a daemon does. */
+    /** Treats a change of a {@code quorum} key as a reload, as Corosync does. */
     @Override
     public void configurationChanged(ReloadPlan change) {
         if (change.keys().keySet().stream().anyMatch(key -> key.startsWith(KEYS))) {
@@ -330,7 +340,9 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
         }
     }
 
-    /** Takes the votes from the file even if it is the same: other nodes may have told of votes that no file has any more. */
+    /**
+     * Applies the configured votes even if the file is unchanged, because other nodes may have reported outdated votes.
+     */
     @Override
     public void configurationReread(ReloadPlan change) {
         reread(change.next().quorum());
@@ -357,7 +369,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
         }
     }
 
-    // ---- what the count and the device ask for
+    // ---- callbacks of the count and the device
 
     @Override
     public void quorumChanged() {
@@ -375,7 +387,9 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
         listeners.notifyEach(listener -> listener.quorumChanged(quorate, nodes));
     }
 
-    /** The nodes, and the device when there is one, as {@link VotequorumListener#quorumChanged} tells them. */
+    /**
+     * Returns the list for {@link VotequorumListener#quorumChanged}: the device, if it is registered, and all nodes.
+     */
     static List<NodeVotes> nodesAndDevice(Session running) {
         List<NodeVotes> nodes = new ArrayList<>();
         if (running.device.isRegistered()) {
@@ -420,7 +434,7 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
         }
     }
 
-    /** Tells the others of this node and its device: now, or in the synchronisation that runs. */
+    /** Sends the state of this node and its device, either now or during the current synchronisation. */
     @Override
     public void announce() {
         Session running = session;

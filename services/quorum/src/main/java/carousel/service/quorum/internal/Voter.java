@@ -2,7 +2,7 @@ package carousel.service.quorum.internal;
 
 import carousel.api.quorum.NodeVotes;
 
-/** A node as this one knows it. */
+/** The votes and flags of one node, as known to this node. */
 final class Voter {
     private static final byte[] EMPTY = {};
 
@@ -10,9 +10,9 @@ final class Voter {
     NodeVotes.State state = NodeVotes.State.MEMBER;
     long votes;
     long expectedVotes;
-    /** {@link VoterFlags}. */
+    /** A combination of {@link VoterFlags}. */
     int flags;
-    /** What a program attached to the node for all to see; empty while {@link VoterFlags#EXTRA_INFORMATION} is not set. */
+    /** The data that a client attached to the node. Empty unless {@link VoterFlags#EXTRA_INFORMATION} is set. */
     private byte[] extraInformation = EMPTY;
 
     Voter(int nodeId) {
@@ -40,12 +40,12 @@ final class Voter {
         flags = VoterFlags.with(flags, VoterFlags.EXTRA_INFORMATION, information.length > 0);
     }
 
-    /** All that is known of it, to see whether it becomes another. */
+    /** Returns the current values, so that a change can be detected. */
     Values values() {
         return new Values(state, votes, expectedVotes, flags);
     }
 
-    /** What is known of a node at one moment. */
+    /** The values of a node at one moment. */
     record Values(NodeVotes.State state, long votes, long expectedVotes, int flags) {}
 
     NodeVotes snapshot() {

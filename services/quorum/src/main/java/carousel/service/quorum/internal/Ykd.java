@@ -64,7 +64,7 @@ final class Ykd {
         decision.decided(false, ring, newMembers);
         if (newMembers.size() > YkdMessages.MAX_ENTRIES) {
             LOG.error(
-                    "corosync_ykd counts {} members at most, this ring has {}",
+                    "No quorum: corosync_ykd supports at most {} members, but this ring has {}. Use corosync_votequorum.",
                     YkdMessages.MAX_ENTRIES,
                     newMembers.size());
             step = Step.DECIDED;
@@ -85,9 +85,9 @@ final class Ykd {
         ByteBuffer read = message.duplicate().order(ByteOrder.LITTLE_ENDIAN);
         String error = YkdMessages.validate(read);
         if (error != null) {
-            LOG.warn("Dropped a message of node {}: {}", Integer.toUnsignedString(senderNodeId), error);
+            LOG.warn("Dropped a malformed message from node {}: {}", Integer.toUnsignedString(senderNodeId), error);
         } else if (!members.contains(senderNodeId)) {
-            LOG.debug("Dropped a message of node {}, which is no member", Integer.toUnsignedString(senderNodeId));
+            LOG.debug("Dropped a message from node {}, which is not a member", Integer.toUnsignedString(senderNodeId));
         } else if (YkdMessages.kind(read) == YkdMessages.STATE) {
             stateReceived(senderNodeId, YkdMessages.read(read));
         } else {
