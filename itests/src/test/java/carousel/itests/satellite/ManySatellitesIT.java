@@ -77,7 +77,7 @@ class ManySatellitesIT {
 
     @Test
     @Order(1)
-    void ringStaysAmongItselfAndItsNodesShareTheSatellites() throws Exception {
+    void parentsShareSatellitesWithoutAddingThemToTheRing() throws Exception {
         crowd.awaitSpread(1, 2, 3);
         assertRingOfThree();
         awaitOneList(1, 2, 3);
@@ -85,7 +85,7 @@ class ManySatellitesIT {
 
     @Test
     @Order(2)
-    void allHaveTheSameMessagesInOneOrder() throws Exception {
+    void allReceiveTheSameMessagesInOrder() throws Exception {
         for (int i = 0; i < 20; i++) {
             crowd.send(FIRST + i, "from outside");
             crowd.send(1 + i % 3, "from the ring " + i);
@@ -98,7 +98,7 @@ class ManySatellitesIT {
     /** Who leaves in order, who is cut off, and who comes again: the others are told, the ring stays. */
     @Test
     @Order(3)
-    void comingAndGoingHaveTheirReasons() throws Exception {
+    void reportsReasonsForJoinsAndLeaves() throws Exception {
         RingId before = ring();
         TestSatellite tidy = crowd.satellite(FIRST);
         TestSatellite killed = crowd.satellite(FIRST + 1);
@@ -139,7 +139,7 @@ class ManySatellitesIT {
 
     @Test
     @Order(5)
-    void parentIsEmptiedAndFilledAgain() throws Exception {
+    void drainsAndResumesParent() throws Exception {
         SatelliteCrowd.command(crowd.cluster.node(1), "drain", "2");
         crowd.awaitSpread(1, 3);
         crowd.awaitMembers(ALL);
@@ -164,7 +164,7 @@ class ManySatellitesIT {
         Await.until(
                 "node 3 is a parent again",
                 SatelliteCrowd.PATIENCE,
-                () -> SatelliteCrowd.command(crowd.cluster.node(1), "spread").equals("the parents are told")
+                () -> SatelliteCrowd.command(crowd.cluster.node(1), "spread").equals("request sent to the parents")
                         && crowd.held().containsKey(3));
         crowd.awaitSpread(1, 2, 3);
         crowd.awaitMembers(ALL);
@@ -174,7 +174,7 @@ class ManySatellitesIT {
     /** Their ids stay, and all others see each leave once and join once. */
     @Test
     @Order(7)
-    void othersTakeTheOrphansOfADeadParent() throws Exception {
+    void otherParentsTakeOverFromDeadParent() throws Exception {
         List<TestSatellite> orphans = crowd.cluster.satellites().stream()
                 .filter(satellite -> satellite.parent() == 3)
                 .toList();
@@ -200,7 +200,7 @@ class ManySatellitesIT {
 
     @Test
     @Order(8)
-    void parentThatComesBackGetsItsShareWhenAsked() throws Exception {
+    void spreadAssignsSatellitesToRestartedParent() throws Exception {
         crowd.cluster.start(3);
         crowd.cluster.awaitRing();
         crowd.join(3, crowd.cluster.node(3).service(Cpg.class));

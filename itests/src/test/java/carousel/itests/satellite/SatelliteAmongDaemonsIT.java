@@ -20,33 +20,33 @@ import org.junit.jupiter.api.io.TempDir;
 /** A ring of two real daemons and one Carousel node, which is the satellite's parent. */
 class SatelliteAmongDaemonsIT {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static String groups(NamespaceRing ring, int place) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(ring.cluster().inside(place));
         command.addAll(List.of("corosync-cpgtool", "-e"));
-        return ProgramRun.of(folder, command).output();
+        return ProgramRun.of(directory, command).output();
     }
 
     @Test
-    void bothDaemonsHaveItForAMember() throws Exception {
+    void corosyncDaemonsSeeSatelliteAsGroupMember() throws Exception {
         Optional<String> missing = NamespaceRing.missing(2);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         NamespaceRing ring = NamespaceRing.started(
-                Path.of(System.getProperty("full.dir")), folder, 2, 1, SatelliteIT::prepare, "--slots", "3,4");
+                Path.of(System.getProperty("full.dir")), directory, 2, 1, SatelliteIT::prepare, "--slots", "3,4");
         List<GroupPeer> peers = new ArrayList<>();
         NodeProcess satellite = null;
         try {
             ring.awaitRing(1, 2, 3);
             satellite = new NodeProcess(
                     Path.of(System.getProperty("satellite.dir")),
-                    folder.resolve("satellite"),
+                    directory.resolve("satellite"),
                     ring.cluster().inside(SatelliteIT.PLACE),
                     "-c",
                     "/etc/corosync/corosync.conf");
-            Path program = RealCluster.buildPeer(folder);
+            Path program = RealCluster.buildPeer(directory);
             for (int place : new int[] {1, 2, SatelliteIT.PLACE}) {
-                peers.add(new CpgPeer(ring.cluster(), place, program, "g", folder.resolve("peer" + place + ".log")));
+                peers.add(new CpgPeer(ring.cluster(), place, program, "g", directory.resolve("peer" + place + ".log")));
             }
             for (GroupPeer peer : peers) {
                 peer.awaitMembers(3, NamespaceRing.PATIENCE);

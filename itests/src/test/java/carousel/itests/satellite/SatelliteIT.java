@@ -38,7 +38,7 @@ class SatelliteIT {
     static final int ID = 1001;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static NamespaceRing ring;
     private static NodeProcess satellite;
@@ -51,7 +51,7 @@ class SatelliteIT {
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         ring = NamespaceRing.started(
                 Path.of(System.getProperty("full.dir")),
-                folder,
+                directory,
                 1,
                 2,
                 SatelliteIT::prepare,
@@ -62,7 +62,7 @@ class SatelliteIT {
         ring.awaitRing(1, 2, 3);
         satellite = new NodeProcess(
                 Path.of(System.getProperty("satellite.dir")),
-                folder.resolve("satellite"),
+                directory.resolve("satellite"),
                 ring.cluster().inside(PLACE),
                 "-c",
                 "/etc/corosync/corosync.conf");
@@ -110,7 +110,7 @@ class SatelliteIT {
     private static String tool(int place, String... words) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(ring.cluster().inside(place));
         command.addAll(List.of(words));
-        ProgramRun run = ProgramRun.of(folder, command);
+        ProgramRun run = ProgramRun.of(directory, command);
         assertEquals(0, run.status(), () -> command + ": " + run);
         return run.output();
     }
@@ -129,10 +129,10 @@ class SatelliteIT {
     /** The same program in C on both sides: the same members, messages and order, with the satellite's own id. */
     @Test
     @Order(1)
-    void programsInCMeetInAGroup() throws Exception {
-        Path program = RealCluster.buildPeer(folder);
-        inRing = new CpgPeer(ring.cluster(), 1, program, "g", folder.resolve("ring.log"));
-        outside = new CpgPeer(ring.cluster(), PLACE, program, "g", folder.resolve("outside.log"));
+    void cClientsExchangeGroupMessages() throws Exception {
+        Path program = RealCluster.buildPeer(directory);
+        inRing = new CpgPeer(ring.cluster(), 1, program, "g", directory.resolve("ring.log"));
+        outside = new CpgPeer(ring.cluster(), PLACE, program, "g", directory.resolve("outside.log"));
         inRing.awaitMembers(2, NamespaceRing.PATIENCE);
         outside.send(50, 1, "1500,=70000");
         inRing.send(50, 2, "1500,=70000");
@@ -146,7 +146,7 @@ class SatelliteIT {
     }
 
     private static List<String> messages(String log) throws IOException {
-        return Files.readAllLines(folder.resolve(log)).stream()
+        return Files.readAllLines(directory.resolve(log)).stream()
                 .filter(line -> line.startsWith("M "))
                 .toList();
     }
@@ -169,7 +169,7 @@ class SatelliteIT {
 
     @Test
     @Order(3)
-    void mapIsTheParents() throws Exception {
+    void showsCmapOfParent() throws Exception {
         tool(PLACE, "corosync-cmapctl", "-s", "user.key", "str", "hello");
         assertEquals("user.key (str) = hello\n", tool(parent(), "corosync-cmapctl", "-g", "user.key"));
         tool(parent(), "corosync-cmapctl", "-s", "user.answer", "u32", "42");
@@ -188,7 +188,7 @@ class SatelliteIT {
         List<ProgramRun> runs = new ArrayList<>();
         ring.node(next).shell("carousel:satellites move " + ID + " " + next);
         Await.until("the satellite has moved", NamespaceRing.PATIENCE, () -> {
-            runs.add(ProgramRun.of(folder, quorumtool));
+            runs.add(ProgramRun.of(directory, quorumtool));
             return parent() == next;
         });
         for (ProgramRun run : runs) {
@@ -205,7 +205,7 @@ class SatelliteIT {
     /** All its connections were made by somebody else: they end at the port where it listens. */
     @Test
     @Order(4)
-    void satelliteConnectsToNobody() throws Exception {
+    void satelliteOpensNoOutgoingConnection() throws Exception {
         List<String> connections =
                 tool(PLACE, "ss", "-Htn", "state", "established").lines().toList();
         assertFalse(connections.isEmpty());
@@ -218,7 +218,7 @@ class SatelliteIT {
     /** Whether a buffer that is left to the kernel grows is a matter of chance; its size at rest is not. */
     @Test
     @Order(4)
-    void socketsTakeNoMoreThanAMebibyte() throws Exception {
+    void socketBuffersAreLimitedToOneMebibyte() throws Exception {
         long most = Long.parseLong(
                 Files.readAllLines(Path.of("/proc/sys/net/core/rmem_max")).get(0));
         String sockets = tool(PLACE, "ss", "-Htnm", "state", "established");
@@ -232,10 +232,10 @@ class SatelliteIT {
 
     @Test
     @Order(5)
-    void satelliteStaysWhenAProgramOfItsOwnObjects() throws Exception {
+    void localClientCanVetoSatelliteShutdown() throws Exception {
         String said = tool(
                 PLACE,
-                RealCluster.buildVotePeer(folder).toString(),
+                RealCluster.buildVotePeer(directory).toString(),
                 "track 1",
                 "ask 1 0",
                 "seen 1 2000",
@@ -265,7 +265,7 @@ class SatelliteIT {
         command.add("/usr/sbin/pacemakerd");
         Process pacemaker = new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("pacemakerd").toFile())
+                .redirectOutput(directory.resolve("pacemakerd").toFile())
                 .start();
         try {
             Await.untilHolds("Pacemaker has heard of the ring", NamespaceRing.PATIENCE, () -> {
@@ -281,7 +281,7 @@ class SatelliteIT {
     /** It takes 20 MB in the meantime to fill all that may wait for it, which the ring does not wait for. */
     @Test
     @Order(6)
-    void satelliteThatDoesNotReadIsCutOffAndComesBack() throws Exception {
+    void stalledSatelliteIsDisconnectedAndReconnects() throws Exception {
         long before = inRing.count();
         signal("STOP");
         try {
@@ -313,7 +313,7 @@ class SatelliteIT {
     /** What the program beside the real daemon was told of its group's members. */
     private static List<String> changes() throws IOException {
         inRing.count();
-        return Files.readAllLines(folder.resolve("ring.log")).stream()
+        return Files.readAllLines(directory.resolve("ring.log")).stream()
                 .filter(line -> line.startsWith("C "))
                 .toList();
     }
@@ -348,7 +348,7 @@ class SatelliteIT {
 
     @Test
     @Order(9)
-    void shutdownIsTheSatellitesAlone() throws Exception {
+    void shutdownStopsOnlyTheSatellite() throws Exception {
         tool(PLACE, "corosync-cfgtool", "-H");
         assertEquals(0, satellite.awaitExit());
         inRing.awaitMembers(1, NamespaceRing.PATIENCE);

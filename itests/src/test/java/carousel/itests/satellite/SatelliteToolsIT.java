@@ -56,7 +56,7 @@ class SatelliteToolsIT {
             """;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static RealCluster network;
     private static NodeProcess satellite;
@@ -91,16 +91,16 @@ class SatelliteToolsIT {
     }
 
     private static void writeSecret(int place, String letter) throws IOException {
-        Files.writeString(folder.resolve(place + ".secret"), letter.repeat(256));
+        Files.writeString(directory.resolve(place + ".secret"), letter.repeat(256));
     }
 
     private static String secretFile(int place) {
-        return "secretfile: " + folder.resolve(place + ".secret") + "\n";
+        return "secretfile: " + directory.resolve(place + ".secret") + "\n";
     }
 
     private static void configure(int place, String name, int nodeId, String sections) throws IOException {
         Files.writeString(
-                folder.resolve(place + ".conf"),
+                directory.resolve(place + ".conf"),
                 CONFIGURATION.formatted("k".repeat(200), name, nodeId, place) + sections);
     }
 
@@ -128,10 +128,10 @@ class SatelliteToolsIT {
     private static NodeProcess start(String distribution, int place) throws IOException, InterruptedException {
         return new NodeProcess(
                 Path.of(System.getProperty(distribution + ".dir")),
-                folder.resolve(distribution),
+                directory.resolve(distribution),
                 network.inside(place),
                 "-c",
-                folder.resolve(place + ".conf").toString());
+                directory.resolve(place + ".conf").toString());
     }
 
     private static List<String> command(int place, String line) {
@@ -142,7 +142,7 @@ class SatelliteToolsIT {
 
     /** Runs {@code corosync-} followed by the line. */
     private static ProgramRun run(int place, String line) throws IOException, InterruptedException {
-        return ProgramRun.of(folder, command(place, "corosync-" + line), TOOL_TIMEOUT_SECONDS);
+        return ProgramRun.of(directory, command(place, "corosync-" + line), TOOL_TIMEOUT_SECONDS);
     }
 
     private static void assertPrints(int place, String line, int status, String... parts) throws Exception {
@@ -175,7 +175,7 @@ class SatelliteToolsIT {
 
     private static void awaitMonitor(String quorate) throws InterruptedException {
         Await.untilHolds("the monitor's last report is " + quorate, NamespaceRing.PATIENCE, () -> {
-            String printed = Files.readString(folder.resolve("monitor"));
+            String printed = Files.readString(directory.resolve("monitor"));
             assertEquals(quorate, printed.replaceAll("(?s).*Quorate: +(\\w+).*", "$1"), printed);
         });
     }
@@ -196,7 +196,7 @@ class SatelliteToolsIT {
         assertToolsWorkWithoutAParent();
         monitor = new ProcessBuilder(command(SATELLITE, "stdbuf -oL corosync-quorumtool -m"))
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("monitor").toFile())
+                .redirectOutput(directory.resolve("monitor").toFile())
                 .start();
         awaitMonitor("No");
     }
@@ -213,14 +213,14 @@ class SatelliteToolsIT {
         assertPrints(SATELLITE, "cfgtool -a 1002", 0, "127.0.0.9");
         assertPrints(PARENT, "cfgtool -a 1001", 0, "10.77.0.2");
         assertFails("cfgtool -a 1003", "Could not get node address");
-        assertFalse(satellite.log().contains("is not let in"), satellite::log);
+        assertFalse(satellite.log().contains("Rejected a connection from"), satellite::log);
     }
 
     @Test
     @Order(3)
-    void satelliteCannotSteerItsParent() throws Exception {
+    void satelliteCannotControlItsParent() throws Exception {
         assertFails("cmapctl -s quorum.expected_votes u32 5", "CS_ERR_ACCESS");
-        assertFails("cmapctl -s logging.logfile str " + folder.resolve("log"), "CS_ERR_ACCESS");
+        assertFails("cmapctl -s logging.logfile str " + directory.resolve("log"), "CS_ERR_ACCESS");
         assertFails("cmapctl -g logging.to_stderr", "CS_ERR_ACCESS");
         assertFails("cmapctl -m stats", "CS_ERR_ACCESS");
         assertFails("cmapctl -t logging.debug", "CS_ERR_ACCESS");
@@ -249,8 +249,8 @@ class SatelliteToolsIT {
         writeSecret(PARENT, "b");
         assertPrints(PARENT, "cfgtool -R", 0);
         awaitParent(0);
-        awaitLog(parent, "cannot be had: it did not prove that it has this cluster's key");
-        awaitLog(satellite, "10.77.0.1 is not let in: it rejected this node's key");
+        awaitLog(parent, "Cannot connect to satellite 1001 (edge): it failed to authenticate with this cluster's key");
+        awaitLog(satellite, "Rejected a connection from 10.77.0.1: it rejected this node's key");
         writeSecret(SATELLITE, "b");
         assertPrints(SATELLITE, "cfgtool -R", 0);
         awaitParent(1);
@@ -266,7 +266,7 @@ class SatelliteToolsIT {
         configureParent(VOTEQUORUM, "", "");
         assertPrints(PARENT, "cfgtool -R", 0);
         await("cmapctl -g logging.to_stderr", 0, "yes");
-        assertFails("cmapctl -s logging.logfile str " + folder.resolve("log"), "CS_ERR_ACCESS");
+        assertFails("cmapctl -s logging.logfile str " + directory.resolve("log"), "CS_ERR_ACCESS");
     }
 
     @Test

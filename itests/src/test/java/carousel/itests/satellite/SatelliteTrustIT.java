@@ -47,7 +47,7 @@ class SatelliteTrustIT {
             """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<NodeProcess> nodes = new ArrayList<>();
 
@@ -59,13 +59,13 @@ class SatelliteTrustIT {
     }
 
     private Path configure(int id, String trust) throws IOException {
-        return Files.writeString(folder.resolve(id + ".conf"), CONFIGURATION.formatted(id, trust));
+        return Files.writeString(directory.resolve(id + ".conf"), CONFIGURATION.formatted(id, trust));
     }
 
     private NodeProcess start(String distribution, int id, String trust) throws IOException, InterruptedException {
         NodeProcess node = new NodeProcess(
                 Path.of(System.getProperty(distribution + ".dir")),
-                folder.resolve(distribution),
+                directory.resolve(distribution),
                 List.of(),
                 "-c",
                 configure(id, trust).toString(),
@@ -83,28 +83,28 @@ class SatelliteTrustIT {
     }
 
     private String secret(String letter) throws IOException {
-        return "secretfile: " + Files.writeString(folder.resolve(letter), letter.repeat(256));
+        return "secretfile: " + Files.writeString(directory.resolve(letter), letter.repeat(256));
     }
 
     @Test
-    void onlyItsJoinSecretLetsAParentIn() throws Exception {
+    void acceptsOnlyParentWithSameJoinSecret() throws Exception {
         start("satellite", 1001, secret("a"));
         NodeProcess parent = start("full", 1, secret("b"));
         Await.untilHolds(
                 "the parent is refused",
                 NamespaceRing.PATIENCE,
-                () -> assertTrue(parent.log().contains("cannot be had: it did not prove"), parent::log));
+                () -> assertTrue(parent.log().contains("Cannot connect to satellite 1001 (edge): it failed to authenticate"), parent::log));
         configure(1, secret("a"));
         parent.shell("carousel:cfgtool -R");
         awaitHeld(parent);
     }
 
     private String certificates(String holder) {
-        return "certfile: %1$s/%2$s.pem\nkeyfile: %1$s/%2$s.key\ncafile: %1$s/ca.pem".formatted(folder, holder);
+        return "certfile: %1$s/%2$s.pem\nkeyfile: %1$s/%2$s.key\ncafile: %1$s/ca.pem".formatted(directory, holder);
     }
 
     @Test
-    void certificatesOfTheManualLetAParentIn() throws Exception {
+    void acceptsParentWithCertificatesFromTheManual() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/openssl")), "skipped: openssl is not installed");
         String commands = Files.readAllLines(Path.of(System.getProperty("docs.dir"), "satellites.md")).stream()
                 .filter(line -> line.startsWith("    new"))
@@ -129,7 +129,7 @@ class SatelliteTrustIT {
     }
 
     private void make(String commands) throws IOException, InterruptedException {
-        ProgramRun made = ProgramRun.of(folder, List.of("sh", "-ec", "cd \"$0\"\n" + commands, folder.toString()));
+        ProgramRun made = ProgramRun.of(directory, List.of("sh", "-ec", "cd \"$0\"\n" + commands, directory.toString()));
         assertEquals(0, made.status(), made::toString);
     }
 }

@@ -259,14 +259,14 @@ class SecurityModelIT {
 
     private static void sendState(Actor actor) throws Exception {
         sendBalancerKey(actor, "mtu", "1280");
-        long losses = count("Satellite 1001 (edge) is gone");
+        long losses = count("Satellite 1001 (edge) disconnected");
         try (RawMember member = cluster.join(actor, PARENTS)) {
             member.send(message((byte) 0, 0, TrustCluster.SATELLITE_ID)); // "I am the parent of 1001"
             member.send(message((byte) 5, TrustCluster.NODE)); // "node 2 gives its satellites away"
             changeBalancerLocally();
             assertEquals("1001 (edge) parent 2", shell("carousel:satellites"));
         }
-        assertEquals(losses, count("Satellite 1001 (edge) is gone"));
+        assertEquals(losses, count("Satellite 1001 (edge) disconnected"));
     }
 
     /** A parent that waits for a member calls no satellite, so it would not get back the one that it has released. */

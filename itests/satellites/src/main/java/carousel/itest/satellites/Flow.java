@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 
 /**
- * Messages of one satellite to all: sends the next as soon as few enough are on their way to anybody, and notes when the last had each. On the loop only, but for
- * {@link #done}.
+ * Sends messages from one satellite to all, with a bounded number in flight, and records when the last receiver got
+ * each. Use only on the loop, except for {@link #done}.
  */
 final class Flow {
     private final int receivers;
@@ -19,14 +19,14 @@ final class Flow {
     private int sent;
     private int complete;
 
-    /** Done when everybody has had every message. */
+    /** Completes when all receivers have all messages. */
     final CompletableFuture<Void> done = new CompletableFuture<>();
 
     /**
-     * A flow that has not begun.
+     * Creates a flow that has not started.
      *
-     * @param window messages that may be on their way
-     * @param sender sends a message by its number and length; false when it has to be tried again
+     * @param window the maximum number of messages in flight
+     * @param sender sends a message with a given number and length; returns false if it must be retried
      */
     Flow(int receivers, int count, int window, int bytes, BiPredicate<Long, Integer> sender) {
         this.receivers = receivers;
@@ -38,14 +38,14 @@ final class Flow {
         lastNanos = new long[count];
     }
 
-    /** Sends what may be sent. */
+    /** Sends as many messages as the window allows. */
     void pump() {
         while (sent < arrivals.length && sent - complete < window && sendOne()) {
-            // one after the other
+            // the condition does the work
         }
     }
 
-    /** Sends the next, whatever is on its way; false when it has to be tried again. */
+    /** Sends the next message regardless of the window. Returns false if it must be retried. */
     boolean sendOne() {
         sentNanos[sent] = System.nanoTime();
         boolean taken = sender.test((long) sent, bytes);
@@ -53,7 +53,7 @@ final class Flow {
         return taken;
     }
 
-    /** Somebody has a message. */
+    /** Records that one receiver has a message. */
     void arrived(long number) {
         if (number < 0 || number >= arrivals.length || ++arrivals[(int) number] < receivers) {
             return;
@@ -67,13 +67,13 @@ final class Flow {
         }
     }
 
-    /** Deliveries in a second, over all receivers. */
+    /** Returns the deliveries per second, summed over all receivers. */
     long rate() {
         long nanos = lastNanos[arrivals.length - 1] - sentNanos[0];
         return (long) ((double) receivers * arrivals.length * 1e9 / nanos);
     }
 
-    /** Microseconds until the last one had a message: the median, 99 of 100, and the worst. */
+    /** Returns the median, 99th percentile and maximum latency to the last receiver, in microseconds. */
     String latencies() {
         long[] micros = new long[arrivals.length];
         for (int i = 0; i < micros.length; i++) {

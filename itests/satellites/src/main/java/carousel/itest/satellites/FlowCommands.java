@@ -34,16 +34,16 @@ final class FlowCommands {
     }
 
     /**
-     * Between whom. On the loop.
+     * Sets the number of receivers and the sender. Call on the loop.
      *
-     * @param newSender sends a message by its number and length; false when it has to be tried again
+     * @param newSender sends a message with a given number and length; returns false if it must be retried
      */
     void configure(int newReceivers, BiPredicate<Long, Integer> newSender) {
         receivers = newReceivers;
         sender = newSender;
     }
 
-    /** One of the receivers has a message. On the loop. */
+    /** Records that one receiver has a message. Call on the loop. */
     void arrived(long number) {
         Flow running = flow;
         if (running != null) {
@@ -51,7 +51,7 @@ final class FlowCommands {
         }
     }
 
-    /** A message may be taken that was not before. On the loop. */
+    /** Resumes sending after a message was rejected. Call on the loop. */
     void pump() {
         Flow running = flow;
         if (running != null) {
@@ -59,7 +59,7 @@ final class FlowCommands {
         }
     }
 
-    /** Not on the loop. */
+    /** Runs a command and waits for its result. Do not call on the loop. */
     String run(String[] arguments) throws InterruptedException {
         return switch (arguments[0]) {
             case "flood" ->
@@ -94,11 +94,11 @@ final class FlowCommands {
             running.done.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             return onLoop(() -> isRate ? Long.toString(running.rate()) : running.latencies());
         } catch (TimeoutException | ExecutionException e) {
-            return "not all messages came to all within " + TIMEOUT_SECONDS + " s";
+            return "not all receivers got all messages within " + TIMEOUT_SECONDS + " s";
         }
     }
 
-    /** By the clock, whatever is on its way. */
+    /** Sends at fixed intervals, regardless of the messages in flight. */
     private String measureLatency(int count, int millis) throws InterruptedException {
         Flow paced = begin(count, 0, SHORT_BYTES);
         long begin = System.nanoTime();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One of many satellites on one loop. */
 final class LocalSatellite implements TestSatellite {
-    /** From a start to the next stop. */
+    /** The parts that exist between a start and the next stop. */
     private record Instance(AssembledCpg cpg, AssembledSatellite satellite) {}
 
     private final SatelliteHost.Place place;
@@ -40,7 +40,7 @@ final class LocalSatellite implements TestSatellite {
     private Instance instance() {
         Instance present = instance;
         if (present == null) {
-            throw new IllegalStateException("Satellite " + place.nodeId() + " does not run.");
+            throw new IllegalStateException("Satellite " + place.nodeId() + " is not running.");
         }
         return present;
     }
@@ -70,8 +70,7 @@ final class LocalSatellite implements TestSatellite {
     public void start() {
         onLoop(() -> {
             if (instance != null) {
-                throw new IllegalStateException(
-                        "Satellite " + place.nodeId() + " runs, expected one that was stopped.");
+                throw new IllegalStateException("Satellite " + place.nodeId() + " is already running.");
             }
             AssembledCpg cpg = new AssembledCpg(ForkJoinPool.commonPool());
             AssembledSatellite satellite = new AssembledSatellite(place.cluster(), place.nodeId(), loop, cpg.service());

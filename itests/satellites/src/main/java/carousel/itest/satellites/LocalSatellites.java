@@ -7,7 +7,7 @@ import carousel.satellite.link.LinkSecurity;
 import java.security.GeneralSecurityException;
 import org.jspecify.annotations.Nullable;
 
-/** Any number of satellites on one loop: the product's own parts, without a framework for each. */
+/** Runs any number of satellites on one loop, with the product's classes but without OSGi. */
 public final class LocalSatellites implements SatelliteHost {
     private final NodeEventLoop loop = new NodeEventLoop();
     private @Nullable LinkSecurity security;
@@ -30,7 +30,7 @@ public final class LocalSatellites implements SatelliteHost {
         return new LocalSatellite(place, loop, opened);
     }
 
-    /** Where they all run. */
+    /** Returns the loop that all satellites share. */
     NodeEventLoop loop() {
         return loop;
     }

@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
-/** Subscribers of a NATS server in one program, to be measured beside satellites by the same commands ({@link FlowCommands}). */
+/** Runs many subscribers of a NATS server in one process, for comparison with satellites ({@link FlowCommands}). */
 public final class NatsSwarm {
     private static final String SUBJECT = "crowd";
     private static final byte[] HELLO =
@@ -72,7 +72,7 @@ public final class NatsSwarm {
     /** Reads lines, and the bytes that follow those of messages. */
     private final class Subscriber extends ByteToMessageDecoder {
         private final CountDownLatch subscribed;
-        /** Bytes of a message that are to come, with those that end it; 0 when a line is next. */
+        /** The length of the expected payload with its line end, or 0 if a protocol line is next. */
         private int awaitedBytes;
 
         Subscriber(CountDownLatch subscribed) {

@@ -21,10 +21,10 @@ final class SwarmMember implements GroupListener {
     private int members;
 
     /**
-     * One that is in no group yet.
+     * Creates a member that has not joined yet.
      *
-     * @param arrivals told of the number of each message
-     * @param onSendQueueAvailable run when a message may be taken that was not before
+     * @param arrivals receives the number of each message
+     * @param onSendQueueAvailable runs when a rejected message can be retried
      */
     SwarmMember(TestSatellite satellite, EventLoop loop, LongConsumer arrivals, Runnable onSendQueueAvailable) {
         this.satellite = satellite;
@@ -37,7 +37,7 @@ final class SwarmMember implements GroupListener {
         session = satellite.cpg().join(JoinRequest.of(group).onLoop(loop), this);
     }
 
-    /** Sends a message that begins with a number; false when it was not taken. */
+    /** Sends a message that starts with a number. Returns false if it was rejected. */
     boolean send(long number, int bytes) {
         CpgSession joined = session;
         return joined != null

@@ -16,11 +16,11 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** A satellite without a framework and an engine: its ring, its entrance, and one service. */
+/** A satellite without OSGi or an engine: its ring, its acceptor, and one service. */
 public final class AssembledSatellite implements TotemListener, ServiceContext {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
-    /** A barrier of the synchronisation, by which this one knows that all is there. */
+    /** The synchronisation barrier, whose delivery shows that the ring change is complete. */
     private static final ByteBuffer BARRIER = RequestHeader.message(0, 0, 32);
 
     private final int nodeId;
@@ -33,7 +33,7 @@ public final class AssembledSatellite implements TotemListener, ServiceContext {
     private boolean processing;
     private boolean synchronised;
 
-    /** A satellite that does not run yet. */
+    /** Creates a satellite that is not running yet. */
     public AssembledSatellite(String cluster, int nodeId, EventLoop loop, ClusterService service) {
         this.nodeId = nodeId;
         this.loop = loop;
@@ -42,7 +42,7 @@ public final class AssembledSatellite implements TotemListener, ServiceContext {
         acceptor = new ParentAcceptor(loop, parent, new ParentAcceptor.Identity(cluster, nodeId, "s" + nodeId));
     }
 
-    /** Runs; on the loop. */
+    /** Starts the satellite. Call on the loop. */
     public void start() {
         service.attach(this);
         ring.start();
@@ -53,29 +53,29 @@ public final class AssembledSatellite implements TotemListener, ServiceContext {
         acceptor.open(netty, address, security);
     }
 
-    /** Somebody has connected without a network; on the loop. */
+    /** Accepts an in-memory connection. Call on the loop. */
     public void accept(Channel channel, ChannelHandler security) {
         acceptor.accept(channel, () -> security);
     }
 
-    /** Says goodbye and ends; on the loop. */
+    /** Stops the satellite cleanly. Call on the loop. */
     public void stop() {
         service.detach();
         kill();
     }
 
-    /** Ends without a word; on the loop. */
+    /** Stops the satellite as if it had crashed. Call on the loop. */
     public void kill() {
         acceptor.close();
         ring.close();
     }
 
-    /** Whether it is in a ring of its own, because it has no parent or has yet to hear from it; on the loop. */
+    /** Returns whether the satellite has no parent, or has not received its ring yet. Call on the loop. */
     public boolean isAlone() {
         return ring.members().equals(List.of(nodeId));
     }
 
-    /** Its parent's id, 0 without one; from any thread. */
+    /** Returns the parent's id, or 0 without a parent. Thread-safe. */
     public int parentId() {
         return parent.parentId();
     }

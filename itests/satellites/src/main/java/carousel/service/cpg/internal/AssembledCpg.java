@@ -21,26 +21,26 @@ public final class AssembledCpg implements Cpg {
     private final CpgService service;
 
     /**
-     * One that is in no node yet.
+     * Creates a detached service.
      *
-     * @param results runs what depends on results, and listeners that have no executor of their own
+     * @param results completes futures, and runs the listeners that have no executor
      */
     public AssembledCpg(Executor results) {
         this.results = results;
         service = new CpgService(results, new Backlog(Runtime.getRuntime().maxMemory()));
     }
 
-    /** For whoever runs it. */
+    /** Returns the service to attach to a node. */
     public ClusterService service() {
         return service;
     }
 
-    /** For whoever has satellites. */
+    /** Returns the relay for a parent. */
     public GroupRelay relay() {
         return service.relay();
     }
 
-    /** Its sessions are over. */
+    /** Ends all sessions. */
     public void stop() {
         service.stop("The satellite was stopped.", () -> {});
     }

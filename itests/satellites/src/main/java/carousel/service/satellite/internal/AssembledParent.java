@@ -17,24 +17,24 @@ import java.util.function.Supplier;
 public final class AssembledParent {
     private static final int BACKLOG_BYTES = 8 << 20;
 
-    /** Told what comes of a call. */
+    /** Receives the outcome of a connection attempt. */
     public interface ConnectListener {
-        /** The connection is made, with what seals it. */
+        /** Reports the connected channel and its security handler. */
         void opened(Channel channel, ChannelHandler security);
 
-        /** It is not. */
+        /** Reports that the attempt failed. */
         void failed(String reason);
     }
 
     /** Connects to satellites. */
     public interface Connector {
-        /** Begins to connect to a satellite by its id. */
+        /** Starts to connect to the satellite with this id. */
         void connect(int satellite, ConnectListener callback);
     }
 
     private final SatelliteService service;
 
-    /** One that is in no node yet. */
+    /** Creates a detached service. */
     public AssembledParent(Cpg cpg, GroupRelay relay, Supplier<QuorumState> quorum, Connector connector) {
         Dialler dialler = connection -> connector.connect(connection.satellite().nodeId(), new ConnectListener() {
             @Override
@@ -50,12 +50,15 @@ public final class AssembledParent {
         service = new SatelliteService(cpg, relay, quorum::get, (loop, listener) -> dialler);
     }
 
-    /** For whoever runs it. */
+    /** Returns the service to attach to a node. */
     public ClusterService service() {
         return service;
     }
 
-    /** Who has which satellite by its word, 0 for nobody; empty when it does not run. On the loop. */
+    /**
+     * Returns this parent's view of each satellite's parent (0 for none), or an empty map if it is not running. Call on
+     * the loop.
+     */
     public Map<Integer, Integer> parents() {
         Connections connections = service.connections();
         Map<Integer, Integer> parents = new TreeMap<>();
@@ -65,7 +68,7 @@ public final class AssembledParent {
         return parents;
     }
 
-    /** Asks for a satellite to be moved, as the command does; without effect when there is no such parent now. On the loop. */
+    /** Requests a move, as the shell command does. Does nothing if the parent is unknown. Call on the loop. */
     public void move(int satellite, int parent) {
         Connections connections = service.connections();
         if (connections != null && connections.isParent(parent)) {

@@ -63,7 +63,7 @@ final class CallFields {
             case 6 -> new Call.Votes(in.readInt());
             case 7 -> new Call.Nodes();
             case 8 -> new Call.Addresses(in.readInt());
-            default -> throw new IllegalArgumentException("a request of kind " + kind);
+            default -> throw new IllegalArgumentException("unknown request kind " + kind);
         };
     }
 
@@ -77,9 +77,9 @@ final class CallFields {
     }
 
     static void put(ByteBuf out, Result result) {
-        if (result instanceof Result.Failed refused) {
-            out.writeByte(0).writeInt(refused.status().number());
-            Fields.putText(out, refused.reason());
+        if (result instanceof Result.Failed failed) {
+            out.writeByte(0).writeInt(failed.status().number());
+            Fields.putText(out, failed.reason());
         } else if (result instanceof Result.Value value) {
             Fields.putValue(out.writeByte(2), value.value());
         } else if (result instanceof Result.Keys keys) {
@@ -129,7 +129,7 @@ final class CallFields {
                 }
                 yield new Result.Addresses(addresses);
             }
-            default -> throw new IllegalArgumentException("an answer of kind " + kind);
+            default -> throw new IllegalArgumentException("unknown response kind " + kind);
         };
     }
 

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** TLS by certificates of an authority, for satellites that are not to have the key of the ring. */
+/** Sets up TLS with certificates from an authority, for satellites that must not have the cluster key. */
 final class Certificates {
     private static final String OWN = "satellites.certfile";
     private static final String KEY = "satellites.keyfile";
@@ -41,15 +41,15 @@ final class Certificates {
 
     private Certificates() {}
 
-    /** Whether the keys of a configuration ask for them. */
+    /** Returns whether the configuration names any certificate file. */
     static boolean areConfigured(Map<String, String> keys) {
         return Stream.of(OWN, KEY, AUTHORITY).anyMatch(keys::containsKey);
     }
 
     /**
-     * Reads the files that the keys name.
+     * Reads the files that the configuration names.
      *
-     * @throws IOException when one is missing or of no use, with a sentence
+     * @throws IOException with a message for the user if a file is missing or invalid
      */
     static LinkSecurity security(Map<String, String> keys, LinkSecurity.Role role)
             throws IOException, GeneralSecurityException {
@@ -58,7 +58,7 @@ final class Certificates {
         byte[] authority = read(keys, AUTHORITY);
         try {
             SslContextBuilder builder = switch (role) {
-                // The certificate has to name the address that was called: no satellite passes for another.
+                // The certificate must name the satellite's address, so that one satellite cannot impersonate another.
                 case PARENT ->
                     SslContextBuilder.forClient()
                             .keyManager(stream(own), stream(key))
@@ -78,8 +78,8 @@ final class Certificates {
         } catch (IllegalArgumentException | CertificateException e) {
             throw new IOException(
                     "Expected certificates in " + keys.get(OWN) + " and " + keys.get(AUTHORITY)
-                            + ", and a key of PKCS #8 without a password in " + keys.get(KEY)
-                            + ", all as PEM in ASCII: " + e.getMessage(),
+                            + ", and an unencrypted PKCS #8 key in " + keys.get(KEY)
+                            + ", all in PEM format (ASCII): " + e.getMessage(),
                     e);
         }
     }
@@ -104,7 +104,7 @@ final class Certificates {
     private static byte[] read(Map<String, String> keys, String name) throws IOException {
         String file = keys.get(name);
         if (file == null) {
-            throw new IOException(name + " is missing: certfile, keyfile and cafile go together.");
+            throw new IOException(name + " is missing: certfile, keyfile and cafile must all be set.");
         }
         byte[] content;
         try (InputStream in = Files.newInputStream(Path.of(file))) {

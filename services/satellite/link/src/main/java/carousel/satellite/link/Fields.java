@@ -6,6 +6,7 @@ import carousel.api.totem.RingId;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.ToIntFunction;
 
@@ -38,7 +39,8 @@ final class Fields {
     static int count(ByteBuf in, int minBytes) {
         int count = in.readInt();
         if (count < 0 || count > in.readableBytes() / minBytes) {
-            throw new IllegalArgumentException("a list of " + count + " in " + in.readableBytes() + " bytes");
+            throw new IllegalArgumentException(
+                    "a list of " + count + " elements does not fit in " + in.readableBytes() + " bytes");
         }
         return count;
     }
@@ -95,6 +97,7 @@ final class Fields {
                 return constant;
             }
         }
-        throw new IllegalArgumentException("number " + number + ", expected one of " + constants.length);
+        throw new IllegalArgumentException(
+                "unknown constant " + number + ", expected one of " + Arrays.toString(constants));
     }
 }

@@ -14,11 +14,11 @@ import java.util.List;
  * parent                                   satellite
  * Standby                             -->  (if the caller is not the parent yet)
  * ParentHello                         -->
- *                                     <--  Refusal, or SatelliteHello, its processes' joins (Multicast), Ready
+ *                                     <--  Rejection, or SatelliteHello, its processes' joins (Multicast), Ready
  * Ring, Delivered (members), RingDone -->  (once the ring knows those processes, and for each new ring)
  * Delivered, Quorum, Membership       -->
  *                                     <--  Multicast, Request
- * Answer, MapChange                   -->
+ * Response, MapChange                 -->
  * Ping                                <->  Ping (when the connection has been idle for a while)
  * </pre>
  */

@@ -164,7 +164,7 @@ public final class FrameCodec {
                 CmapEvent.Kind change = Fields.constant(CmapEvent.Kind.values(), CmapEvent.Kind::number, in.readByte());
                 yield new Frame.MapChange(track, new CmapEvent(change, Fields.text(in), optional(in), optional(in)));
             }
-            default -> throw new IllegalArgumentException("a frame of kind " + kind);
+            default -> throw new IllegalArgumentException("unknown frame kind " + kind);
         };
     }
 

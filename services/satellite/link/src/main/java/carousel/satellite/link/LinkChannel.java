@@ -1,6 +1,7 @@
 package carousel.satellite.link;
 
 import carousel.api.totem.Totem;
+import carousel.text.log.Futures;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -27,45 +28,48 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
-/** One end of a connection, on its channel's thread alone: frames in and out, signs of life, and the end with its reason. */
+/**
+ * One end of a connection between a satellite and its parent. Sends and receives frames and keepalives, and records why
+ * the connection closed. Use only on the channel's thread.
+ */
 public final class LinkChannel extends ChannelInboundHandlerAdapter {
-    /** Whoever uses the connection; called on the channel's thread. */
+    /** Receives the connection's events, on the channel's thread. */
     public interface Listener {
-        /** The peer has proved that it has the cluster's key. */
+        /** Signals that the peer has authenticated. */
         void authenticated(LinkChannel channel);
 
-        /** A frame came; what it has of the ring's messages is valid only during the call. */
+        /** Handles a frame. A ring message in it is valid only during the call. */
         void received(LinkChannel channel, Frame frame);
 
-        /** There is room again for what {@link LinkChannel#isWritable} refused. */
+        /** Signals that {@link LinkChannel#isWritable} has become true again. */
         default void writable(LinkChannel channel) {
-            // for those who wait
+            // only senders that pause need this
         }
 
         /**
-         * The connection is over. Told once.
+         * Signals, exactly once, that the connection has closed.
          *
-         * @param reason a sentence's end: why
+         * @param reason a clause for log messages
          */
         void closed(LinkChannel channel, String reason);
     }
 
-    /** What a record of TLS holds: sending more at once saves nothing. */
+    /** The capacity of a TLS record. Larger writes are no more efficient. */
     public static final int RECORD_BYTES = 16 << 10;
 
-    /** A few short messages. */
+    /** Enough for a few short messages. */
     private static final int INITIAL_QUEUE_BYTES = 1024;
 
-    /** Longest frame: the ring's longest message with its fields. */
+    /** The ring's longest message plus the frame's fields. */
     private static final int MAX_FRAME_BYTES = Totem.MAX_MESSAGE_BYTES + 1024;
 
-    /** A peer says something that often, be it a sign of life only. */
+    /** A keepalive is sent after this time without any other frame. */
     private static final long PING_INTERVAL_MILLIS = 1000;
 
-    /** Silence after which a peer is lost. */
+    /** The connection is closed after this time without input. */
     private static final long IDLE_TIMEOUT_MILLIS = 5000;
 
-    /** Both times are so much longer while a connection stands by: nobody depends on it yet. */
+    /** Both intervals are multiplied by this for a standby connection, on which nothing depends yet. */
     private static final int STANDBY_FACTOR = 15;
 
     /** The wall clock can be set, so one long timer could miss the expiry of a certificate. */
@@ -82,11 +86,11 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     private @Nullable CertificateExpiry expiry;
     private @Nullable Future<?> expiryCheck;
 
-    /** Frames that wait for {@link #flush}: a copy costs less than a way through the pipeline for each. */
+    /** Frames queued until {@link #flush}. Copying them is cheaper than passing each through the pipeline. */
     private @Nullable ByteBuf queued;
 
     private IdleStateHandler idleHandler = idleHandler(1);
-    /** Whether this end has not read for a while, so that silence may be its own doing. */
+    /** Whether reading was paused recently, in which case a lack of input is not the peer's fault. */
     private boolean wasReadingPaused;
 
     private LinkChannel(Channel channel, Listener listener, InstantSource clock) {
@@ -96,10 +100,10 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Takes over a channel that has just been made.
+     * Sets up a newly connected channel.
      *
-     * @param security seals the connection, and tells when the peer has proved itself: {@link LinkSecurity#newHandler}
-     * @param backlogBytes what may wait for the peer before {@link #isWritable} says no
+     * @param security encrypts the connection and authenticates the peer; see {@link LinkSecurity#newHandler}
+     * @param backlogBytes the queued bytes above which {@link #isWritable} returns false
      */
     public static LinkChannel of(Channel channel, ChannelHandler security, int backlogBytes, Listener listener) {
         return of(channel, security, backlogBytes, listener, InstantSource.system());
@@ -126,7 +130,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
                 factor * IDLE_TIMEOUT_MILLIS, factor * PING_INTERVAL_MILLIS, 0, TimeUnit.MILLISECONDS);
     }
 
-    /** Gives and expects few signs of life from now on, or the usual ones again. */
+    /** Switches between the keepalive intervals of a standby connection and those of an active one. */
     public void setStandingBy(boolean standingBy) {
         if (channel.isOpen()) {
             IdleStateHandler next = idleHandler(standingBy ? STANDBY_FACTOR : 1);
@@ -135,12 +139,12 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Where the peer is. */
+    /** Returns the peer's address and port, for messages. */
     public String address() {
         return String.valueOf(channel.remoteAddress());
     }
 
-    /** The peer's machine, null when the connection is over. */
+    /** Returns the peer's IP address, or null if it is not known. */
     public @Nullable InetAddress host() {
         return channel.remoteAddress() instanceof InetSocketAddress address ? address.getAddress() : null;
     }
@@ -160,23 +164,26 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         return frame.readableBytes() <= MAX_FRAME_BYTES;
     }
 
-    /** Whether little enough waits for the peer. */
+    /** Returns whether the data queued for the peer is below the limit. */
     public boolean isWritable() {
         return channel.isWritable();
     }
 
-    /** Sends at once, behind what was queued. */
+    /** Sends a frame immediately, after any queued frames. */
     public void send(Frame frame) {
         writeQueued();
-        var unused = channel.writeAndFlush(FrameCodec.encode(channel.alloc(), frame));
+        Futures.ignore(channel.writeAndFlush(FrameCodec.encode(channel.alloc(), frame)));
     }
 
-    /** Queues the bytes of frames, which others may get too. They are sent by {@link #flush}, or when they fill a record. */
+    /**
+     * Queues encoded frames without modifying the buffer. They are sent by {@link #flush}, or when they fill a TLS
+     * record.
+     */
     public void write(ByteBuf frames) {
         ByteBuf waiting = queued;
         if (frames.readableBytes() + (waiting == null ? 0 : waiting.readableBytes()) >= RECORD_BYTES) {
             writeQueued();
-            var unused = channel.writeAndFlush(frames.retainedDuplicate());
+            Futures.ignore(channel.writeAndFlush(frames.retainedDuplicate()));
         } else if (channel.isOpen()) {
             waiting = waiting == null
                     ? channel.alloc().buffer(Math.max(INITIAL_QUEUE_BYTES, frames.readableBytes()))
@@ -185,7 +192,7 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Sends what was queued. */
+    /** Sends the queued frames. */
     public void flush() {
         if (queued != null) {
             writeQueued();
@@ -197,30 +204,30 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
         ByteBuf waiting = queued;
         if (waiting != null) {
             queued = null;
-            var unused = channel.write(waiting);
+            Futures.ignore(channel.write(waiting));
         }
     }
 
-    /** Tells the peer why, and closes. */
+    /** Sends an error message to the peer, and closes the connection. */
     public void reject(String message) {
         recordReason(PeerText.printable(message));
         writeQueued();
-        var unused = channel.writeAndFlush(FrameCodec.encode(channel.alloc(), new Frame.Rejection(message)))
-                .addListener(ChannelFutureListener.CLOSE);
+        Futures.ignore(channel.writeAndFlush(FrameCodec.encode(channel.alloc(), new Frame.Rejection(message)))
+                .addListener(ChannelFutureListener.CLOSE));
     }
 
     /**
-     * Closes.
+     * Closes the connection.
      *
-     * @param message told to the listener, unless there was another reason before
+     * @param message the reason that the listener receives, unless an earlier one was recorded
      */
     public void close(String message) {
         recordReason(message);
         writeQueued();
-        var unused = channel.close();
+        Futures.ignore(channel.close());
     }
 
-    /** Reads no more until it is told to. */
+    /** Pauses or resumes reading. */
     public void setReading(boolean reading) {
         wasReadingPaused |= !reading;
         channel.config().setAutoRead(reading);
@@ -272,13 +279,13 @@ public final class LinkChannel extends ChannelInboundHandlerAdapter {
             }
         } else if (event instanceof IdleStateEvent idle) {
             if (reason != null) {
-                var unused = channel.close(); // the peer does not read its refusal
+                Futures.ignore(channel.close()); // the peer is not reading the rejection
             } else if (idle.state() != IdleState.READER_IDLE) {
                 send(new Frame.Ping());
             } else if (wasReadingPaused) {
                 wasReadingPaused = !channel.config().isAutoRead();
             } else {
-                close("it was silent for " + idleHandler.getReaderIdleTimeInMillis() + " ms");
+                close("it sent nothing for " + idleHandler.getReaderIdleTimeInMillis() + " ms");
             }
         }
     }

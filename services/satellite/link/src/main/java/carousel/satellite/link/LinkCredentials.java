@@ -71,7 +71,7 @@ public final class LinkCredentials {
         isReading = true;
         reader.execute(() -> {
             Runnable outcome = read(configuration);
-            var unused = loop.tryExecute(() -> finish(outcome));
+            loop.tryExecute(() -> finish(outcome));
         });
     }
 

@@ -34,7 +34,7 @@ public record LinkFailure(String reason, boolean isAuthentication) {
         }
         if (isPeerRejected || isAboutCertificate) {
             return new LinkFailure(
-                    "it did not prove that it has this cluster's key or certificate: " + detail + REMEDY, true);
+                    "it failed to authenticate with this cluster's key or certificate: " + detail + REMEDY, true);
         }
         if (innermost instanceof NotSslRecordException) {
             return new LinkFailure("it does not use TLS", false);

@@ -19,11 +19,11 @@ import java.util.function.Function;
 
 /** TLS between a parent and a satellite of the same cluster. */
 public final class LinkSecurity {
-    /** The two ends of a connection; one cannot pass for the other. */
+    /** The two ends of a connection. One cannot impersonate the other. */
     public enum Role {
-        /** Connects. */
+        /** The end that connects. */
         PARENT("carousel parent"),
-        /** Listens. */
+        /** The end that listens. */
         SATELLITE("carousel satellite");
 
         private final String purpose;
@@ -46,7 +46,7 @@ public final class LinkSecurity {
     private final List<CertificateExpiry> expiries;
 
     /**
-     * Makes a key pair for this process; takes longer than a loop may wait.
+     * Derives the credentials from the cluster key. It generates a key pair, so it must not be called on the loop.
      *
      * @param clusterKey the content of the cluster's authkey
      */
@@ -87,7 +87,7 @@ public final class LinkSecurity {
         String secret = keys.get(JOIN_SECRET);
         if (Certificates.areConfigured(keys)) {
             if (secret != null) {
-                throw new IOException(JOIN_SECRET + " and certificates are both named, expected one of them.");
+                throw new IOException(JOIN_SECRET + " and certificates are both configured. Remove one of them.");
             }
             return Certificates.security(keys, role);
         }
@@ -112,9 +112,9 @@ public final class LinkSecurity {
     }
 
     /**
-     * What seals one connection.
+     * Creates the TLS handler for one connection.
      *
-     * @param satellite where the satellite listens
+     * @param satellite the address on which the satellite listens
      */
     public SslHandler newHandler(InetSocketAddress satellite) {
         SslHandler handler = handlers.apply(satellite);

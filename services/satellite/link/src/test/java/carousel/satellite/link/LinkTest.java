@@ -138,7 +138,7 @@ class LinkTest {
                 new LinkSecurity(key(2), LinkSecurity.Role.SATELLITE),
                 satellite);
         String events = parent.next();
-        assertTrue(events.startsWith("closed it did not prove that it has this cluster's key"), events);
+        assertTrue(events.startsWith("closed it failed to authenticate with this cluster's key"), events);
         events = satellite.next();
         assertTrue(events.startsWith("closed it rejected this node's key or certificate"), events);
         assertTrue(parent.hasAuthenticationFailed && satellite.hasAuthenticationFailed);
@@ -240,7 +240,7 @@ class LinkTest {
     }
 
     private static void assertRejected(String cause, String events) {
-        assertTrue(events.startsWith("closed it did not prove") && events.contains(cause), events);
+        assertTrue(events.startsWith("closed it failed to authenticate") && events.contains(cause), events);
     }
 
     @Test
@@ -278,10 +278,10 @@ class LinkTest {
                 assertThrows(IOException.class, () -> Certificates.security(keys, LinkSecurity.Role.SATELLITE))
                         .getMessage());
         Path key = Files.writeString(folder.resolve("edge.key"), "nonsense");
-        assertTrue(problem.get().contains("without a password in " + key), problem);
+        assertTrue(problem.get().contains("unencrypted PKCS #8 key in " + key), problem);
         Files.delete(key);
         assertTrue(problem.get().startsWith("satellites.keyfile " + key + " cannot be read"), problem);
         keys.remove("satellites.keyfile");
-        assertEquals("satellites.keyfile is missing: certfile, keyfile and cafile go together.", problem.get());
+        assertEquals("satellites.keyfile is missing: certfile, keyfile and cafile must all be set.", problem.get());
     }
 }

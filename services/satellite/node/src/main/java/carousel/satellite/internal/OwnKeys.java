@@ -14,12 +14,12 @@ final class OwnKeys {
     static final String PREFIX = "runtime.satellite.";
     static final String PARENT = PREFIX + "parent";
 
-    /** By which {@code corosync-quorumtool} knows the node that it runs on. */
+    /** The key from which {@code corosync-quorumtool} reads the local node id. */
     private static final String THIS_NODE = "runtime.votequorum.this_node_id";
 
     /**
      * {@code corosync-cfgtool -s} iterates over the nodelist, and takes its first node for the local one unless it finds
-     * the local id. The position is far from those of the ring's nodes, so that programs that count positions from 0, as
+     * the local id. The position is far from those of the ring's nodes, so that clients that count positions from 0, as
      * Pacemaker does, do not take the satellite for a node of the ring.
      */
     private static final String NODELIST_ENTRY = "nodelist.node.65535.nodeid";

@@ -7,6 +7,7 @@ import carousel.satellite.link.LinkChannel;
 import carousel.satellite.link.LinkSecurity;
 import carousel.satellite.link.LinkSockets;
 import carousel.satellite.link.PeerText;
+import carousel.text.log.Futures;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -27,32 +28,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where parents connect. Lets in one that has the cluster's key, knows this node by its id, and finds no other parent here that is still in its ring. On the loop
- * only.
+ * Accepts TCP connections from parents. A parent is admitted if it authenticates and expects this satellite's id, and
+ * if the satellite has no other parent in that parent's ring. Use only on the loop.
  */
 final class ParentAcceptor implements LinkChannel.Listener {
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
 
-    /** Connections that have not proved anything; one more is closed at once. */
+    /** Further connections are closed immediately while this many have not identified themselves. */
     private static final int MAX_PENDING_HANDSHAKES = 32;
 
-    /** The same from one machine: a flood from there does not keep a parent elsewhere out. */
+    /** The limit per host, so that a flood from one host does not lock out parents on others. */
     private static final int MAX_PENDING_HANDSHAKES_PER_HOST = 4;
 
-    /** Parents that stand by; one more takes the place of the oldest, which may be dead. */
+    /** A further standby connection replaces the oldest, whose parent may be dead. */
     private static final int MAX_STANDBYS = 4;
 
     private static final int BACKLOG_BYTES = 4 << 20;
 
     /**
-     * What the kernel takes in while this process does not read. Left to itself it takes up to 32 MiB: the parent would not notice, and all of it would come at
-     * once, and wait in the heap for the programs.
+     * Limits what the kernel buffers while this process does not read. By default the buffer grows to 32 MiB. The
+     * parent would then not notice a stall, and all that data would later fill the heap in one burst.
      */
     private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
 
     private static final long BIND_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Who this node is. */
+    /** The identity that the satellite presents to parents. */
     record Identity(String cluster, int nodeId, String name) {}
 
     private final EventLoop loop;
@@ -76,7 +77,7 @@ final class ParentAcceptor implements LinkChannel.Listener {
         rejectionLog = new RejectionLog(loop::nanoTime, warnings);
     }
 
-    /** Begins to listen, as soon as the address is there; what comes of it is in the log. */
+    /** Starts to listen, and retries until the address is available. The outcome is logged. */
     void open(NettyEventLoop netty, InetSocketAddress address, LinkSecurity firstSecurity) {
         security = firstSecurity;
         bind(
@@ -103,12 +104,12 @@ final class ParentAcceptor implements LinkChannel.Listener {
         serverChannel = server.bind(address)
                 .addListener(bound -> {
                     if (bound.isSuccess()) {
-                        LOG.info("A parent may connect to {}", address);
+                        LOG.info("Listening for parents on {}", address);
                         return;
                     }
                     if (isFirst) {
                         LOG.error(
-                                "No parent can connect to {} yet: {}",
+                                "Cannot listen for parents on {}: {}. Retrying every second.",
                                 address,
                                 bound.cause().getMessage());
                     }
@@ -126,14 +127,14 @@ final class ParentAcceptor implements LinkChannel.Listener {
         rejectionLog.reset();
     }
 
-    /** Lets nobody in any more; a parent that is here stays. */
+    /** Stops accepting connections. The current parent stays connected. */
     void close() {
         closed = true;
         Channel open = serverChannel;
         if (open != null) {
-            var unused = open.close();
+            Futures.ignore(open.close());
         }
-        closeAllButParent("the satellite stops");
+        closeAllButParent("the satellite is stopping");
     }
 
     private void closeAllButParent(String reason) {
@@ -142,13 +143,13 @@ final class ParentAcceptor implements LinkChannel.Listener {
     }
 
     /**
-     * Somebody has connected.
+     * Handles a new connection.
      *
-     * @param handlers makes what seals the connection
+     * @param handlers creates the TLS handler for the connection
      */
     void accept(Channel incoming, Supplier<ChannelHandler> handlers) {
         if (closed || !(incoming.remoteAddress() instanceof InetSocketAddress address)) {
-            var unused = incoming.close();
+            Futures.ignore(incoming.close());
             return;
         }
         long pendingFromHost = pending.stream()
@@ -161,13 +162,13 @@ final class ParentAcceptor implements LinkChannel.Listener {
                     address.getAddress(),
                     "too many handshakes are pending; the limits are " + MAX_PENDING_HANDSHAKES_PER_HOST
                             + " for one host and " + MAX_PENDING_HANDSHAKES + " in total");
-            var unused = incoming.close();
+            Futures.ignore(incoming.close());
         }
     }
 
     @Override
     public void authenticated(LinkChannel channel) {
-        LOG.debug("{} has the cluster's key", channel.address());
+        LOG.debug("{} has authenticated", channel.address());
     }
 
     @Override
@@ -178,7 +179,7 @@ final class ParentAcceptor implements LinkChannel.Listener {
             channel.setStandingBy(true);
             standbys.add(channel);
             if (standbys.size() > MAX_STANDBYS) {
-                standbys.remove().reject("others stand by");
+                standbys.remove().reject("the satellite has too many standby connections");
             }
         } else if (frame instanceof Frame.ParentHello hello
                 && (pending.contains(channel) || standbys.remove(channel))) {
@@ -197,39 +198,43 @@ final class ParentAcceptor implements LinkChannel.Listener {
                 channel.reject(rejection);
             }
         } else {
-            channel.close("it did not say who it is");
+            channel.close("it sent an unexpected frame instead of its greeting");
         }
     }
 
     /** Returns how the parent's configuration contradicts this satellite's, or null if it does not. */
     private @Nullable String mismatch(Frame.ParentHello hello) {
         if (hello.version() < Frame.VERSION) {
-            return "it speaks version " + hello.version() + ", expected " + Frame.VERSION + " or higher";
+            return "it uses protocol version " + hello.version() + ", expected " + Frame.VERSION + " or higher";
         }
         if (!hello.cluster().equals(identity.cluster())) {
-            return "it is of cluster \"" + PeerText.printable(hello.cluster()) + "\", this satellite of \""
+            return "it belongs to cluster \"" + PeerText.printable(hello.cluster()) + "\", expected \""
                     + identity.cluster() + "\"";
         }
         String own = Integer.toUnsignedString(identity.nodeId());
         if (hello.satelliteId() != identity.nodeId()) {
-            return "it looks for satellite " + Integer.toUnsignedString(hello.satelliteId()) + ", this is " + own;
+            return "the parent expects satellite " + Integer.toUnsignedString(hello.satelliteId())
+                    + ", but this is satellite " + own;
         }
         return null;
     }
 
-    /** Returns why a rightful parent cannot have this satellite now, or null if it can. */
+    /** Returns why the satellite cannot switch to this valid parent now, or null if it can. */
     private @Nullable String conflict(Frame.ParentHello hello) {
         SatelliteRing ring = parent.ring();
         if (ring == null) {
-            return "the satellite does not run";
+            return "the satellite is not running";
         }
         String own = Integer.toUnsignedString(identity.nodeId());
         return !parent.isConnected() || parent.parentId() == hello.parentId() || isBetter(hello, ring)
                 ? null
-                : "satellite " + own + " has a parent, node " + Integer.toUnsignedString(parent.parentId());
+                : "satellite " + own + " already has a parent, node " + Integer.toUnsignedString(parent.parentId());
     }
 
-    /** Only when the parent of now is not in the new one's ring any more does the satellite change over: to who may go on, else to the newer ring. */
+    /**
+     * Returns whether to switch to a parent whose ring does not contain the current parent. The quorate parent wins,
+     * and otherwise the one with the newer ring.
+     */
     private boolean isBetter(Frame.ParentHello hello, SatelliteRing ring) {
         return !hello.members().contains(parent.parentId())
                 && (hello.quorate() == parent.isQuorate()
@@ -255,7 +260,7 @@ final class ParentAcceptor implements LinkChannel.Listener {
         if (channel.hasAuthenticationFailed()) {
             rejectionLog.rejected(channel.host(), reason);
         } else {
-            // Parents abandon calls routinely, for example while they agree on who gets the satellite.
+            // Parents routinely abandon connections, for example while they agree on the assignment.
             LOG.debug("The connection from {} ended: {}", channel.address(), reason);
         }
     }

@@ -18,12 +18,16 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 
 /**
- * Opens the {@link ParentAcceptor} while a node runs: at its address on its first link and that link's port, by TCP. Each
- * reload gives the entrance the current key or certificates. On the loop only.
+ * Runs the {@link ParentAcceptor} while the node is running, on the address and port of the node's first link. Each
+ * reload passes it the current key or certificates. Use only on the loop.
  */
-@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ClusterService.class, immediate = true)
+@Component(
+        name = "carousel.satellite.internal.Door",
+        configurationPolicy = ConfigurationPolicy.IGNORE,
+        service = ClusterService.class,
+        immediate = true)
 public final class ParentAcceptorService implements LocalService {
-    /** The id of cmap, which a satellite does not run. No service of a user can have it. */
+    /** The id of cmap, which a satellite does not run. A third-party service cannot have this id. */
     private static final int SERVICE_ID = 0;
 
     private final NettyEventLoop loop;
@@ -32,7 +36,6 @@ public final class ParentAcceptorService implements LocalService {
     private @Nullable LinkCredentials credentials;
     private @Nullable ParentAcceptor acceptor;
 
-    /** Called by DS. */
     @Activate
     public ParentAcceptorService(@Reference NettyEventLoop loop, @Reference SatelliteRingFactory satellite) {
         this.loop = loop;

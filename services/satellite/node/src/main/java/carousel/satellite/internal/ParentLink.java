@@ -7,6 +7,7 @@ import carousel.satellite.link.Call;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.LinkChannel;
 import carousel.satellite.link.Result;
+import carousel.text.log.Futures;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -17,19 +18,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The parent, while there is one, for all parts of the satellite. On the loop only, but where it says otherwise. */
+/**
+ * The satellite's connection to its current parent, shared by all its services. Use only on the loop unless a method is
+ * marked as thread-safe.
+ */
 final class ParentLink {
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
 
-    /** Told of the parent, on the loop. */
+    /** Receives the parent's events, on the loop. */
     interface Listener {
-        /** A parent is there and answers. */
+        /** Signals that a parent is connected and accepts requests. */
         default void parentConnected(int parentId) {}
 
-        /** What the parent says of quorum and keys. */
+        /** Handles a frame about quorum, membership or a tracked key. */
         default void frameReceived(Frame frame) {}
 
-        /** There is none any more. */
+        /** Signals that the satellite has lost its parent. */
         default void parentDisconnected() {}
     }
 
@@ -50,7 +54,7 @@ final class ParentLink {
     private int lastRequest;
     private @Nullable SatelliteRing ring;
     private @Nullable LinkChannel channel;
-    /** Whether the parent may go on, by its own word. */
+    /** Whether the parent has reported that it is quorate. */
     private boolean quorate;
 
     /** Set on the loop, read by any thread. */
@@ -62,28 +66,28 @@ final class ParentLink {
     /** Set on the loop, read by any thread. */
     private volatile Route route = Route.NONE;
 
-    /** From any thread. */
+    /** Thread-safe. */
     void addListener(Listener listener) {
         listeners.add(listener);
     }
 
-    /** From any thread. */
+    /** Thread-safe. */
     void removeListener(Listener listener) {
         listeners.remove(listener);
     }
 
-    /** The node's ring has started. */
+    /** Attaches the satellite's ring when the node starts. */
     void attach(SatelliteRing newRing) {
         ring = newRing;
         nodeId = newRing.nodeId();
     }
 
-    /** This satellite's id; from any thread. */
+    /** Returns this satellite's id. Thread-safe. */
     int nodeId() {
         return nodeId;
     }
 
-    /** The ring, null while no node runs. */
+    /** Returns the ring, or null while the node is not running. */
     @Nullable
     SatelliteRing ring() {
         return ring;
@@ -93,17 +97,17 @@ final class ParentLink {
         return channel != null;
     }
 
-    /** The parent's node id, 0 without one; from any thread. */
+    /** Returns the parent's node id, or 0 without a parent. Thread-safe. */
     int parentId() {
         return parentId;
     }
 
-    /** From any thread. */
+    /** Thread-safe. */
     Route route() {
         return route;
     }
 
-    /** Whether there is a parent that may go on. */
+    /** Returns whether the satellite has a quorate parent. */
     boolean isQuorate() {
         return quorate;
     }
@@ -121,8 +125,8 @@ final class ParentLink {
     }
 
     /**
-     * Asks the parent; the result fails with TRY_AGAIN when there is none, or it goes before it answers. To give up, the
-     * caller completes the result on the loop.
+     * Sends a request to the parent. The future fails with TRY_AGAIN if there is no parent, or if it disconnects before
+     * it responds. To abandon the request, complete the future on the loop.
      */
     CompletableFuture<Result> request(Call call) {
         if (channel == null) {
@@ -131,7 +135,7 @@ final class ParentLink {
         CompletableFuture<Result> result = new CompletableFuture<>();
         int number = ++lastRequest;
         requests.put(number, result);
-        var unused = result.whenComplete((response, failure) -> requests.remove(number));
+        Futures.whenDone(result, LOG, "Removing a request", (response, failure) -> requests.remove(number));
         send(new Frame.Request(number, call));
         return result;
     }
@@ -140,22 +144,22 @@ final class ParentLink {
         return new CorosyncException(CorosyncStatus.TRY_AGAIN, "The satellite has no parent; try again.");
     }
 
-    // ---- from the door
+    // ---- from the acceptor
 
-    /** A connection has a parent at its other end, which takes the place of the one before. */
+    /** Makes the peer of an accepted connection the parent, and disconnects the previous parent. */
     void replaceWith(LinkChannel accepted, Frame.ParentHello hello) {
         int newParentId = hello.parentId();
         LinkChannel before = channel;
         if (before != null) {
-            end("node " + Integer.toUnsignedString(newParentId) + " takes its place");
-            before.close("another parent took its place");
+            end("node " + Integer.toUnsignedString(newParentId) + " is the new parent");
+            before.close("the satellite switched to another parent");
         }
         channel = accepted;
         parentId = newParentId;
         quorate = hello.quorate();
         InetAddress host = accepted.host();
         route = new Route(host == null ? "" : AddressText.of(host), hello.members());
-        LOG.info("The parent is node {} at {}", Integer.toUnsignedString(newParentId), accepted.address());
+        LOG.info("Connected to the parent, node {} at {}", Integer.toUnsignedString(newParentId), accepted.address());
         SatelliteRing present = ring;
         if (present != null) {
             present.parentConnected();
@@ -197,7 +201,7 @@ final class ParentLink {
     }
 
     void end(String reason) {
-        LOG.warn("The parent, node {}, is gone: {}", Integer.toUnsignedString(parentId), reason);
+        LOG.warn("Disconnected from the parent, node {}: {}", Integer.toUnsignedString(parentId), reason);
         channel = null;
         parentId = 0;
         route = Route.NONE;
@@ -221,7 +225,7 @@ final class ParentLink {
         }
     }
 
-    /** The node stops. */
+    /** Closes the connection when the node stops. */
     void close(String reason) {
         ring = null;
         LinkChannel present = channel;

@@ -6,29 +6,33 @@ import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.satellite.link.Call;
 import carousel.satellite.link.Result;
+import carousel.text.log.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Brings requests of any thread to the parent, and what came of them back to other threads than the loop. */
+/** Sends requests from any thread to the parent, and completes their futures outside the loop. */
 record ParentRequests(EventLoop loop, ParentLink parent) {
+    private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
     /** A parent can keep the connection alive without reading from it, for example while its ring is blocked. */
     static final long TIMEOUT_SECONDS = 5;
 
     /**
-     * Asks the parent; the result fails as the parent's service has refused it, or with TRY_AGAIN if there is
-     * no parent or no answer in time.
+     * Sends a request. The future fails with the error of the parent's service, or with TRY_AGAIN if there is no parent
+     * or no response in time.
      *
-     * @param kind what the parent has to answer
+     * @param kind the expected type of the result
      */
     <R extends Result, T> CompletableFuture<T> query(Call call, Class<R> kind, Function<R, T> value) {
         CompletableFuture<Result> pending = new CompletableFuture<>();
         try {
             loop.execute(() -> {
-                var unused = withTimeout(parent.request(call)).whenComplete((result, failure) -> {
+                Futures.whenDone(withTimeout(parent.request(call)), LOG, "Completing a request", (result, failure) -> {
                     if (failure == null) {
                         pending.complete(result);
                     } else {
@@ -37,7 +41,7 @@ record ParentRequests(EventLoop loop, ParentLink parent) {
                 });
             });
         } catch (RejectedExecutionException e) {
-            pending.completeExceptionally(new CorosyncException(CorosyncStatus.LIBRARY, "The node does not run."));
+            pending.completeExceptionally(new CorosyncException(CorosyncStatus.LIBRARY, "The node is not running."));
         }
         return pending.thenApplyAsync(
                 result -> {
@@ -45,23 +49,25 @@ record ParentRequests(EventLoop loop, ParentLink parent) {
                         throw new CorosyncException(failed.status(), failed.reason());
                     }
                     if (!kind.isInstance(result)) {
-                        throw new CorosyncException(CorosyncStatus.MESSAGE_ERROR, "The parent answers " + result + ".");
+                        throw new CorosyncException(
+                                CorosyncStatus.MESSAGE_ERROR,
+                                "The parent sent an unexpected response: " + result + ".");
                     }
                     return value.apply(kind.cast(result));
                 },
                 ForkJoinPool.commonPool());
     }
 
-    /** The same for what answers nothing. */
+    /** Sends a request that has no return value. */
     CompletableFuture<Void> request(Call call) {
         return query(call, Result.Done.class, done -> done).thenAccept(done -> {});
     }
 
     private CompletableFuture<Result> withTimeout(CompletableFuture<Result> response) {
         LoopTimer timeout = loop.newTimer(() -> response.completeExceptionally(new CorosyncException(
-                CorosyncStatus.TRY_AGAIN, "The parent did not answer within " + TIMEOUT_SECONDS + " s; try again.")));
+                CorosyncStatus.TRY_AGAIN, "The parent did not respond within " + TIMEOUT_SECONDS + " s; try again.")));
         timeout.start(TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS));
-        var unused = response.whenComplete((result, failure) -> timeout.cancel());
+        Futures.whenDone(response, LOG, "Cancelling a timeout", (result, failure) -> timeout.cancel());
         return response;
     }
 

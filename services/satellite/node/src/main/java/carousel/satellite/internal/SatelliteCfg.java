@@ -58,7 +58,7 @@ public final class SatelliteCfg implements Cfg {
     @Override
     public CompletableFuture<Void> killNode(int nodeId, String reason) {
         return CompletableFuture.failedFuture(new CorosyncException(
-                CorosyncStatus.NOT_SUPPORTED, "This node is a satellite; nodes are killed from a node of the ring."));
+                CorosyncStatus.NOT_SUPPORTED, "A satellite cannot kill nodes. Run the command on a node of the ring."));
     }
 
     @Override
@@ -96,7 +96,7 @@ public final class SatelliteCfg implements Cfg {
                         ParentRequests.hasStatus(failure, CorosyncStatus.NOT_EXIST)
                                 ? new CorosyncException(
                                         CorosyncStatus.FAILED_OPERATION,
-                                        "The parent knows no node " + Integer.toUnsignedString(nodeId) + ".")
+                                        "The parent does not know node " + Integer.toUnsignedString(nodeId) + ".")
                                 : failure));
     }
 

@@ -14,6 +14,7 @@ import carousel.satellite.link.Call;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.ReadablePrefixes;
 import carousel.satellite.link.Result;
+import carousel.text.log.Futures;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -57,7 +58,6 @@ public final class SatelliteCmap implements Cmap, ParentLink.Listener {
     /** The parent's id as trackers last saw it. On the loop only. */
     private int announcedParentId;
 
-    /** Called by DS. */
     @Activate
     public SatelliteCmap(@Reference EventLoop loop, @Reference SatelliteRingFactory satellite) {
         this.satellite = satellite;
@@ -66,7 +66,6 @@ public final class SatelliteCmap implements Cmap, ParentLink.Listener {
         parent.addListener(this);
     }
 
-    /** Called by DS. */
     @Deactivate
     void deactivate() {
         parent.removeListener(this);
@@ -120,7 +119,7 @@ public final class SatelliteCmap implements Cmap, ParentLink.Listener {
     private CompletableFuture<Void> change(String key, Call call) {
         return OwnKeys.isOwn(key)
                 ? CompletableFuture.failedFuture(
-                        new CorosyncException(CorosyncStatus.ACCESS, "Only the node writes the key " + key + "."))
+                        new CorosyncException(CorosyncStatus.ACCESS, "The key " + key + " is read-only."))
                 : requests.request(call);
     }
 
@@ -169,7 +168,7 @@ public final class SatelliteCmap implements Cmap, ParentLink.Listener {
 
     private CmapTrack track(
             CmapMap map, String key, boolean isPrefix, Set<CmapEvent.Kind> kinds, CmapListener listener) {
-        // The parent decides, but its refusal would come too late for the caller.
+        // The parent enforces the rights, but its error would arrive after this method has returned.
         ReadablePrefixes allowed = readable();
         if (allowed != null && !(isPrefix ? allowed.includesPartOf(map, key) : allowed.includes(key))) {
             throw new CorosyncException(
@@ -186,25 +185,26 @@ public final class SatelliteCmap implements Cmap, ParentLink.Listener {
         register(tracked);
         return () -> {
             if (tracks.remove(number) == null) {
-                throw new CorosyncException(CorosyncStatus.BAD_HANDLE, "The track was closed before.");
+                throw new CorosyncException(CorosyncStatus.BAD_HANDLE, "The tracker is already closed.");
             }
             listeners.remove(listener);
-            var unusedEnd = requests.request(new Call.Untrack(number));
+            Futures.logFailureAtDebug(
+                    requests.request(new Call.Untrack(number)), LOG, "Closing a tracker on the parent");
         };
     }
 
     private void register(Tracked tracked) {
-        var unused = requests.request(tracked.call()).whenComplete((done, failure) -> {
+        Futures.whenDone(requests.request(tracked.call()), LOG, "Registering a tracker", (done, failure) -> {
             if (failure != null && parent.parentId() != 0) {
                 LOG.warn(
-                        "A program may miss changes of \"{}\": {}",
+                        "Cannot track \"{}\" on the parent, so a client may miss changes: {}",
                         tracked.call().key(),
                         Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
             }
         });
     }
 
-    /** A new parent knows nothing of what the last one was asked to follow. */
+    /** Registers the trackers again, because a new parent does not know them. */
     @Override
     public void parentConnected(int parentId) {
         readable = requests.query(

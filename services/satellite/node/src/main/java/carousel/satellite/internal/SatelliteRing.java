@@ -1,5 +1,6 @@
 package carousel.satellite.internal;
 
+import carousel.api.cpg.CpgWireFormat;
 import carousel.api.loop.EventLoop;
 import carousel.api.service.RequestHeader;
 import carousel.api.totem.ConfigurationChange;
@@ -21,12 +22,14 @@ import java.util.Map;
 import java.util.Queue;
 
 /**
- * The ring as a satellite sees it. With a parent, its members are the parent's, and messages of the cpg service go to it and come from it in their order; without
- * one the satellite is a ring of one. What other services say stays on this node, and what a synchronisation wants to hear of the other members is answered
- * here: they have compared their groups already when the parent tells.
+ * The satellite's replacement for totem. With a parent, it shows the members of the parent's ring and exchanges cpg
+ * messages with the parent in ring order. Without a parent, it is a single-node ring.
+ *
+ * <p>Messages of other services stay on this node. Synchronisation messages are answered locally on behalf of all
+ * members, because the real members have already synchronised when the parent reports a ring.
  */
 final class SatelliteRing implements Totem {
-    /** The number of a barrier among the messages of a synchronisation (totem-wire 12.1). */
+    /** The id of the barrier message in a synchronisation (totem-wire 12.1). */
     private static final int BARRIER = 0;
 
     private final int nodeId;
@@ -39,25 +42,25 @@ final class SatelliteRing implements Totem {
     private List<Integer> members = List.of();
     private boolean running;
 
-    /** What is to be delivered by this node to itself. */
+    /** The pending deliveries of this node's own messages. */
     private final Queue<Runnable> loopback = new ArrayDeque<>();
 
     private boolean turnScheduled;
     private boolean stepsWanted;
 
-    /** Whether all is known that the members compared; until then no barrier is passed. */
+    /** Whether the parent has sent the members of all groups. Barriers wait until then. */
     private boolean complete;
 
     private final Queue<Runnable> barriers = new ArrayDeque<>();
     /** Whether the services are up to date with the ring. */
     private boolean synchronised;
-    /** What came from the parent in the meantime. */
+    /** Frames from the parent that wait until the services are synchronised. */
     private final Queue<Frame> deferredFrames = new ArrayDeque<>();
 
-    /** Messages of the cpg service that went to the parent and have not come back in the order of the ring. */
+    /** The cpg messages that were sent to the parent and have not been delivered yet. */
     private final UnreturnedMessages unreturned = new UnreturnedMessages();
 
-    /** Whether a parent has been told the processes, and has yet to tell the ring. */
+    /** Whether a new parent has received the joins but has not reported its ring yet. */
     private boolean isAwaitingParentRing;
 
     private boolean wasRejected;
@@ -92,7 +95,7 @@ final class SatelliteRing implements Totem {
 
     @Override
     public boolean multicastAs(int senderNodeId, MessageGroup group, ByteBuffer header, ByteBuffer payload) {
-        throw new UnsupportedOperationException("A satellite speaks for itself alone.");
+        throw new UnsupportedOperationException("A satellite cannot send on behalf of another node.");
     }
 
     @Override
@@ -100,8 +103,8 @@ final class SatelliteRing implements Totem {
         if (!running) {
             return false;
         }
-        boolean isForGroups =
-                group == MessageGroup.EXECUTIVE && RequestHeader.service(RequestHeader.id(header)) == OwnProcesses.CPG;
+        boolean isForGroups = group == MessageGroup.EXECUTIVE
+                && RequestHeader.service(RequestHeader.id(header)) == CpgWireFormat.SERVICE_ID;
         if (isForGroups && OwnProcesses.isList(header)) {
             return true;
         }
@@ -117,7 +120,7 @@ final class SatelliteRing implements Totem {
         if (isForGroups && parent.isConnected()) {
             unreturned.add(message);
             parent.send(new Frame.Multicast(message));
-        } else if (isForGroups && !deferredFrames.isEmpty()) { // what was said before a parent was lost goes first
+        } else if (isForGroups && !deferredFrames.isEmpty()) { // messages sent before the parent was lost go first
             unreturned.add(message);
             deferredFrames.add(new Frame.Delivered(nodeId, message));
             schedule();
@@ -129,7 +132,7 @@ final class SatelliteRing implements Totem {
         return true;
     }
 
-    /** Each member says in a synchronisation what this node says. */
+    /** Delivers a copy of this node's synchronisation message from every member. */
     private void replyForAllMembers(ByteBuffer message) {
         List<Integer> senders = members;
         Runnable replies =
@@ -214,7 +217,7 @@ final class SatelliteRing implements Totem {
 
     // ---- from the parent's connection
 
-    /** A parent is there: it is told the processes first, and nothing else until it has told the ring. */
+    /** Sends the joins of all local processes to a new parent. Nothing else is sent until it has reported its ring. */
     void parentConnected() {
         isAwaitingParentRing = true;
         processes.joins().forEach(join -> parent.send(new Frame.Multicast(join)));
@@ -230,7 +233,7 @@ final class SatelliteRing implements Totem {
         deferredFrames.clear();
         if (running) {
             formSingleNodeRing();
-            // As in a ring that falls apart: what this node has said it hears, if nobody else does.
+            // As in a partitioned ring, this node receives its own pending messages, even if no other node does.
             unreturned.forEach(message -> deferredFrames.add(new Frame.Delivered(nodeId, message)));
         } else {
             unreturned.clear();
@@ -242,7 +245,7 @@ final class SatelliteRing implements Totem {
         completeRing();
     }
 
-    /** A frame of the kinds that have their place in the order of the ring. */
+    /** Handles a frame that is part of the ring's message order. */
     void received(Frame frame) {
         if (!running) {
             return;
@@ -258,7 +261,7 @@ final class SatelliteRing implements Totem {
         }
     }
 
-    /** Whether the services have all that the members compared, and are about to follow. */
+    /** Returns whether the ring change has arrived completely, but the services have not finished synchronising. */
     private boolean isCatchingUp() {
         return complete && !synchronised;
     }
@@ -267,7 +270,7 @@ final class SatelliteRing implements Totem {
         if (frame instanceof Frame.Delivered message) {
             ByteBuffer bytes = message.message();
             if (!OwnProcesses.isForGroups(bytes)) {
-                return; // whoever has the join secret could otherwise kill or reload this node
+                return; // otherwise any holder of the join secret could kill or reload this node
             }
             if (message.senderNodeId() != nodeId || OwnProcesses.isList(bytes) || unreturned.take(bytes)) {
                 delivered++;
@@ -307,7 +310,7 @@ final class SatelliteRing implements Totem {
         return nodes.stream().filter(node -> !others.contains(node)).toList();
     }
 
-    // ---- the rest of a ring
+    // ---- the remaining methods of Totem
 
     int nodeId() {
         return nodeId;
@@ -343,7 +346,7 @@ final class SatelliteRing implements Totem {
         delivered = 0;
     }
 
-    /** A service came that has to hear how things are. */
+    /** Repeats the ring change, so that a newly attached service can synchronise. */
     @Override
     public void gather() {
         loopBack(() -> {
@@ -357,12 +360,12 @@ final class SatelliteRing implements Totem {
 
     @Override
     public void memberGone(int goneNodeId) {
-        // the parent hears of it
+        // the parent's ring detects failed nodes
     }
 
     @Override
     public void update(TotemSettings settings) {
-        // there is no token whose times they could be
+        // a satellite has no token, so the timeouts do not apply
     }
 
     @Override
@@ -374,6 +377,6 @@ final class SatelliteRing implements Totem {
     @Override
     public void close() {
         running = false;
-        parent.close("the satellite stops");
+        parent.close("the satellite is stopping");
     }
 }

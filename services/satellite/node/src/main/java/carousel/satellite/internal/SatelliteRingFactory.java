@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 
-/** Takes the place of the bundles totem and knet, so that the engine runs a satellite as it runs a member of the ring. */
+/** Replaces the totem and knet bundles, so that the engine can run a satellite like a ring member. */
 @Component(
+        name = "carousel.satellite.internal.SatelliteComponent",
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = {SatelliteRingFactory.class, KnetFactory.class, TotemFactory.class},
         immediate = true)

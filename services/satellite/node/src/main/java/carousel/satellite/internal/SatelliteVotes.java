@@ -14,6 +14,7 @@ import carousel.api.totem.RingId;
 import carousel.satellite.link.Call;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.Result;
+import carousel.text.log.Futures;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -23,14 +24,17 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The votes of the ring's nodes, asked of the parent. A satellite has none, and none to give: they are set on the ring's nodes. */
+/** Queries the parent for the votes of the ring's nodes. A satellite has no votes and cannot change any. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = Votequorum.class,
         property = "carousel.satellite=true",
         immediate = true)
 public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLink.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
     /** A satellite without a parent sees no votes, and so cannot reach even the smallest quorum. */
     private static final VotequorumInfo WITHOUT_PARENT = new VotequorumInfo(
             new NodeVotes(0, NodeVotes.State.MEMBER, 0, 0, NodeVotes.DeviceFlags.NONE), 0, 0, 1, Set.of(), 0, "");
@@ -39,13 +43,12 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
     private final ParentRequests requests;
     private final OrderedListeners<VotequorumListener> listeners = new OrderedListeners<>();
 
-    /** As the parent told it last; set on the loop, read by any thread. */
+    /** The parent's latest state. Set on the loop, read by any thread. */
     private volatile QuorumState state = QuorumState.UNDECIDED;
 
-    /** The ring that listeners were told last. On the loop only. */
+    /** The ring that was last reported to listeners. On the loop only. */
     private RingId announcedRing = RingId.NONE;
 
-    /** Called by DS. */
     @Activate
     public SatelliteVotes(@Reference EventLoop loop, @Reference SatelliteRingFactory satellite) {
         parent = satellite.parent();
@@ -53,7 +56,6 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
         parent.addListener(this);
     }
 
-    /** Called by DS. */
     @Deactivate
     void deactivate() {
         parent.removeListener(this);
@@ -68,7 +70,7 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
         return isOwn ? requests.orWithoutParent(info, WITHOUT_PARENT).thenApply(all -> withoutVotes(own, all)) : info;
     }
 
-    /** The cluster as the parent sees it, for a node that does not count. */
+    /** Returns the parent's view of the cluster, with this satellite as a node without votes. */
     private static VotequorumInfo withoutVotes(int nodeId, VotequorumInfo info) {
         NodeVotes own = new NodeVotes(
                 nodeId, NodeVotes.State.MEMBER, 0, info.node().expectedVotes(), NodeVotes.DeviceFlags.NONE);
@@ -96,7 +98,7 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
             if (announcedRing.equals(RingId.NONE)) { // a new parent sends no membership until its ring changes
                 announce(quorum.state().ring(), quorum.state().members());
             }
-            var unused = nodes().whenComplete((nodes, failure) -> {
+            Futures.whenDone(nodes(), LOG, "Reporting a quorum change", (nodes, failure) -> {
                 if (failure == null) {
                     listeners.notifyEach(
                             listener -> listener.quorumChanged(quorum.state().quorate(), nodes));
@@ -121,15 +123,18 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
     @Override
     public QuorumTrack track(VotequorumListener listener) {
         AtomicBoolean closed = new AtomicBoolean();
-        var unused = nodes().exceptionally(failure -> List.of()).thenAccept(nodes -> {
-            if (!closed.get()) {
-                QuorumState now = state;
-                listeners.add(listener, first -> {
-                    first.nodesChanged(now.ring(), now.members());
-                    first.quorumChanged(now.quorate(), nodes);
-                });
-            }
-        });
+        Futures.logFailure(
+                nodes().exceptionally(failure -> List.of()).thenAccept(nodes -> {
+                    if (!closed.get()) {
+                        QuorumState now = state;
+                        listeners.add(listener, first -> {
+                            first.nodesChanged(now.ring(), now.members());
+                            first.quorumChanged(now.quorate(), nodes);
+                        });
+                    }
+                }),
+                LOG,
+                "Adding a votequorum listener");
         return () -> {
             closed.set(true);
             listeners.remove(listener);
@@ -144,7 +149,7 @@ public final class SatelliteVotes implements Votequorum, QuorumDevice, ParentLin
     private static CompletableFuture<Void> unsupported() {
         return CompletableFuture.failedFuture(new CorosyncException(
                 CorosyncStatus.NOT_SUPPORTED,
-                "This node is a satellite without votes; set them on a node of the ring."));
+                "A satellite has no votes and cannot change any. Run the command on a node of the ring."));
     }
 
     @Override

@@ -3,6 +3,7 @@ package carousel.satellite.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.cpg.CpgWireFormat;
 import carousel.api.service.RequestHeader;
 import carousel.api.totem.RingId;
 import carousel.api.totem.TotemListener;
@@ -145,9 +146,9 @@ class ParentAcceptorTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "1 | cluster | 1001 | it speaks version 1, expected 2 or higher",
-                "2 | other | 1001 | it is of cluster \"other\", this satellite of \"cluster\"",
-                "2 | cluster | 1002 | it looks for satellite 1002, this is 1001",
+                "1 | cluster | 1001 | it uses protocol version 1, expected 2 or higher",
+                "2 | other | 1001 | it belongs to cluster \"other\", expected \"cluster\"",
+                "2 | cluster | 1002 | the parent expects satellite 1002, but this is satellite 1001",
             })
     void rejectsMisconfiguredParentWithReason(int version, String cluster, int satellite, String reason)
             throws Exception {
@@ -159,16 +160,18 @@ class ParentAcceptorTest {
     @Test
     void doesNotRespondToWrongKey() throws Exception {
         String events = new Caller(2, hello(2, true, 8, 1, 2)).next();
-        assertTrue(events.startsWith("closed: it did not prove that it has this cluster's key"), events);
+        assertTrue(events.startsWith("closed: it failed to authenticate with this cluster's key"), events);
         String logged = String.valueOf(warnings.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
-        assertTrue(logged.contains("is not let in: it rejected this node's key"), logged);
+        assertTrue(logged.matches("(?s)Rejected a connection from \\S+: it rejected this node's key.*"), logged);
     }
 
     @Test
     void parentsThatGiveUpOrLoseARaceAreNotReported() throws Exception {
         new Socket(place.getAddress(), place.getPort()).close();
         assertLetIn(new Caller(1, hello(2, true, 8, 1, 2, 3)));
-        assertEquals("closed: satellite 1001 has a parent, node 2", new Caller(1, hello(3, true, 8, 1, 2, 3)).next());
+        assertEquals(
+                "closed: satellite 1001 already has a parent, node 2",
+                new Caller(1, hello(3, true, 8, 1, 2, 3)).next());
         onLoop(() -> {});
         assertEquals(List.of(), List.copyOf(warnings));
     }
@@ -184,14 +187,14 @@ class ParentAcceptorTest {
         assertEquals(0, parent.parentId());
         assertEquals("closed: the satellite's key or certificates changed", first.next());
         assertTrue(standby.next().startsWith("closed: "));
-        assertTrue(new Caller(1, hello(2, true, 8, 1, 2, 3)).next().startsWith("closed: it did not prove"));
+        assertTrue(new Caller(1, hello(2, true, 8, 1, 2, 3)).next().startsWith("closed: it failed to authenticate"));
         assertLetIn(new Caller(2, hello(2, true, 8, 1, 2, 3)));
     }
 
     @Test
     void parentDeliversOnlyMessagesOfProcessGroups() {
         ByteBuffer killNode = RequestHeader.message(1, 1, 32);
-        ByteBuffer groupMessage = RequestHeader.message(OwnProcesses.CPG, 3, 32);
+        ByteBuffer groupMessage = RequestHeader.message(CpgWireFormat.SERVICE_ID, 3, 32);
         onLoop(() -> {
             parent.received(new Frame.Ring(List.of(), List.of(2), new RingId(2, 8)));
             parent.received(new Frame.Delivered(2, killNode));
@@ -207,11 +210,15 @@ class ParentAcceptorTest {
     void rejectsSecondParentUntilFirstLeavesRing() throws Exception {
         Caller first = new Caller(1, hello(2, true, 8, 1, 2, 3));
         assertLetIn(first);
-        assertEquals("closed: satellite 1001 has a parent, node 2", new Caller(1, hello(3, true, 8, 1, 2, 3)).next());
-        assertEquals("closed: satellite 1001 has a parent, node 2", new Caller(1, hello(3, false, 99, 1, 3)).next());
+        assertEquals(
+                "closed: satellite 1001 already has a parent, node 2",
+                new Caller(1, hello(3, true, 8, 1, 2, 3)).next());
+        assertEquals(
+                "closed: satellite 1001 already has a parent, node 2", new Caller(1, hello(3, false, 99, 1, 3)).next());
         assertLetIn(new Caller(1, hello(3, true, 12, 1, 3)));
         assertEquals("closed: the connection was closed", first.next());
-        assertEquals("closed: satellite 1001 has a parent, node 3", new Caller(1, hello(2, false, 99, 2)).next());
+        assertEquals(
+                "closed: satellite 1001 already has a parent, node 3", new Caller(1, hello(2, false, 99, 2)).next());
     }
 
     @Test

@@ -23,7 +23,8 @@ class RejectionLogTest {
         }
         assertEquals(6, warnings.size());
         assertEquals(
-                HOST.getHostAddress() + " is not let in: wrong key (29 more since the last report)", warnings.get(1));
+                "Rejected a connection from " + HOST.getHostAddress() + ": wrong key (29 more since the last report)",
+                warnings.get(1));
     }
 
     @Test

@@ -59,8 +59,8 @@ sealed interface AddressRule {
                     || hostBits > MAX_HOST_BITS
                     || !number.shiftRight(hostBits).shiftLeft(hostBits).equals(number)) {
                 throw new IllegalArgumentException(
-                        "address is \"" + text + "\", expected the beginning of a network of /" + (bits - MAX_HOST_BITS)
-                                + " to /" + (bits - 2));
+                        "address is \"" + text + "\", expected a network address with a prefix length from /"
+                                + (bits - MAX_HOST_BITS) + " to /" + (bits - 2));
             }
             int hosts = (1 << hostBits) - 2;
             return new IpRange(number.add(BigInteger.ONE), address.length, hosts, hosts);

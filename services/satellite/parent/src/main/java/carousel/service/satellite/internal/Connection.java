@@ -20,48 +20,48 @@ import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** A satellite of this node, from the first attempt to reach it. On the loop only. */
+/** The parent's connection to one satellite, from the first connection attempt. Use only on the loop. */
 final class Connection implements LinkChannel.Listener {
-    /** Whoever looks after all of them. */
+    /** Manages all connections of the parent. */
     interface Owner {
-        /** The parent's first word to a satellite. */
+        /** Returns the greeting for a satellite. */
         Frame.ParentHello hello(int satelliteId);
 
-        /** It takes part now. */
+        /** Signals that the satellite has been admitted. */
         void joined(Connection connection);
 
-        /** What answers its requests. */
+        /** Creates the handler for the satellite's requests. */
         SatelliteRequestHandler requestHandler(Connection connection);
 
         /**
-         * The attempt failed, or the satellite is lost.
+         * Signals that the connection attempt failed or the connection was lost.
          *
-         * @param wasMember whether it took part
+         * @param wasMember whether the satellite had been admitted
          */
         void lost(Connection connection, boolean wasMember, String reason);
     }
 
-    /** Polls after which one that does not take part is given up. */
+    /** The number of polls after which an incomplete connection setup is abandoned. */
     private static final int MAX_SETUP_POLLS = 10;
 
-    /** Processes that a satellite may bring. */
+    /** The maximum number of joins that a satellite may send during setup. */
     private static final int MAX_JOINS = 100_000;
 
     /** Limits the memory for the joins, which are validated only when all have arrived. */
     private static final int MAX_JOIN_BYTES = 256;
 
     private enum State {
-        /** There is nobody yet, or nobody who has proved himself. */
+        /** The TCP connection or the TLS handshake is not complete. */
         CONNECTING,
-        /** It has proved itself, and has another parent. */
+        /** The satellite is authenticated, but has another parent. */
         STANDING_BY,
-        /** It was told who calls. */
+        /** The parent's greeting has been sent. */
         GREETING,
-        /** It says who is in which group. */
+        /** The satellite is sending the joins of its processes. */
         RECEIVING_JOINS,
-        /** It takes part. */
+        /** The satellite has been admitted. */
         MEMBER,
-        /** It is over. */
+        /** The connection has ended. */
         CLOSED
     }
 
@@ -74,7 +74,7 @@ final class Connection implements LinkChannel.Listener {
     private @Nullable LinkChannel channel;
     private @Nullable SatelliteRequestHandler requestHandler;
     private final List<ByteBuffer> joins = new ArrayList<>();
-    /** Messages that the ring has not taken yet; meanwhile no more are read. */
+    /** Messages that the ring has not accepted yet. Reading is paused while there are any. */
     private final Queue<ByteBuffer> sendQueue = new ArrayDeque<>();
 
     Connection(Satellite satellite, GroupRelay relay, Owner owner) {
@@ -83,7 +83,7 @@ final class Connection implements LinkChannel.Listener {
         this.owner = owner;
     }
 
-    /** Goes no further than the handshake, until {@link #takeOver}. */
+    /** Makes the connection stop after the handshake, until {@link #takeOver} is called. */
     void standBy() {
         isStandby = true;
     }
@@ -92,7 +92,7 @@ final class Connection implements LinkChannel.Listener {
         return state == State.STANDING_BY;
     }
 
-    /** The satellite is to be this node's. */
+    /** Makes this node the satellite's parent, over the standby connection. */
     void takeOver() {
         isStandby = false;
         LinkChannel present = channel;
@@ -106,7 +106,7 @@ final class Connection implements LinkChannel.Listener {
         return satellite;
     }
 
-    /** Whether it has not been given up; from any thread. */
+    /** Returns whether the connection is still needed. Thread-safe. */
     boolean isWanted() {
         return state != State.CLOSED;
     }
@@ -128,25 +128,25 @@ final class Connection implements LinkChannel.Listener {
         return present == null ? null : present.expiry();
     }
 
-    /** Whether it still does not take part; asked with each poll. */
+    /** Counts a poll, and returns whether the setup has timed out. */
     boolean isOverdue() {
         return state != State.MEMBER && ++polls > MAX_SETUP_POLLS;
     }
 
-    /** The connection was made; what comes is told by the channel. */
+    /** Adopts the channel once the TCP connection is established. */
     void opened(LinkChannel newChannel) {
         channel = newChannel;
         if (state == State.CLOSED) {
-            newChannel.close("it is not wanted any more");
+            newChannel.close("the connection is no longer needed");
         }
     }
 
-    /** It could not be made. */
+    /** Reports that the connection could not be established. */
     void failed(String reason) {
         end(Reason.NODEDOWN, reason);
     }
 
-    /** Ends it from this side. */
+    /** Closes the connection and sends the reason to the satellite. */
     void close(Reason reason, String message) {
         LinkChannel present = channel;
         if (present != null) {
@@ -155,7 +155,7 @@ final class Connection implements LinkChannel.Listener {
         end(reason, message);
     }
 
-    /** Ends it because another parent has the satellite, and speaks for it. */
+    /** Closes the connection because the satellite has another parent. Its processes stay in their groups. */
     void handOver(String message) {
         relay.handOver(satellite.nodeId());
         close(Reason.LEAVE, message);
@@ -177,7 +177,7 @@ final class Connection implements LinkChannel.Listener {
         owner.lost(this, wasMember, message);
     }
 
-    /** Queues the bytes of a frame. A satellite that does not read is cut off: nobody waits for it. */
+    /** Queues an encoded frame. A satellite that does not read is disconnected, so that the ring never waits for it. */
     void write(ByteBuf frame) {
         LinkChannel present = channel;
         if (present == null || state == State.CLOSED) {
@@ -186,7 +186,7 @@ final class Connection implements LinkChannel.Listener {
         if (present.isWritable()) {
             present.write(frame);
         } else {
-            present.close("it does not read what it is sent");
+            present.close("it is not reading its messages fast enough");
         }
     }
 
@@ -204,12 +204,13 @@ final class Connection implements LinkChannel.Listener {
         }
         ByteBuf bytes = FrameCodec.encode(ByteBufAllocator.DEFAULT, frame);
         try {
-            if (frame instanceof Frame.Response answer && !LinkChannel.fits(bytes)) {
-                String reason = "The answer has " + bytes.readableBytes()
+            if (frame instanceof Frame.Response response && !LinkChannel.fits(bytes)) {
+                String reason = "The response has " + bytes.readableBytes()
                         + " bytes, which is too long for a satellite. Use a longer prefix.";
                 bytes.clear();
                 FrameCodec.append(
-                        bytes, new Frame.Response(answer.number(), new Result.Failed(CorosyncStatus.TOO_BIG, reason)));
+                        bytes,
+                        new Frame.Response(response.number(), new Result.Failed(CorosyncStatus.TOO_BIG, reason)));
             }
             write(bytes);
             flush();
@@ -218,7 +219,7 @@ final class Connection implements LinkChannel.Listener {
         }
     }
 
-    /** The ring may take messages again. */
+    /** Sends the queued messages when the ring has capacity again. */
     void sendQueued() {
         LinkChannel present = channel;
         if (sendQueue.isEmpty() || present == null || state != State.MEMBER) {
@@ -275,7 +276,7 @@ final class Connection implements LinkChannel.Listener {
             } else if (state == State.MEMBER) {
                 handleMemberFrame(from, frame);
             } else if (state != State.CLOSED) {
-                from.close("it said something out of turn");
+                from.close("it sent an unexpected frame during connection setup");
             }
         } catch (CorosyncException e) {
             from.close(String.valueOf(e.getMessage()));
@@ -285,9 +286,9 @@ final class Connection implements LinkChannel.Listener {
     private void helloReceived(LinkChannel from, Frame.SatelliteHello hello) {
         String cluster = owner.hello(satellite.nodeId()).cluster();
         if (hello.version() < Frame.VERSION) {
-            from.reject("it speaks version " + hello.version() + ", expected " + Frame.VERSION + " or higher");
+            from.reject("it uses protocol version " + hello.version() + ", expected " + Frame.VERSION + " or higher");
         } else if (!hello.cluster().equals(cluster)) {
-            from.reject("it is of cluster \"" + PeerText.printable(hello.cluster()) + "\", this node of \"" + cluster
+            from.reject("it belongs to cluster \"" + PeerText.printable(hello.cluster()) + "\", expected \"" + cluster
                     + "\"");
         } else if (hello.nodeId() != satellite.nodeId()) {
             from.reject("it is satellite " + Integer.toUnsignedString(hello.nodeId()) + ", not " + satellite);

@@ -1,7 +1,8 @@
 package carousel.service.satellite.internal;
 
 import carousel.satellite.link.CertificateExpiry;
-import carousel.satellite.link.LogBackoff;
+import carousel.text.log.LogLimiter;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -11,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which failed calls and expiring certificates of satellites deserve a warning. On the loop only. */
+/** Decides which failed connection attempts and expiring certificates are logged as warnings. Use only on the loop. */
 final class ConnectionLog {
     /** A satellite that starts together with its parent is unreachable for a while. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -19,11 +20,11 @@ final class ConnectionLog {
     /** Failures that are further apart belong to different outages. */
     private static final long MAX_FAILURE_GAP_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    /** The failed calls to one satellite. */
+    /** The failed attempts to connect to one satellite. */
     private static final class Outage {
         final long startNanos;
-        final LogBackoff authenticationFailures = new LogBackoff();
-        final LogBackoff otherFailures = new LogBackoff();
+        final LogLimiter authenticationFailures = newLimiter();
+        final LogLimiter otherFailures = newLimiter();
         long lastFailureNanos;
         String reportedReason = "";
 
@@ -42,12 +43,17 @@ final class ConnectionLog {
         this.warnings = warnings;
     }
 
+    /** Returns the limiter for one recurring problem of a satellite. */
+    static LogLimiter newLimiter() {
+        return LogLimiter.withBackoff(Duration.ofMinutes(1), Duration.ofHours(1));
+    }
+
     /** Reports a rejected key or certificate immediately, and then at growing intervals. */
     void authenticationFailed(Satellite satellite, String reason) {
         long now = nanoTime.getAsLong();
-        LogBackoff backoff = outage(satellite, now).authenticationFailures;
-        if (backoff.isDue(now)) {
-            warn(satellite, reason + backoff.takeSkipped());
+        LogLimiter backoff = outage(satellite, now).authenticationFailures;
+        if (backoff.tryAcquire(now)) {
+            warn(satellite, reason + backoff.takeSuffix());
         }
     }
 
@@ -57,7 +63,7 @@ final class ConnectionLog {
         Outage outage = outage(satellite, now);
         if (now - outage.startNanos >= GRACE_NANOS
                 && !reason.equals(outage.reportedReason)
-                && outage.otherFailures.isDue(now)) {
+                && outage.otherFailures.tryAcquire(now)) {
             outage.reportedReason = reason;
             warn(satellite, reason);
         }
@@ -74,7 +80,7 @@ final class ConnectionLog {
     }
 
     private void warn(Satellite satellite, String reason) {
-        warnings.accept("Satellite " + satellite + " cannot be had: " + reason);
+        warnings.accept("Cannot connect to satellite " + satellite + ": " + reason);
     }
 
     /** Ends the outage of a satellite. */

@@ -28,26 +28,28 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The satellites of this node: calls those that the roster gives to it, and lets go of the others. On the loop only. */
+/**
+ * Connects to the satellites that the roster assigns to this node, and disconnects the others. Use only on the loop.
+ */
 final class Connections implements Connection.Owner, ParentGroup.Owner {
-    /** What satellites ask of this node's other services. */
+    /** The node's services that satellites use. */
     interface OtherServices extends SatelliteRequestHandler.Services {
-        /** How quorum stands. */
+        /** Returns the current quorum state. */
         QuorumState quorum();
     }
 
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
 
-    /** Time between two attempts to reach a satellite, at the most. */
+    /** The poll interval, which is also the maximum delay between two attempts to connect to a satellite. */
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Attempts after which another parent may try. */
+    /** The number of failed attempts after which another parent may try. */
     private static final int MAX_FAILED_ATTEMPTS = 3;
 
-    /** Satellites that are called at once: each costs a handshake, and hundreds at once would all be too late. */
+    /** Each connection needs a TLS handshake. Hundreds of concurrent handshakes would all time out. */
     private static final int MAX_CONCURRENT_CONNECTS = 32;
 
-    /** While so many come between two polls, the handshakes of standbys wait. */
+    /** If this many satellites join between two polls, new standby connections are postponed. */
     private static final int BUSY_JOINS_PER_POLL = 3;
 
     private final ServiceContext node;
@@ -61,19 +63,19 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
     private final ConnectionLog log;
 
     private final Map<Integer, Connection> connections = new TreeMap<>();
-    /** Attempts in vain since a satellite was here last. */
+    /** The failed attempts since each satellite was last connected. */
     private final Map<Integer, Integer> failures = new HashMap<>();
-    /** Those that are not called before the next poll. */
+    /** The satellites that are not retried before the next poll. */
     private final Set<Integer> backingOff = new HashSet<>();
-    /** Those that another parent may try, told with the next poll. */
+    /** The satellites that the next poll reports to the other parents as unreachable. */
     private final Set<Integer> unreached = new TreeSet<>();
-    /** Satellites that somebody else is to have, and who. */
+    /** The requested new parent of each satellite that is being moved. */
     private final Map<Integer, Integer> moves = new HashMap<>();
 
     private List<Integer> members = List.of();
     private RingId ring = RingId.NONE;
 
-    /** Satellites that came since the last poll. */
+    /** The number of satellites admitted since the last poll. */
     private int recentJoins;
 
     private boolean draining;
@@ -81,7 +83,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
     private boolean changeScheduled;
     private boolean closed;
 
-    /** Joins the group of parents; calls nobody before all have said what they have. */
+    /** Joins the group of parents. No satellite is connected until all parents have reported their state. */
     Connections(
             ServiceContext node,
             Cpg cpg,
@@ -102,13 +104,14 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
         parents = new ParentGroup(node.nodeId(), node.loop(), cpg, roster, this);
     }
 
-    /** The node stops, or the bundle. */
+    /** Closes all connections when the node or the bundle stops. */
     void close() {
         closed = true;
         poll.cancel();
         dialler.close();
         standbys.keepOnly(Set.of());
-        List.copyOf(connections.values()).forEach(connection -> connection.close(Reason.NODEDOWN, "the parent stops"));
+        List.copyOf(connections.values())
+                .forEach(connection -> connection.close(Reason.NODEDOWN, "the parent is stopping"));
         relay.removeListener();
         parents.close();
     }
@@ -118,10 +121,10 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
         members = newMembers;
     }
 
-    /** The configuration was read again. */
+    /** Applies the satellites of a reloaded configuration. */
     void configure(SortedMap<Integer, Satellite> satellites) {
         log.reset();
-        standbys.keepOnly(Set.of()); // addresses and grants may be others
+        standbys.keepOnly(Set.of()); // addresses and grants may have changed
         for (Connection connection : List.copyOf(connections.values())) {
             Satellite configured = satellites.get(connection.satellite().nodeId());
             if (configured == null) {
@@ -139,7 +142,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
         dialler.loadCredentials(configuration);
     }
 
-    /** Closes all connections, including those in their handshake, and calls the satellites again. */
+    /** Closes all connections, including those in their handshake, and reconnects. */
     void credentialsChanged() {
         standbys.keepOnly(Set.of());
         List.copyOf(connections.values())
@@ -148,7 +151,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
         scheduleReconcile();
     }
 
-    // ---- who is whose
+    // ---- assignment
 
     @Override
     public void changed() {
@@ -156,7 +159,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
         if (closed || !roster.isComplete() || !roster.isParent(node.nodeId())) {
             return;
         }
-        if (isSpreadWanted) { // now that each satellite has a parent or a caller, who count alike
+        if (isSpreadWanted) { // every satellite is now assigned, whether or not it is connected yet
             isSpreadWanted = false;
             roster.spread().forEach(this::release);
         }
@@ -166,15 +169,15 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
             Satellite configured = roster.satellite(id);
             int holder = roster.holder(id);
             if (holder != 0 && holder != node.nodeId()) {
-                connection.handOver("node " + holder + " has it");
+                connection.handOver("its parent is now node " + holder);
             } else if (!assigned.contains(id)
                     || configured == null
                     || !configured.address().equals(satellite.address())) {
-                connection.close(Reason.LEAVE, "it is not this node's any more");
+                connection.close(Reason.LEAVE, "its assignment or address changed");
             } else {
                 continue;
             }
-            failures.remove(id); // nobody has failed
+            failures.remove(id); // this was not a failure
             backingOff.remove(id);
         }
         if (!dialler.isReady()) {
@@ -192,7 +195,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
                 .forEach(this::connect);
     }
 
-    /** False when this node did not stand by for it. */
+    /** Takes a satellite over through its standby connection. Returns false if there is none. */
     private boolean takeOver(int id) {
         Connection standby = standbys.take(id);
         if (standby != null) {
@@ -222,7 +225,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
         poll.start(POLL_NANOS);
         List.copyOf(connections.values()).stream()
                 .filter(Connection::isOverdue)
-                .forEach(connection -> connection.close(Reason.NODEDOWN, "it does not say who it is"));
+                .forEach(connection -> connection.close(Reason.NODEDOWN, "the connection setup timed out"));
         backingOff.clear();
         if (!unreached.isEmpty()) {
             unreached.forEach(satellite -> parents.send(Kind.UNABLE, 0, satellite));
@@ -266,12 +269,12 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
         }
     }
 
-    /** Has another parent take a satellite that is here. */
+    /** Releases a connected satellite to another parent, or to any parent if {@code next} is 0. */
     private void release(int satellite, int next) {
         Connection connection = connections.get(satellite);
         if (connection != null && connection.isMember() && next != node.nodeId()) {
             moves.put(satellite, next);
-            connection.close(Reason.LEAVE, "another parent takes it");
+            connection.close(Reason.LEAVE, "it is moving to another parent");
         }
     }
 
@@ -295,7 +298,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
         failures.remove(id);
         log.joined(connection.satellite());
         recentJoins++;
-        LOG.info("Satellite {} is here", connection.satellite());
+        LOG.info("Satellite {} is here: it has connected to this parent", connection.satellite());
         connection.send(new Frame.Quorum(services.quorum()));
         parents.send(Kind.HELD, 0, id);
         scheduleReconcile();
@@ -319,7 +322,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
             return;
         }
         if (wasMember) {
-            LOG.warn("Satellite {} is gone: {}", connection.satellite(), reason);
+            LOG.warn("Satellite {} disconnected: {}", connection.satellite(), reason);
             Integer next = moves.remove(id);
             parents.send(Kind.RELEASED, next == null ? 0 : next, id);
         } else {
@@ -340,14 +343,14 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
         scheduleReconcile();
     }
 
-    /** Tells all satellites. */
+    /** Sends a frame to all admitted satellites. */
     void broadcast(Frame frame) {
         connections.values().forEach(connection -> connection.send(frame));
     }
 
-    // ---- for people
+    // ---- for the shell command
 
-    /** For how many satellites this node stands by, in a sentence. */
+    /** Returns a line that counts this node's standby connections. */
     String standbySummary() {
         return "standing by for " + standbys.ready() + " of "
                 + roster.standbySatellites(node.nodeId()).size() + " satellites";
@@ -363,7 +366,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
         return roster.isParent(nodeId);
     }
 
-    /** The parent of each satellite, 0 without one. */
+    /** Returns the parent of each satellite, or 0 if it has none. */
     SortedMap<Satellite, Integer> assignments() {
         SortedMap<Satellite, Integer> parentsOf = new TreeMap<>();
         SortedMap<Integer, Integer> holders = roster.holders();
@@ -372,9 +375,9 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
     }
 
     /**
-     * Asks all parents for something.
+     * Sends an administrator's request to all parents.
      *
-     * @throws IllegalArgumentException when it names a satellite or a parent that there is not, with a sentence
+     * @throws IllegalArgumentException with a message for the user if the request names an unknown satellite or parent
      */
     void submit(RosterMessage request) {
         for (int satellite : request.satellites()) {
@@ -385,7 +388,7 @@ final class Connections implements Connection.Owner, ParentGroup.Owner {
         }
         if (request.kind() != Kind.SPREAD && !isParent(request.argument())) {
             throw new IllegalArgumentException(
-                    "Node " + request.argument() + " is no parent, these are: " + roster.parents());
+                    "Node " + request.argument() + " is not a parent. The parents are " + roster.parents());
         }
         parents.send(request);
     }

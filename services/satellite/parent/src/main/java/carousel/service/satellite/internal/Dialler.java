@@ -7,7 +7,7 @@ import java.io.IOException;
 
 /** Connects to satellites. On the loop only. The defaults suit a dialler that needs no credentials. */
 interface Dialler {
-    /** Begins to connect; the connection is told what comes of it. Requires {@link #isReady}. */
+    /** Starts to connect, and reports the outcome to the connection. Requires {@link #isReady}. */
     void connect(Connection connection);
 
     /** Starts to load the key, join secret or certificates that the configuration names. */
@@ -26,7 +26,7 @@ interface Dialler {
     /** Stops all work on the credentials. */
     default void close() {}
 
-    /** Makes one for a node. */
+    /** Creates the dialler of a node. */
     interface Factory {
         /**
          * Creates a dialler that has no credentials yet.

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * one loop iteration are flushed together. Use only on the loop.
  */
 final class FanOut implements RelayListener {
-    /** The most satellites flushed per loop iteration, so that the token does not wait for hundreds of system calls. */
+    /** The maximum per loop iteration, so that the token does not wait for hundreds of system calls. */
     private static final int MAX_FLUSHES_PER_ITERATION = 48;
 
     /**

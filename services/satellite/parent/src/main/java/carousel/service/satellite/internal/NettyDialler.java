@@ -8,6 +8,7 @@ import carousel.satellite.link.LinkCredentials;
 import carousel.satellite.link.LinkFailure;
 import carousel.satellite.link.LinkSecurity;
 import carousel.satellite.link.LinkSockets;
+import carousel.text.log.Futures;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -20,17 +21,20 @@ import java.util.Objects;
 import java.util.concurrent.ForkJoinPool;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Connects by TCP, on the node's loop. */
+/** Connects to satellites over TCP, on the node's loop. */
 record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements Dialler {
+    private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
     private static final int CONNECT_TIMEOUT_MILLIS = 2000;
 
-    /** What may wait for a satellite before it is cut off. */
+    /** A satellite is disconnected when more than this is queued for it. */
     private static final int BACKLOG_BYTES = 8 << 20;
 
     static Dialler of(EventLoop loop, LinkCredentials.Listener listener) throws IOException {
         if (!(loop instanceof NettyEventLoop netty)) {
-            throw new IOException("The event loop is not Netty's.");
+            throw new IOException("Satellite connections require the Netty event loop.");
         }
         return new NettyDialler(netty, new LinkCredentials(loop, LinkSecurity.Role.PARENT, listener));
     }
@@ -63,8 +67,11 @@ record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements
             connect(connection, named);
             return;
         }
-        var unused = NameLookups.resolve(named, connection::isWanted)
-                .thenApply(found -> loop.tryExecute(() -> connect(connection, found)));
+        Futures.logFailure(
+                NameLookups.resolve(named, connection::isWanted)
+                        .thenApply(found -> loop.tryExecute(() -> connect(connection, found))),
+                LOG,
+                "Resolving the address of a satellite");
     }
 
     private void connect(Connection connection, InetSocketAddress address) {
@@ -79,34 +86,37 @@ record NettyDialler(NettyEventLoop loop, LinkCredentials credentials) implements
                 .option(ChannelOption.TCP_NODELAY, true)
                 .handler(new ChannelInboundHandlerAdapter())
                 .connect(address);
-        var unused = connecting.addListener(connected -> {
+        Futures.ignore(connecting.addListener(connected -> {
             if (connected.isSuccess()) {
                 secure(connection, connecting.channel(), address);
             } else {
                 connection.failed(LinkFailure.of(connected.cause()).reason());
             }
-        });
+        }));
     }
 
-    /** The first word of TLS takes new keys: made on the loop for dozens of satellites, they would cost the ring its token. */
+    /**
+     * Starts the TLS handshake outside the loop. Generating keys for dozens of satellites on the loop would cause a
+     * token timeout.
+     */
     private void secure(Connection connection, Channel channel, InetSocketAddress address) {
         LinkSecurity security = Objects.requireNonNull(credentials.current());
         ForkJoinPool.commonPool().execute(() -> {
             SslHandler handler = security.newHandler(address);
             String problem = begin(handler);
-            var unused = loop.tryExecute(() -> {
+            loop.tryExecute(() -> {
                 if (problem == null && channel.isActive()) {
                     connection.opened(LinkChannel.of(channel, handler, BACKLOG_BYTES, connection));
                     channel.flush();
                 } else {
-                    var unusedClose = channel.close();
+                    Futures.ignore(channel.close());
                     connection.failed(problem == null ? "the connection was closed" : problem);
                 }
             });
         });
     }
 
-    /** Why a handshake cannot begin, or null. */
+    /** Starts the handshake. Returns the reason if that fails, and otherwise null. */
     private static @Nullable String begin(SslHandler handler) {
         try {
             handler.engine().beginHandshake();

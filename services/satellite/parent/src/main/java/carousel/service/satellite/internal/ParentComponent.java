@@ -26,8 +26,9 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** The satellite bundle's face: service 8 for the engine, and what it needs of the node's other services. */
+/** Registers the parent's service with the engine, and binds the node's services that satellites use. */
 @Component(
+        name = "carousel.service.satellite.internal.SatelliteComponent",
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = {ParentComponent.class, QuorumListener.class},
         immediate = true)
@@ -62,7 +63,6 @@ public final class ParentComponent implements QuorumListener, Connections.OtherS
             cardinality = ReferenceCardinality.OPTIONAL)
     private volatile @Nullable Quorum quorum;
 
-    /** Called by DS. */
     @Activate
     public ParentComponent(
             BundleContext bundle, @Reference EventLoop loop, @Reference Cpg cpg, @Reference GroupRelay relay) {
@@ -73,7 +73,6 @@ public final class ParentComponent implements QuorumListener, Connections.OtherS
         addressRegistration = bundle.registerService(AddressSource.class, new SatelliteAddresses(loop, service), null);
     }
 
-    /** Called by DS. */
     @Deactivate
     void deactivate() {
         addressRegistration.unregister();
@@ -103,15 +102,15 @@ public final class ParentComponent implements QuorumListener, Connections.OtherS
 
     @Override
     public void quorumChanged(QuorumState state) {
-        var unused = loop.tryExecute(() -> service.broadcast(new Frame.Quorum(state)));
+        loop.tryExecute(() -> service.broadcast(new Frame.Quorum(state)));
     }
 
     @Override
     public void membershipChanged(MembershipChange change) {
-        var unused = loop.tryExecute(() -> service.broadcast(new Frame.Membership(change)));
+        loop.tryExecute(() -> service.broadcast(new Frame.Membership(change)));
     }
 
-    /** For the command; on the loop only. */
+    /** Returns the service for the shell command. Use it only on the loop. */
     SatelliteService service() {
         return service;
     }

@@ -9,6 +9,7 @@ import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.loop.EventLoop;
 import carousel.service.satellite.internal.RosterMessage.Kind;
+import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -18,23 +19,26 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The group of all parents, in which they keep the roster. On the loop only. */
+/** The process group through which the parents keep their rosters in step. Use only on the loop. */
 final class ParentGroup implements InternalGroupListener, AutoCloseable {
     private static final String GROUP = InternalGroup.SATELLITES.groupName();
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
 
-    /** Whoever acts on the roster. */
+    /** Acts on the roster. */
     interface Owner {
-        /** The satellites that this node has. */
+        /** Returns the satellites that this node holds. */
         Collection<Integer> held();
 
-        /** Whether it gives them away. */
+        /** Returns whether this node is draining. */
         boolean isDraining();
 
-        /** A message has had its effect on the roster; it may ask this parent to do something. */
+        /**
+         * Handles a message after it has been applied to the roster. The message may request an action from this
+         * parent.
+         */
         void requestReceived(RosterMessage request);
 
-        /** The roster changed. */
+        /** Signals that the roster has changed. */
         void changed();
     }
 
@@ -43,7 +47,7 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
     private final Roster roster;
     private final Owner owner;
     private final CpgSession session;
-    /** What this turn of the loop brings, in order. */
+    /** The messages of the current loop iteration, in order. */
     private final ArrayDeque<RosterMessage> unsent = new ArrayDeque<>();
 
     ParentGroup(int nodeId, EventLoop loop, Cpg cpg, Roster roster, Owner owner) {
@@ -54,7 +58,7 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
         session = cpg.join(JoinRequest.of(GROUP).onLoop(loop), this);
     }
 
-    /** Tells all parents, this one included, of a satellite. */
+    /** Sends a message about one satellite. Consecutive messages of the same kind are merged. */
     void send(Kind kind, int argument, int satellite) {
         RosterMessage last = unsent.peekLast();
         if (last != null && last.kind() == kind && last.argument() == argument) {
@@ -65,7 +69,7 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
         }
     }
 
-    /** Tells all parents, this one included. */
+    /** Sends a message to all parents, including this one. */
     void send(RosterMessage message) {
         if (unsent.isEmpty()) {
             loop.execute(this::sendQueued);
@@ -76,19 +80,24 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
     private void sendQueued() {
         for (RosterMessage message = unsent.poll(); message != null; message = unsent.poll()) {
             String text = message.toString();
-            var unused = session.multicast(message.bytes()).exceptionally(failure -> {
-                LOG.warn("The other parents are not told {}: {}", text, failure.getMessage());
-                return null;
-            });
+            Futures.logFailure(
+                    session.multicast(message.bytes()).exceptionally(failure -> {
+                        LOG.warn("Cannot send {} to the other parents: {}", text, failure.getMessage());
+                        return null;
+                    }),
+                    LOG,
+                    "Sending to the other parents");
         }
     }
 
-    /** Says what this node has, which has to follow whatever it changes without a message. */
+    /** Sends this node's complete state. Call this after any change that no other message reports. */
     void sendState() {
         send(RosterMessage.of(Kind.STATE, owner.isDraining() ? 1 : 0, owner.held()));
     }
 
-    /** Whoever is new knows nothing, and those who were apart know different things. */
+    /**
+     * Starts a state exchange when parents join, because a new parent has no roster and rosters diverge in a partition.
+     */
     @Override
     public void groupChanged(InternalGroupChange change) {
         if (!change.concernsParticipants()) {
@@ -111,7 +120,7 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
         try {
             message = RosterMessage.read(bytes);
         } catch (IllegalArgumentException e) {
-            LOG.warn("Member {} of the group {} sent {}", sender, GROUP, e.getMessage());
+            LOG.warn("Dropped a malformed message from member {} of the group {}: {}", sender, GROUP, e.getMessage());
             return;
         }
         int parent = sender.nodeId();
@@ -121,8 +130,7 @@ final class ParentGroup implements InternalGroupListener, AutoCloseable {
             case UNABLE -> satellite -> roster.unable(parent, satellite);
             case STATE, MOVE, DRAIN, RESUME, SPREAD -> satellite -> {};
         };
-        if (roster.isKnown(
-                parent)) { // else it is from a time when they were apart, and the parent's state has it already
+        if (roster.isKnown(parent)) { // otherwise the message predates a merge, and the parent's state will include it
             message.satellites().forEach(each);
         }
         switch (message.kind()) {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Assigns satellites to parents. Every parent keeps a roster and applies the same messages in the same order, so all
  * reach the same result without negotiation. An unassigned satellite goes to a preferred parent, or else to the parent
- * with the fewest satellites. An orphan, whose parent has left, goes to its heir (the parent with a standby connection
- * to it) as long as the load stays even.
+ * with the fewest satellites. An orphan, whose parent has left, goes to the parent that has a standby connection to it,
+ * as long as the load stays even.
  */
 final class Roster {
     private SortedMap<Integer, Satellite> satellites;
@@ -39,12 +39,12 @@ final class Roster {
      * all rosters agree from then on, whatever they held before.
      */
     private final TreeMap<Integer, Integer> connectors = new TreeMap<>();
-    /** The satellites whose parent has just left. Cleared together with {@code callers}. */
+    /** The satellites whose parent has just left. Cleared together with {@code connectors}. */
     private final SortedSet<Integer> orphans = new TreeSet<>();
 
     /** The requested parent of each satellite that is being moved. */
     private final Map<Integer, Integer> requestedParents = new HashMap<>();
-    /** The parents that failed to reach each satellite. Cleared together with {@code callers}. */
+    /** The parents that failed to reach each satellite. Cleared together with {@code connectors}. */
     private final Map<Integer, Set<Integer>> unable = new HashMap<>();
 
     Roster(SortedMap<Integer, Satellite> satellites) {
@@ -230,7 +230,7 @@ final class Roster {
         return !holders.containsKey(satellite) && !connectors.containsKey(satellite);
     }
 
-    /** Returns the satellites of other parents for which this parent is the heir. */
+    /** Returns the satellites of other parents for which this parent is the standby. */
     SortedSet<Satellite> standbySatellites(int parent) {
         SortedSet<Satellite> result = new TreeSet<>();
         for (Satellite satellite : satellites.values()) {
@@ -242,8 +242,8 @@ final class Roster {
     }
 
     /**
-     * Returns the heir: the non-draining parent with the highest lot, other than the current parent; 0 if there is
-     * none. The heir does not change when any other parent leaves.
+     * Returns the standby parent: the non-draining parent with the highest weight, other than the current parent; 0 if
+     * there is none. It does not change when any other parent leaves.
      */
     private int standby(Satellite satellite) {
         int holder = holder(satellite.nodeId());

@@ -43,7 +43,7 @@ record RosterMessage(Kind kind, int argument, List<Integer> satellites) {
                     return kind;
                 }
             }
-            throw new IllegalArgumentException("a message of kind " + number);
+            throw new IllegalArgumentException("unknown message kind " + number);
         }
     }
 
@@ -75,7 +75,7 @@ record RosterMessage(Kind kind, int argument, List<Integer> satellites) {
     static RosterMessage read(ByteBuffer message) {
         ByteBuffer bytes = message.duplicate();
         if (bytes.remaining() < HEADER || (bytes.remaining() - HEADER) % Integer.BYTES != 0) {
-            throw new IllegalArgumentException("a message of " + bytes.remaining() + " bytes");
+            throw new IllegalArgumentException("invalid length of " + bytes.remaining() + " bytes");
         }
         Kind kind = Kind.of(bytes.get());
         int argument = bytes.getInt();

@@ -4,12 +4,12 @@ import java.net.InetSocketAddress;
 import java.util.List;
 
 /**
- * A satellite as corosync.conf names it.
+ * A satellite as configured in corosync.conf.
  *
- * @param nodeId its id, which no node of the ring has
- * @param address where it listens
- * @param parents nodes that are to have it if they can; empty when all are alike
- * @param grants what it may do in addition to the defaults of {@link SatelliteRights}
+ * @param nodeId its id, which no ring node has
+ * @param address the address on which it listens
+ * @param parents its preferred parents; empty if it has no preference
+ * @param grants its rights in addition to the defaults of {@link SatelliteRights}
  */
 record Satellite(int nodeId, String name, InetSocketAddress address, List<Integer> parents, Grants grants)
         implements Comparable<Satellite> {
@@ -25,7 +25,10 @@ record Satellite(int nodeId, String name, InetSocketAddress address, List<Intege
         this(nodeId, name, address, parents, Grants.NONE);
     }
 
-    /** A number that looks drawn by chance, is the same on all nodes, and higher for a preferred parent than for any other; not negative. */
+    /**
+     * Returns the rendezvous hash of this satellite and a parent. It is not negative, is the same on all nodes, and is
+     * higher for a preferred parent than for any other.
+     */
     long weight(int parent) {
         long mixed = (((long) nodeId << Integer.SIZE) + parent) * GOLDEN_RATIO;
         mixed = (mixed ^ (mixed >>> Integer.SIZE)) * GOLDEN_RATIO;
@@ -37,7 +40,7 @@ record Satellite(int nodeId, String name, InetSocketAddress address, List<Intege
         return Integer.compare(nodeId, other.nodeId);
     }
 
-    /** Its id and name for people. */
+    /** Returns the id and the name, for messages. */
     @Override
     public String toString() {
         return Integer.toUnsignedString(nodeId) + " (" + name + ")";

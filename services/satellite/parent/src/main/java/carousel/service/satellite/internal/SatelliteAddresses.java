@@ -2,15 +2,19 @@ package carousel.service.satellite.internal;
 
 import carousel.api.cfg.AddressSource;
 import carousel.api.loop.EventLoop;
+import carousel.text.log.Futures;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Provides the configured addresses of satellites, which {@code corosync-cpgtool} prints next to their ids. */
 record SatelliteAddresses(EventLoop loop, SatelliteService service) implements AddressSource {
+    private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
     /** A tool must not wait for a name server that does not answer. */
     private static final long TIMEOUT_SECONDS = 2;
 
@@ -18,7 +22,7 @@ record SatelliteAddresses(EventLoop loop, SatelliteService service) implements A
     public CompletableFuture<List<InetAddress>> addresses(int nodeId) {
         CompletableFuture<List<InetAddress>> result = new CompletableFuture<>();
         // If the loop has ended, the timeout completes the result.
-        var unused = loop.tryExecute(() -> lookUp(nodeId, result));
+        loop.tryExecute(() -> lookUp(nodeId, result));
         // The extra stage keeps the callers' continuations off the loop.
         return result.completeOnTimeout(List.of(), TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .thenApplyAsync(addresses -> addresses, ForkJoinPool.commonPool());
@@ -31,8 +35,11 @@ record SatelliteAddresses(EventLoop loop, SatelliteService service) implements A
             result.complete(List.of());
             return;
         }
-        var unused = NameLookups.resolve(satellite.address(), () -> !result.isDone())
-                .thenAccept(found -> result.complete(
-                        Optional.ofNullable(found.getAddress()).stream().toList()));
+        Futures.logFailure(
+                NameLookups.resolve(satellite.address(), () -> !result.isDone())
+                        .thenAccept(found -> result.complete(
+                                Optional.ofNullable(found.getAddress()).stream().toList())),
+                LOG,
+                "Resolving the address of a satellite");
     }
 }

@@ -13,9 +13,10 @@ import carousel.api.loop.EventLoop;
 import carousel.api.quorum.Votequorum;
 import carousel.satellite.link.Call;
 import carousel.satellite.link.Frame;
-import carousel.satellite.link.LogBackoff;
 import carousel.satellite.link.ReadablePrefixes;
 import carousel.satellite.link.Result;
+import carousel.text.log.Futures;
+import carousel.text.log.LogLimiter;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,16 +31,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers the requests of one satellite with this node's services, within its rights. On the loop only. */
+/** Serves one satellite's requests from this node's services, within the satellite's rights. Use only on the loop. */
 final class SatelliteRequestHandler {
     private static final Logger LOG = LoggerFactory.getLogger("SATELLITE");
 
-    /** Keys that one satellite may follow. */
+    /** The maximum number of cmap trackers of one satellite. */
     private static final int MAX_TRACKS = 1000;
 
     private static final int MAX_PENDING_REQUESTS = 1000;
 
-    private static final String NO_SERVICE = "The parent has no such service.";
+    private static final String NO_SERVICE = "The requested service is not running on the parent.";
 
     /** The node's services. Each is looked up for every request, because bundles come and go; null while absent. */
     interface Services {
@@ -61,7 +62,7 @@ final class SatelliteRequestHandler {
     private final SatelliteRights rights;
     private final Consumer<Frame> satellite;
     private final Map<Integer, CmapTrack> tracks = new HashMap<>();
-    private final LogBackoff deniedWrites = new LogBackoff();
+    private final LogLimiter deniedWrites = ConnectionLog.newLimiter();
     private CompletableFuture<Void> lastLimitedWrite = CompletableFuture.completedFuture(null);
     private int pendingRequests;
 
@@ -73,7 +74,7 @@ final class SatelliteRequestHandler {
         this.satellite = satellite;
     }
 
-    /** Sends exactly one answer, now or later. A failure is answered with a refusal. */
+    /** Sends exactly one response, now or later. A failure is sent as an error result. */
     void handle(Frame.Request request) {
         CompletableFuture<? extends Result> outcome;
         try {
@@ -81,21 +82,24 @@ final class SatelliteRequestHandler {
         } catch (CorosyncException e) {
             outcome = CompletableFuture.failedFuture(e);
         }
-        CompletableFuture<Frame> answer = outcome.handle((result, failure) ->
+        CompletableFuture<Frame> response = outcome.handle((result, failure) ->
                 new Frame.Response(request.number(), failure == null ? result : errorResult(failure)));
-        if (answer.isDone()) {
-            satellite.accept(answer.join());
+        if (response.isDone()) {
+            satellite.accept(response.join());
             return;
         }
         pendingRequests++;
-        var unused = answer.thenAccept(frame -> onLoop(() -> {
-            pendingRequests--;
-            satellite.accept(frame);
-        }));
+        Futures.logFailure(
+                response.thenAccept(frame -> onLoop(() -> {
+                    pendingRequests--;
+                    satellite.accept(frame);
+                })),
+                LOG,
+                "Responding to a satellite");
     }
 
     private void onLoop(Runnable task) {
-        var unused = loop.tryExecute(task);
+        loop.tryExecute(task);
     }
 
     private CompletableFuture<? extends Result> perform(Call call) {
@@ -114,9 +118,9 @@ final class SatelliteRequestHandler {
         try {
             rights.check(call);
         } catch (CorosyncException e) {
-            // Programs routinely probe for keys, so only denied writes deserve a warning.
-            if ((call instanceof Call.Put || call instanceof Call.Adjust) && deniedWrites.isDue(loop.nanoTime())) {
-                LOG.warn("{}{}", e.getMessage(), deniedWrites.takeSkipped());
+            // Clients routinely probe for keys, so only denied writes deserve a warning.
+            if ((call instanceof Call.Put || call instanceof Call.Adjust) && deniedWrites.tryAcquire(loop.nanoTime())) {
+                LOG.warn("{}{}", e.getMessage(), deniedWrites.takeSuffix());
             } else {
                 LOG.debug("{}", e.getMessage());
             }
@@ -215,7 +219,8 @@ final class SatelliteRequestHandler {
     private void addTrack(Cmap map, Call.Track track) {
         if (tracks.size() >= MAX_TRACKS) {
             throw new CorosyncException(
-                    CorosyncStatus.TRY_AGAIN, "A satellite follows " + MAX_TRACKS + " keys at most.");
+                    CorosyncStatus.TRY_AGAIN,
+                    "A satellite can have at most " + MAX_TRACKS + " cmap trackers. Close one and try again.");
         }
         Set<CmapEvent.Kind> kinds = EnumSet.noneOf(CmapEvent.Kind.class);
         for (CmapEvent.Kind kind : CmapEvent.Kind.values()) {
@@ -241,7 +246,7 @@ final class SatelliteRequestHandler {
         }
     }
 
-    /** The satellite is gone. */
+    /** Closes the satellite's trackers when it disconnects. */
     void close() {
         tracks.values().forEach(CmapTrack::close);
         tracks.clear();

@@ -28,13 +28,12 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
     private final Dialler.Factory diallerFactory;
 
     private @Nullable ServiceContext node;
-    /** Null while the node is no parent. */
+    /** Null while the node is not a parent. */
     private @Nullable Connections connections;
 
     private List<Integer> members = List.of();
     private RingId ring = RingId.NONE;
 
-    /** A service that is in no node yet. */
     SatelliteService(Cpg cpg, GroupRelay relay, Connections.OtherServices services, Dialler.Factory diallerFactory) {
         this.cpg = cpg;
         this.relay = relay;
@@ -42,7 +41,7 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
         this.diallerFactory = diallerFactory;
     }
 
-    /** Null while the node is no parent. */
+    /** Null while the node is not a parent. */
     @Nullable
     Connections connections() {
         return connections;
@@ -69,10 +68,10 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
         configure(context, context.control().configuration());
     }
 
-    /** The node is a parent from the first configuration on that names satellites. */
+    /** Applies a configuration. The node becomes a parent with the first configuration that names satellites. */
     private void configure(ServiceContext present, ClusterConfiguration configuration) {
         SatelliteSettings settings = SatelliteSettings.of(configuration);
-        settings.problems().forEach(problem -> LOG.error("These satellites are left out: {}", problem));
+        settings.problems().forEach(problem -> LOG.error("Ignoring an invalid section of corosync.conf: {}", problem));
         Connections parent = connections;
         if (parent == null && settings.satellites().isEmpty()) {
             return;
@@ -82,7 +81,7 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
                 Dialler dialler = diallerFactory.create(present.loop(), this);
                 parent = new Connections(present, cpg, relay, dialler, services, settings.satellites());
             } catch (IOException e) {
-                LOG.error("The configuration of satellites is not followed: {}", e.getMessage());
+                LOG.error("This node cannot be a parent: {}", e.getMessage());
                 return;
             }
             parent.ringFormed(ring, members);
@@ -130,7 +129,7 @@ final class SatelliteService implements LocalService, LinkCredentials.Listener {
         }
     }
 
-    /** Tells all satellites. */
+    /** Sends a frame to all satellites. */
     void broadcast(Frame frame) {
         Connections parent = connections;
         if (parent != null) {

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The section {@code satellites} of corosync.conf, which daemons keep and ignore. Each section in it has a name of its own, and stands for one satellite or for
- * many with consecutive ids, whose addresses an {@link AddressRule} gives:
+ * The section {@code satellites} of corosync.conf, which Corosync daemons ignore. Each subsection has a unique name, and
+ * defines one satellite or several with consecutive ids. An {@link AddressRule} gives their addresses:
  *
  * <pre>
  * satellites {
@@ -32,18 +32,18 @@ import org.jspecify.annotations.Nullable;
  * }
  * </pre>
  *
- * @param satellites by their ids
- * @param problems a sentence for each section that is left out
+ * @param satellites the satellites by node id
+ * @param problems an error message for each section that was skipped
  */
 record SatelliteSettings(SortedMap<Integer, Satellite> satellites, List<String> problems) {
     static final String SECTION = "satellites.";
 
-    /** Most satellites of one section, and the highest id. */
+    /** The upper limit for node ids, ports and the number of satellites in one section. */
     private static final int MAX_NUMBER = 65_535;
 
     private static final Pattern CMAP_PREFIX = Pattern.compile("[A-Za-z0-9._/:-]+");
 
-    /** What the configuration says of satellites; those that cannot be are left out. */
+    /** Parses the satellites of a configuration. Invalid sections are skipped. */
     static SatelliteSettings of(ClusterConfiguration configuration) {
         return of(
                 configuration.keys(),
@@ -51,7 +51,7 @@ record SatelliteSettings(SortedMap<Integer, Satellite> satellites, List<String> 
     }
 
     /**
-     * The same from the parts.
+     * Parses the satellites from the configuration keys.
      *
      * @param members the ids of the ring's nodes
      */
@@ -70,12 +70,13 @@ record SatelliteSettings(SortedMap<Integer, Satellite> satellites, List<String> 
             try {
                 for (Satellite satellite : read(section, new Section(SECTION + section + ".", keys))) {
                     if (members.contains(satellite.nodeId())) {
-                        throw new IllegalArgumentException("nodeid " + satellite.nodeId() + " is a node of the ring");
+                        throw new IllegalArgumentException(
+                                "nodeid " + satellite.nodeId() + " is already used by a node of the ring");
                     }
                     Satellite other = satellites.putIfAbsent(satellite.nodeId(), satellite);
                     if (other != null) {
                         throw new IllegalArgumentException(
-                                "nodeid " + satellite.nodeId() + " is satellite " + other.name() + " already");
+                                "nodeid " + satellite.nodeId() + " is already used by satellite " + other.name());
                     }
                 }
             } catch (IllegalArgumentException e) {
@@ -103,7 +104,7 @@ record SatelliteSettings(SortedMap<Integer, Satellite> satellites, List<String> 
                     return number;
                 }
             } catch (NumberFormatException e) {
-                // told below
+                // reported below
             }
             throw new IllegalArgumentException(key + (text == null ? " is missing" : " is \"" + text + "\"")
                     + ", expected a number from 1 to " + max);

@@ -19,7 +19,7 @@ import org.osgi.service.component.annotations.Reference;
         property = {"osgi.command.scope=carousel", "osgi.command.function=satellites"})
 public final class SatellitesCommand {
     private static final String USAGE =
-            "usage: satellites [standby | move SATELLITE PARENT | drain PARENT | resume PARENT | spread]; all are node ids";
+            "usage: satellites [standby | move SATELLITE PARENT | drain PARENT | resume PARENT | spread]; SATELLITE and PARENT are node ids";
     private static final long TIMEOUT_SECONDS = 5;
 
     private final ParentComponent component;
@@ -42,7 +42,7 @@ public final class SatellitesCommand {
         RosterMessage request = request(List.of(arguments));
         return queryOnLoop(connections -> {
             connections.submit(request);
-            return "the parents are told";
+            return "request sent to the parents";
         });
     }
 
@@ -84,7 +84,7 @@ public final class SatellitesCommand {
                                 Connections connections = component.service().connections();
                                 if (connections == null) {
                                     throw new IllegalStateException(
-                                            "This node is no parent: its corosync.conf has no section satellites that it can use; its log says more.");
+                                            "This node is not a parent: its corosync.conf has no usable satellites section. See the log for details.");
                                 }
                                 return query.apply(connections);
                             },
@@ -94,9 +94,9 @@ public final class SatellitesCommand {
             if (e.getCause() instanceof RuntimeException failure) {
                 throw failure;
             }
-            throw new IllegalStateException("The node does not answer.", e);
+            throw new IllegalStateException("The command failed: " + e.getCause(), e);
         } catch (TimeoutException e) {
-            throw new IllegalStateException("The node does not answer.", e);
+            throw new IllegalStateException("The node did not respond within " + TIMEOUT_SECONDS + " s.", e);
         }
     }
 }

@@ -52,7 +52,7 @@ final class Standbys {
         for (Connection connection : List.copyOf(connections.values())) {
             if (!wanted.contains(connection.satellite())) {
                 connections.remove(connection.satellite().nodeId());
-                connection.close(Reason.LEAVE, "this node stands by no more");
+                connection.close(Reason.LEAVE, "the standby connection is no longer needed");
             }
         }
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ConnectionLogTest {
     private static final Satellite EDGE = new Satellite(1001, "edge", new InetSocketAddress(0), List.of());
-    private static final String PREFIX = "Satellite 1001 (edge) cannot be had: ";
+    private static final String PREFIX = "Cannot connect to satellite 1001 (edge): ";
 
     private final ManualLoop loop = new ManualLoop();
     private final List<String> warnings = new ArrayList<>();

@@ -108,7 +108,7 @@ class ConnectionTest {
 
         @Override
         public void lost(Connection lost, boolean wasMember, String reason) {
-            log.add((wasMember ? "lost: " : "in vain: ") + reason);
+            log.add((wasMember ? "lost: " : "failed: ") + reason);
         }
     }
 
@@ -161,20 +161,20 @@ class ConnectionTest {
     void rejectsWrongSatelliteId() {
         greet(Frame.VERSION, "cluster", 7);
         assertTrue(sent(wire).contains("it is satellite 7, not 1001 (edge)"));
-        assertEquals(List.of("in vain: it is satellite 7, not 1001 (edge)"), log);
+        assertEquals(List.of("failed: it is satellite 7, not 1001 (edge)"), log);
         assertFalse(wire.isOpen());
     }
 
     @Test
     void rejectsWrongCluster() {
         greet(Frame.VERSION, "other", ID);
-        assertEquals(List.of("in vain: it is of cluster \"other\", this node of \"cluster\""), log);
+        assertEquals(List.of("failed: it belongs to cluster \"other\", expected \"cluster\""), log);
     }
 
     @Test
     void rejectsOldVersion() {
         greet(1, "cluster", ID);
-        assertEquals(List.of("in vain: it speaks version 1, expected 2 or higher"), log);
+        assertEquals(List.of("failed: it uses protocol version 1, expected 2 or higher"), log);
     }
 
     @Test
@@ -182,7 +182,7 @@ class ConnectionTest {
         connection.opened(channel);
         connection.authenticated(channel);
         connection.received(channel, new Frame.Ready());
-        assertEquals(List.of("in vain: it said something out of turn"), log);
+        assertEquals(List.of("failed: it sent an unexpected frame during connection setup"), log);
     }
 
     @Test
@@ -190,7 +190,7 @@ class ConnectionTest {
         greet(Frame.VERSION, "cluster", ID);
         connection.received(channel, message());
         connection.received(channel, new Frame.Ready());
-        assertEquals(List.of("in vain: A message of a satellite is empty."), log);
+        assertEquals(List.of("failed: A message of a satellite is empty."), log);
     }
 
     /** Meanwhile no more is read, so that the satellite's own senders slow down. */
@@ -215,7 +215,7 @@ class ConnectionTest {
         ByteBuf large = Unpooled.wrappedBuffer(new byte[2000]);
         wire.unsafe().outboundBuffer().setUserDefinedWritability(1, false); // as when the socket takes no more
         connection.write(large);
-        assertEquals(List.of("dismiss 1001 NODEDOWN", "lost: it does not read what it is sent"), log);
+        assertEquals(List.of("dismiss 1001 NODEDOWN", "lost: it is not reading its messages fast enough"), log);
     }
 
     @Test
@@ -223,7 +223,7 @@ class ConnectionTest {
         begin();
         wire.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
         connection.received(channel, new Frame.Request(1, new Call.Nodes()));
-        assertEquals(List.of("dismiss 1001 NODEDOWN", "lost: it does not read what it is sent"), log);
+        assertEquals(List.of("dismiss 1001 NODEDOWN", "lost: it is not reading its messages fast enough"), log);
     }
 
     @Test
@@ -249,7 +249,7 @@ class ConnectionTest {
     void oversizedJoinIsNotStored() {
         greet(Frame.VERSION, "cluster", ID);
         connection.received(channel, message(new int[1000]));
-        assertEquals(List.of("in vain: it sent a message that is too long for a join"), log);
+        assertEquals(List.of("failed: it sent a message that is too long for a join"), log);
     }
 
     @Test

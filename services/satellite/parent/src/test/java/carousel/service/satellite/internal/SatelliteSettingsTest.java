@@ -77,15 +77,15 @@ class SatelliteSettingsTest {
                 "edge.nodeid=1001 | satellites.edge: address is missing, expected an IP address, a host, a network like 10.1.0.0/24, or hosts like edge[1-300]",
                 "edge.nodeid=1001 edge.address=10.1.0.256 | satellites.edge: address is \"10.1.0.256\", expected an IP address, a host, a network like 10.1.0.0/24, or hosts like edge[1-300]",
                 "edge.nodeid=1001 edge.address=e[9-1] | satellites.edge: address is \"e[9-1]\", expected an IP address, a host, a network like 10.1.0.0/24, or hosts like edge[1-300]",
-                "edge.nodeid=1001 edge.address=10.0.0.0/8 | satellites.edge: address is \"10.0.0.0/8\", expected the beginning of a network of /16 to /30",
-                "edge.nodeid=1001 edge.address=10.0.0.7/24 | satellites.edge: address is \"10.0.0.7/24\", expected the beginning of a network of /16 to /30",
+                "edge.nodeid=1001 edge.address=10.0.0.0/8 | satellites.edge: address is \"10.0.0.0/8\", expected a network address with a prefix length from /16 to /30",
+                "edge.nodeid=1001 edge.address=10.0.0.7/24 | satellites.edge: address is \"10.0.0.7/24\", expected a network address with a prefix length from /16 to /30",
                 "edge.nodeid=9 edge.address=e[1-3] edge.count=4 | satellites.edge: count is \"4\", expected a number from 1 to 3",
-                "edge.nodeid=3 edge.address=10.1.0.9 | satellites.edge: nodeid 3 is a node of the ring",
+                "edge.nodeid=3 edge.address=10.1.0.9 | satellites.edge: nodeid 3 is already used by a node of the ring",
                 "edge.nodeid=65535 edge.count=2 edge.address=10.1.0.9 | satellites.edge: the last nodeid is 65536, expected at most 65535",
                 "edge.nodeid=9 edge.address=10.1.0.9 edge.parents=a | satellites.edge: parents is \"a\", expected node ids",
                 "edge.nodeid=9 edge.address=10.1.0.9 edge.cmap_write=a., | satellites.edge: cmap_write is \"a.,\", expected prefixes of cmap keys such as \"shop.\", or * for all keys",
                 "edge.nodeid=9 edge.address=10.1.0.9 edge.cmap_read=a.* | satellites.edge: cmap_read is \"a.*\", expected prefixes of cmap keys such as \"shop.\", or * for all keys",
-                "a.nodeid=9 a.address=10.1.0.9 b.nodeid=9 b.address=10.1.0.8 | satellites.b: nodeid 9 is satellite a already",
+                "a.nodeid=9 a.address=10.1.0.9 b.nodeid=9 b.address=10.1.0.8 | satellites.b: nodeid 9 is already used by satellite a",
             })
     void skipsInvalidSectionWithReason(String lines, String problem) {
         assertEquals(List.of(problem), read(lines.split(" ", -1)).problems());
