@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three nodes of the distribution full are administered as one. Node 3 takes signed bundles only, and is in the group web. */
 @Timeout(240)
 class AdministrationIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String PASSWORD = "changeit";
     private static final String CLUSTER = """
             system {
@@ -49,7 +49,7 @@ class AdministrationIT {
             """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<NodeProcess> nodes = new ArrayList<>();
 
@@ -61,7 +61,7 @@ class AdministrationIT {
     }
 
     @Test
-    void threeNodesAreAdministeredAsOne() throws Exception {
+    void deploysRunsAndConfiguresOnThreeNodes() throws Exception {
         startNodes();
         onlyNodesWithTheKeyTakePart();
         answersAreGathered();
@@ -77,14 +77,14 @@ class AdministrationIT {
     }
 
     private void onlyNodesWithTheKeyTakePart() throws Exception {
-        Await.untilHolds("the commands are there", PATIENCE, () -> assertFails("on all ring", "is off on this node"));
+        Await.untilHolds("the commands are there", TIMEOUT, () -> assertFails("on all ring", "is disabled on this node"));
         assertFalse(node(1).shell("cpg groups").contains("carousel.administration"));
-        node(1).shell("keygen -k " + folder.resolve("key"));
+        node(1).shell("keygen -k " + directory.resolve("key"));
         giveKey(1, "");
         giveKey(2, "");
         awaitPeers(1, 2);
         node(3).shell("cpg join carousel.administration; cpg send carousel.administration hello");
-        assertFails("on node3 ring", "node3 takes no part");
+        assertFails("on node3 ring", "node3 does not take part");
         giveKey(3, "Web");
         for (int id = 1; id <= 3; id++) {
             awaitPeers(id, 3);
@@ -95,7 +95,7 @@ class AdministrationIT {
         assertEquals("node2: 2\nnode3: 3", node(1).shell("on 3,node2 'cmapctl -q -g runtime.votequorum.this_node_id'"));
         assertContains(assertFails("on --json all nonsense", "failed on node1, node2, node3"), "\"status\": 127");
         assertContains(
-                assertFails("on --json 2 'keygen -k " + folder.resolve("no/key") + "'", "failed on node2"),
+                assertFails("on --json 2 'keygen -k " + directory.resolve("no/key") + "'", "failed on node2"),
                 "\"status\": 2,");
     }
 
@@ -104,8 +104,8 @@ class AdministrationIT {
         assertContains(node(1).shell("config -h"), "FACTORY~NAME");
         assertFails("on node4 ring", "There is no node \"node4\"");
         assertFails("on --timeout 0 all ring", "a timeout of 1 to 3600");
-        assertFails("deploy " + folder.resolve("none.jar"), "No such file");
-        assertFails("deploy " + folder.resolve("corosync.conf"), "is not a bundle");
+        assertFails("deploy " + directory.resolve("none.jar"), "No such file");
+        assertFails("deploy " + directory.resolve("corosync.conf"), "is not a bundle");
         assertFails("undeploy carousel.engine", "No bundle carousel.engine is deployed");
         assertFails("config set orders limit", "takes KEY=VALUE");
         assertFails("config set carousel.administration key=other", "cannot be shared");
@@ -113,7 +113,7 @@ class AdministrationIT {
 
     private void nothingStartsWhenOneRefuses() throws Exception {
         assertFails(
-                "deploy " + OrdersBundle.write(folder.resolve("unsigned.jar"), "1", Map.of()),
+                "deploy " + OrdersBundle.write(directory.resolve("unsigned.jar"), "1", Map.of()),
                 "node3: it is not signed");
         assertFails(
                 "deploy " + signed("1", Map.of("Import-Package", "com.example.absent")),
@@ -129,7 +129,7 @@ class AdministrationIT {
                 "node1: started\n",
                 assertFails(
                         "deploy " + signed("2", Map.of("Fails-On", "node2")),
-                        "node2: its component orders fails: java.io.IOException: no database"));
+                        "node2: its component orders failed: java.io.IOException: no database"));
         assertEquals(List.of("1 -", "1 -", "1 -"), orders());
     }
 
@@ -148,7 +148,7 @@ class AdministrationIT {
             node(1).shell("config unset orders; config set orders limit=" + limit);
             awaitOrders("1 " + limit, "1 " + limit, "1 a lot");
         }
-        assertFalse(node(2).log().contains("The events of Config Admin"), node(2)::log);
+        assertFalse(node(2).log().contains("Config Admin has not delivered its events"), node(2)::log);
         node(1).shell("config unset orders");
         awaitOrders("1 -", "1 -", "1 a lot");
     }
@@ -160,7 +160,7 @@ class AdministrationIT {
         awaitOrders("1 -", "1 -", "");
         assertContains(node(1).log(), "bundle orders 3.0.0 runs");
 
-        node(1).awaitMembers(PATIENCE, 1, 2);
+        node(1).awaitMembers(TIMEOUT, 1, 2);
         assertContains(
                 node(1).shell("deploy --json " + signed("4", Map.of())),
                 "{\"node_id\": 3, \"name\": \"node3\", \"in_ring\": false}");
@@ -177,7 +177,7 @@ class AdministrationIT {
         String keytool =
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
         ProgramRun made = ProgramRun.of(
-                folder,
+                directory,
                 List.of(
                         keytool,
                         "-genkeypair",
@@ -192,15 +192,15 @@ class AdministrationIT {
         assertEquals(0, made.status(), made::errors);
         Files.writeString(
                 Files.createDirectories(etc(3)).resolve("framework.properties"),
-                "carousel.signers=" + folder.resolve("signers.p12") + "\ncarousel.signers.password=" + PASSWORD);
+                "carousel.signers=" + directory.resolve("signers.p12") + "\ncarousel.signers.password=" + PASSWORD);
         String nodelist = Stream.of(1, 2, 3)
                 .map("node {\nname: node%1$d\nnodeid: %1$d\nring0_addr: 127.0.24.%1$d\n}\n"::formatted)
                 .collect(Collectors.joining("", "nodelist {\n", "}\n"));
-        Path configuration = Files.writeString(folder.resolve("corosync.conf"), CLUSTER + nodelist);
+        Path configuration = Files.writeString(directory.resolve("corosync.conf"), CLUSTER + nodelist);
         for (String name : List.of("node1", "node2", "node3")) {
             nodes.add(new NodeProcess(
                     Path.of(System.getProperty("full.dir")),
-                    folder.resolve(name),
+                    directory.resolve(name),
                     List.of(),
                     "-c",
                     configuration.toString(),
@@ -208,23 +208,23 @@ class AdministrationIT {
                     name));
         }
         for (NodeProcess node : nodes) {
-            node.awaitMembers(PATIENCE, 1, 2, 3);
+            node.awaitMembers(TIMEOUT, 1, 2, 3);
         }
     }
 
     /** As an editor of Windows saves it. */
     private void giveKey(int id, String groups) throws IOException {
         Path written = Files.writeString(
-                folder.resolve("settings"), "\uFEFFkey=" + folder.resolve("key") + "\r\ngroups = " + groups + "\r\n");
+                directory.resolve("settings"), "\uFEFFkey=" + directory.resolve("key") + "\r\ngroups = " + groups + "\r\n");
         Files.move(written, etc(id).resolve("carousel.administration.cfg"));
     }
 
     private Path signed(String version, Map<String, String> headers) throws Exception {
         char[] password = PASSWORD.toCharArray();
-        KeyStore.Entry key = KeyStore.getInstance(folder.resolve("signers.p12").toFile(), password)
+        KeyStore.Entry key = KeyStore.getInstance(directory.resolve("signers.p12").toFile(), password)
                 .getEntry("mykey", new KeyStore.PasswordProtection(password));
-        Path jar = folder.resolve("orders.jar");
-        try (ZipFile unsigned = new ZipFile(OrdersBundle.write(folder.resolve("unsigned.jar"), version, headers)
+        Path jar = directory.resolve("orders.jar");
+        try (ZipFile unsigned = new ZipFile(OrdersBundle.write(directory.resolve("unsigned.jar"), version, headers)
                         .toFile());
                 OutputStream out = Files.newOutputStream(jar)) {
             new JarSigner.Builder((KeyStore.PrivateKeyEntry) key).build().sign(unsigned, out);
@@ -237,13 +237,13 @@ class AdministrationIT {
     }
 
     private Path etc(int id) {
-        return folder.resolve("node" + id).resolve("etc");
+        return directory.resolve("node" + id).resolve("etc");
     }
 
     private void awaitPeers(int id, int count) throws InterruptedException {
         Await.until(
                 count + " nodes take part",
-                PATIENCE,
+                TIMEOUT,
                 () -> node(id).shell("on all 'cmapctl -g totem.token'").lines().count() == count);
     }
 
@@ -257,7 +257,7 @@ class AdministrationIT {
     }
 
     private void awaitOrders(String... expected) throws InterruptedException {
-        Await.untilHolds("versions and settings", PATIENCE, () -> assertEquals(List.of(expected), orders()));
+        Await.untilHolds("versions and settings", TIMEOUT, () -> assertEquals(List.of(expected), orders()));
     }
 
     /** Runs a line on node 1, and returns its output. */

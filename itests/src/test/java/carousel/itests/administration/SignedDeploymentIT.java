@@ -26,20 +26,20 @@ class SignedDeploymentIT {
     private static final String PASSWORD = "changeit";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void onlySignedBundlesAreDeployedAndAllIsTold() throws Exception {
-        Path home = Files.createDirectory(folder.resolve("home"));
+    void deploysOnlySignedBundlesAndLogsRejections() throws Exception {
+        Path home = Files.createDirectory(directory.resolve("home"));
         Path keys = home.resolve("etc/signers.p12");
         UnpackedNode unsecured = UnpackedNode.start(Path.of(System.getProperty("minimal.archive")), home);
         unsecured.await(
                 "the node is ready", () -> Files.exists(unsecured.state().resolve("ready")));
-        // it throws in its start: the folder of its file is not there
+        // it throws in its start: the directory of its file is not there
         ProbeBundle.drop(
                 home.resolve("deploy/probe.jar"),
                 "0.9.0",
-                folder.resolve("nowhere").resolve("told"));
+                directory.resolve("nowhere").resolve("told"));
         unsecured.await(
                 "the failure is told",
                 () -> unsecured.console().contains("NoSuchFileException")
@@ -47,13 +47,13 @@ class SignedDeploymentIT {
         assertTrue(unsecured.shell("carousel:ring").contains("Members"), "the node goes on");
         Files.delete(home.resolve("deploy/probe.jar"));
         unsecured.await("it is removed", () -> unsecured.console().contains("0.9.0 was removed"));
-        ProbeBundle.drop(home.resolve("deploy/probe.jar"), ProbeBundle.HANGING, folder.resolve("told"));
+        ProbeBundle.drop(home.resolve("deploy/probe.jar"), ProbeBundle.HANGING, directory.resolve("told"));
         unsecured.await(
                 "the one that hangs is interrupted",
                 () -> unsecured.console().contains("bundle " + ProbeBundle.NAME + " 0.0.9 hangs in its start"));
         Files.delete(home.resolve("deploy/probe.jar"));
-        ProbeBundle.drop(home.resolve("deploy/next.jar"), "0.9.1", folder.resolve("next"));
-        unsecured.await("the next one runs", () -> Files.exists(folder.resolve("next")));
+        ProbeBundle.drop(home.resolve("deploy/next.jar"), "0.9.1", directory.resolve("next"));
+        unsecured.await("the next one runs", () -> Files.exists(directory.resolve("next")));
         Files.delete(home.resolve("deploy/next.jar"));
         unsecured.await("it is removed", () -> unsecured.console().contains("0.9.1 was removed"));
         unsecured.process().destroy();
@@ -78,11 +78,11 @@ class SignedDeploymentIT {
         UnpackedNode node = unsecured.another();
         try {
             node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
-            Path told = folder.resolve("told");
+            Path told = directory.resolve("told");
             ProbeBundle.drop(home.resolve("deploy/unsigned.jar"), "1.0.0", told);
             node.await(
                     "it is refused", () -> node.console().contains("unsigned.jar is not deployed: it is not signed"));
-            Path signed = folder.resolve("signed.jar");
+            Path signed = directory.resolve("signed.jar");
             ProbeBundle.drop(signed, "1.0.1", told);
             run("jarsigner", "-keystore", keys.toString(), "-storepass", PASSWORD, signed.toString(), "me");
             assertFalse(Files.exists(told), "the unsigned one did not run");
@@ -95,7 +95,7 @@ class SignedDeploymentIT {
                     () -> node.console().contains("bundle " + ProbeBundle.NAME + " 1.0.1 was deployed from file:"));
             String providers = node.shell("carousel:providers");
             assertTrue(
-                    providers.contains("Deployed while the node runs:") && providers.contains("deploy/signed.jar"),
+                    providers.contains("Deployed at run time:") && providers.contains("deploy/signed.jar"),
                     providers);
             String json = node.shell("carousel:providers --json");
             assertTrue(json.contains("\"deployed\"") && json.contains("deploy/signed.jar\""), json);
@@ -118,12 +118,12 @@ class SignedDeploymentIT {
     }
 
     /** As jarsigner does, which would be one process a bundle. */
-    private static void signAll(Path folder, Path keys) throws Exception {
+    private static void signAll(Path directory, Path keys) throws Exception {
         KeyStore store = KeyStore.getInstance(keys.toFile(), PASSWORD.toCharArray());
         JarSigner signer = new JarSigner.Builder((KeyStore.PrivateKeyEntry)
                         store.getEntry("me", new KeyStore.PasswordProtection(PASSWORD.toCharArray())))
                 .build();
-        try (Stream<Path> bundles = Files.list(folder)) {
+        try (Stream<Path> bundles = Files.list(directory)) {
             for (Path bundle :
                     bundles.filter(file -> file.toString().endsWith(".jar")).toList()) {
                 Path signed = bundle.resolveSibling(bundle.getFileName() + ".signed");

@@ -30,7 +30,10 @@ import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets this node take part when its settings name a key. Without one it joins no group and takes no order. */
+/**
+ * Enables administration if this node's settings name a key. Without a key, the node joins no group and accepts no
+ * requests.
+ */
 @Component(
         configurationPid = Settings.PID,
         service = {Administration.class, ConfigurationListener.class},
@@ -38,7 +41,10 @@ import org.slf4j.LoggerFactory;
 public final class Administration implements ConfigurationListener {
     private static final Logger LOG = LoggerFactory.getLogger("ADMIN");
 
-    /** For a node's reply to one step; well above the time after which a node interrupts a start. */
+    /**
+     * The timeout for a node's reply to one step. It is well above the time after which a node interrupts a bundle's
+     * start.
+     */
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
 
     private final BundleContext context;
@@ -47,7 +53,6 @@ public final class Administration implements ConfigurationListener {
     private volatile @Nullable Initiator initiator;
     private volatile String disabledReason = "";
 
-    /** Called by DS. */
     @Activate
     public Administration(
             BundleContext context,
@@ -100,7 +105,7 @@ public final class Administration implements ConfigurationListener {
                     settings.key(),
                     settings.groups());
         } catch (AdministrationException e) {
-            disabledReason = "Administration of the cluster is off on this node: " + e.reason() + ".";
+            disabledReason = "Cluster-wide administration is disabled on this node: " + e.reason() + ".";
             if (properties.containsKey(Constants.SERVICE_PID)) {
                 LOG.error("{}", disabledReason);
             }
@@ -124,7 +129,7 @@ public final class Administration implements ConfigurationListener {
         return current;
     }
 
-    /** A shared configuration takes the place of the node's own when that goes. */
+    /** Applies the shared configuration when a local configuration with the same PID is deleted. */
     @Override
     public void configurationEvent(ConfigurationEvent event) {
         if (event.getType() == ConfigurationEvent.CM_DELETED
@@ -133,7 +138,7 @@ public final class Administration implements ConfigurationListener {
         }
     }
 
-    /** A bundle of the node's own may be what a deployed one lacks, or what was in its way. */
+    /** Retries failed bundles, because a local bundle may have provided a dependency or caused a conflict. */
     private void bundleChanged(BundleEvent event) {
         if ((event.getType() == BundleEvent.STARTED || event.getType() == BundleEvent.UNINSTALLED)
                 && !FrameworkBundles.isDeployed(event.getBundle())) {
@@ -148,12 +153,12 @@ public final class Administration implements ConfigurationListener {
         }
     }
 
-    /** A bundle is active even when its components throw. */
+    /** Returns the error of a failed component. The bundle itself is active even if its components throw. */
     private static Optional<String> failure(ServiceComponentRuntime components, Bundle bundle) {
         return components.getComponentDescriptionDTOs(bundle).stream()
                 .flatMap(description -> components.getComponentConfigurationDTOs(description).stream())
                 .filter(component -> component.state == ComponentConfigurationDTO.FAILED_ACTIVATION)
-                .map(component -> "its component " + component.description.name + " fails: "
+                .map(component -> "its component " + component.description.name + " failed: "
                         + cause(String.valueOf(component.failure)))
                 .findFirst();
     }

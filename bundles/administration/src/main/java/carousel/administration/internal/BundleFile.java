@@ -37,7 +37,7 @@ record BundleFile(String name, String version, ByteBuffer content) {
             }
             if (headers.getValue(Constants.FRAGMENT_HOST) != null) {
                 throw new AdministrationException(
-                        file + " is a fragment, which cannot be started; it belongs in each node's folder deploy.");
+                        file + " is a fragment, which cannot be started; put it into each node's deploy directory.");
             }
             return new BundleFile(
                     name.split(";", -1)[0].strip(),
@@ -62,7 +62,7 @@ record BundleFile(String name, String version, ByteBuffer content) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("The JVM does not provide SHA-256", e);
         }
     }
 }

@@ -50,7 +50,7 @@ final class Catalogue {
     void requireCapacity(List<? extends Entry> changes) throws AdministrationException {
         int bytes = Entry.encode(with(changes).entries()).remaining();
         if (bytes > MAX_BYTES) {
-            throw new AdministrationException("The shared settings and names of bundles would take " + bytes
+            throw new AdministrationException("The shared settings and bundle names would take " + bytes
                     + " bytes, expected at most " + MAX_BYTES + ".");
         }
     }

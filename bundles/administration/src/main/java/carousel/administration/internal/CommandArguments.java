@@ -43,6 +43,6 @@ record CommandArguments(String command, boolean help, boolean json, Map<String, 
     }
 
     AdministrationException usageError(String expected) {
-        return new AdministrationException(command + ": takes " + expected + "; " + command + " -h tells more");
+        return new AdministrationException(command + ": expected " + expected + "; see " + command + " -h");
     }
 }

@@ -27,10 +27,10 @@ public final class ConfigCommand {
             config [--group GROUP] [--json] set PID KEY=VALUE...
             config [--group GROUP] [--json] unset PID [KEY...]
 
-            Shows and changes the configurations (Config Admin) that nodes share. unset without a key removes all of them.
+            Lists and changes the Config Admin configurations that all nodes share. unset without KEY removes all keys.
             options:
-              PID            names a configuration; FACTORY~NAME one of a factory
-              --group GROUP  for the nodes that name this group in etc/carousel.administration.cfg; default all
+              PID            the configuration's id, or FACTORY~NAME for a factory configuration
+              --group GROUP  only for nodes that list GROUP in etc/carousel.administration.cfg; default all
               --json         print one JSON object instead of lines
               -h             display this help
 
@@ -99,10 +99,11 @@ public final class ConfigCommand {
 
     private static String pid(String text) throws AdministrationException {
         if (text.split("~", -1)[0].equals(Settings.PID)) {
-            throw new AdministrationException(Settings.PID + " is each node's own, and cannot be shared.");
+            throw new AdministrationException(Settings.PID + " is local to each node and cannot be shared.");
         }
         if (text.startsWith("~") || text.endsWith("~")) {
-            throw new AdministrationException("\"" + Report.printable(text) + "\" is no PID, expected FACTORY~NAME");
+            throw new AdministrationException(
+                    "\"" + Report.printable(text) + "\" is not a valid PID, expected FACTORY~NAME");
         }
         return Settings.name("PID", text);
     }
@@ -117,7 +118,7 @@ public final class ConfigCommand {
             }
             String key = Settings.name("key", keyAndValue[0]);
             if (RESERVED.contains(key.toLowerCase(Locale.ROOT))) {
-                throw new AdministrationException("The key " + key + " is set by the node itself.");
+                throw new AdministrationException("The key " + key + " is reserved and cannot be set.");
             }
             properties.put(key, keyAndValue[1]);
         }
@@ -136,7 +137,7 @@ public final class ConfigCommand {
                     .with("value", value));
         }
         if (settings.isEmpty()) {
-            report.line("Nothing is set.");
+            report.line("There are no shared settings.");
         }
         report.object(new JsonObject().with("settings", objects));
     }

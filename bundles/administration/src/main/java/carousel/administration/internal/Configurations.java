@@ -5,9 +5,9 @@ import java.util.Map;
 /** The shared configurations on this node. */
 interface Configurations {
     /**
-     * Makes Config Admin follow the catalogue.
+     * Updates Config Admin to match the catalogue.
      *
-     * @return by PID, why a configuration is not in effect
+     * @return the reason for each configuration that is not in effect, by PID
      */
     Map<String, String> apply(Catalogue catalogue);
 }

@@ -26,9 +26,9 @@ public final class DeployCommands {
             deploy [--json] [-h] [FILE]
             undeploy [--json] [-h] NAME
 
-            deploy sends a bundle to all nodes, checks it on each, and starts it node by node in the place of its earlier version.
-            Without FILE it lists what is deployed, and where it runs. undeploy removes a bundle by its symbolic name.
-            When a node fails, and at Ctrl-C, the change is taken back on all.
+            deploy sends a bundle to all nodes, checks it on each, and starts it node by node, replacing any earlier version.
+            Without FILE, it lists the deployed bundles and where they run. undeploy removes a bundle by its symbolic name.
+            If a node fails or you press Ctrl-C, all nodes roll the change back.
             options:
               --json  print one JSON object instead of lines
               -h      display this help

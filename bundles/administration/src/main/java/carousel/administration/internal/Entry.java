@@ -76,7 +76,7 @@ sealed interface Entry {
             case "bundle" -> new Deployed(revision, Wire.text(bytes), Wire.text(bytes), Wire.text(bytes));
             case "set" -> new Setting(revision, Wire.text(bytes), Wire.text(bytes), Wire.text(bytes), Wire.text(bytes));
             case "unset" -> new Setting(revision, Wire.text(bytes), Wire.text(bytes), Wire.text(bytes), null);
-            default -> throw new IllegalArgumentException("this version knows no entry \"" + kind + "\"");
+            default -> throw new IllegalArgumentException("unknown entry type \"" + kind + "\"");
         };
     }
 }

@@ -120,7 +120,8 @@ final class FrameworkBundles implements Bundles {
         }
         for (Bundle other : context.getBundles()) {
             if (bundle.name().equals(other.getSymbolicName()) && !isDeployed(other)) {
-                throw new AdministrationException("the node has a bundle of this name from " + other.getLocation());
+                throw new AdministrationException(
+                        "the node already has a local bundle with this name, from " + other.getLocation());
             }
         }
     }
@@ -169,7 +170,7 @@ final class FrameworkBundles implements Bundles {
             return Optional.of(
                     bundle.getState() == Bundle.INSTALLED
                             ? TrialResolution.unresolvedReason(wiring, bundle)
-                            : "it does not start: " + reason(e));
+                            : "it failed to start: " + reason(e));
         } finally {
             Thread.interrupted(); // the node interrupts a start that hangs; clear the flag for what follows
         }

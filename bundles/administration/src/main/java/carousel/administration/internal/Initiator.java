@@ -66,7 +66,7 @@ final class Initiator {
         Deployed present = catalogue
                 .bundle(name)
                 .orElseThrow(() -> new AdministrationException(
-                        "No bundle " + name + " is deployed; \"deploy\" lists those that are."));
+                        "No bundle " + name + " is deployed; \"deploy\" lists the deployed bundles."));
         return new Rollout(peers, nodes(), stepTimeout, new Deployed(revision, name, present.version(), ""))
                 .run(ByteBuffer.allocate(0), isQuorate, progress);
     }
@@ -131,7 +131,7 @@ final class Initiator {
                 .max()
                 .orElse(0);
         if (!isQuorate.getAsBoolean()) {
-            throw new AdministrationException("This node has no quorum: nothing is changed.");
+            throw new AdministrationException("This node has no quorum, so nothing was changed.");
         }
         long minMillis = Math.max(clockMillis.getAsLong(), latestMillis + 1);
         return new Revision(revisionMillis.updateAndGet(last -> Math.max(last + 1, minMillis)), self().nodeId());
@@ -146,6 +146,6 @@ final class Initiator {
     }
 
     private static AdministrationException notJoined() {
-        return new AdministrationException("This node has not joined the others yet; try again.");
+        return new AdministrationException("This node has not joined the administration group yet; try again.");
     }
 }

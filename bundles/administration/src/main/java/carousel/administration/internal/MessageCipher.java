@@ -38,7 +38,7 @@ final class MessageCipher {
             mac.init(new SecretKeySpec(secret, mac.getAlgorithm()));
             key = new SecretKeySpec(mac.doFinal("carousel.administration 1".getBytes(StandardCharsets.UTF_8)), "AES");
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has HMAC-SHA256", e);
+            throw new IllegalStateException("The JVM does not provide HMAC-SHA256", e);
         }
     }
 
@@ -47,13 +47,13 @@ final class MessageCipher {
             long bytes = Files.size(file);
             if (!Files.isRegularFile(file) || bytes < MIN_KEY_BYTES || bytes > MAX_KEY_BYTES) {
                 throw new AdministrationException(
-                        "the key %s is not a file of %d to %d bytes, as \"carousel keygen\" writes"
+                        "the key %s is not a file of %d to %d bytes; create one with \"carousel keygen\""
                                 .formatted(file, MIN_KEY_BYTES, MAX_KEY_BYTES));
             }
             if (!PosixFilePermissions.toString(Files.getPosixFilePermissions(file))
                     .endsWith("------")) {
                 throw new AdministrationException(
-                        "the key " + file + " is open to other users, expected mode 400 or 600");
+                        "the key " + file + " is accessible to other users, expected mode 400 or 600");
             }
             return new MessageCipher(Files.readAllBytes(file));
         } catch (IOException e) {
@@ -71,7 +71,7 @@ final class MessageCipher {
                     .put(encrypted)
                     .flip();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has AES-GCM", e);
+            throw new IllegalStateException("The JVM does not provide AES-GCM", e);
         }
     }
 

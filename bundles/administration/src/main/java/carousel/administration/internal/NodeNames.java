@@ -27,7 +27,7 @@ record NodeNames(SortedMap<Integer, String> names, List<Integer> ring) {
             NodeStatus status = node.status().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             return new NodeNames(status.nodeNames(), status.ring().members());
         } catch (ExecutionException | TimeoutException e) {
-            throw new AdministrationException("The node does not answer.");
+            throw new AdministrationException("The node did not report its status within " + TIMEOUT_SECONDS + " s.");
         }
     }
 
@@ -45,7 +45,9 @@ record NodeNames(SortedMap<Integer, String> names, List<Integer> ring) {
     }
 
     String absenceReason(int nodeId) {
-        return ring.contains(nodeId) ? "takes no part (a Corosync daemon, or without this key)" : "is not in the ring";
+        return ring.contains(nodeId)
+                ? "does not take part (it is a Corosync daemon or lacks the administration key)"
+                : "is not in the ring";
     }
 
     /** Resolves a comma-separated list of node names and ids to peers. */
@@ -56,12 +58,12 @@ record NodeNames(SortedMap<Integer, String> names, List<Integer> ring) {
                     .filter(id -> Integer.toUnsignedString(id).equals(item) || name(id).equalsIgnoreCase(item))
                     .findFirst()
                     .orElseThrow(() -> new AdministrationException("There is no node \"" + Report.printable(item)
-                            + "\"; there are " + String.join(", ", names.values()) + "."));
+                            + "\"; the nodes are " + String.join(", ", names.values()) + "."));
             chosen.add(peers.stream()
                     .filter(peer -> peer.nodeId() == nodeId)
                     .findFirst()
                     .orElseThrow(() -> new AdministrationException(
-                            "Nothing is run: " + name(nodeId) + " " + absenceReason(nodeId) + ".")));
+                            "The command was not run: " + name(nodeId) + " " + absenceReason(nodeId) + ".")));
         }
         return List.copyOf(chosen);
     }

@@ -21,10 +21,10 @@ public final class OnCommand {
     private static final String USAGE = """
             on [--timeout SECONDS] [--json] [-h] all|NODE[,NODE...] 'COMMAND'
 
-            Runs a line in the shells of several nodes at once and gathers the answers. Ends with 1 when it fails on any.
+            Runs a shell command on several nodes concurrently and prints their output. Exits with 1 if it fails on any node.
             options:
               NODE               a node's name or id
-              --timeout SECONDS  interrupt the line after this time, 1 to 3600, default 30
+              --timeout SECONDS  interrupt the command after this time, 1 to 3600, default 30
               --json             print one JSON object instead of lines
               -h                 display this help
 
@@ -72,7 +72,7 @@ public final class OnCommand {
                     .with("errors", reply.problem()));
         });
         report.object(new JsonObject().with("nodes", results).with("absent", isAll ? report.absent(nodes) : List.of()));
-        report.requireDone("The command has failed on ", replies);
+        report.requireDone("The command failed on ", replies);
     }
 
     private static String line(CommandArguments arguments) throws AdministrationException {

@@ -137,7 +137,7 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
         if (request instanceof Request.End end) {
             return own != null && own.change.revision().millis() == end.revisionMillis() ? end(own) : Reply.DONE;
         } else if (own == null) {
-            throw new AdministrationException("the node was cut off meanwhile");
+            throw new AdministrationException("the node was disconnected during the change");
         } else if (request instanceof Request.Chunk chunk) {
             own.jar.writeBytes(Wire.array(chunk.bytes()));
         } else if (request instanceof Request.Check) {
@@ -152,7 +152,7 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
     private Reply begin(GroupMember initiator, Deployed change) throws AdministrationException {
         if (trial != null) {
             throw new AdministrationException("node " + Integer.toUnsignedString(trial.initiator.nodeId())
-                    + " is changing " + trial.change.name() + "; try again when that is over");
+                    + " is changing " + trial.change.name() + "; try again when it has finished");
         }
         save(); // detect early if the disk cannot store the outcome
         trial = new Trial(initiator, change, new ByteArrayOutputStream());
@@ -167,7 +167,7 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
 
     private Reply apply(Deployed change) throws AdministrationException, InterruptedException {
         if (!catalogue.with(List.of(change)).entries().contains(change)) {
-            throw new AdministrationException("a later change of this bundle has come in between");
+            throw new AdministrationException("a newer change of this bundle was made in the meantime");
         }
         applied = List.of(change);
         Reply others = runBundles();
@@ -179,7 +179,7 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
 
     private Reply end(Trial ended) throws InterruptedException {
         if (!catalogue.entries().contains(ended.change)) {
-            LOG.warn("The change of {} is taken back", ended.change.name());
+            LOG.warn("Rolling back the change of {}", ended.change.name());
         }
         trial = null;
         applied = List.of();
@@ -245,7 +245,7 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
             try {
                 store.retain(wanted);
             } catch (AdministrationException e) {
-                LOG.warn("Old jars stay: {}", e.reason());
+                LOG.warn("Cannot delete unused jars: {}", e.reason());
             }
         }
         Map<String, String> missing = new HashMap<>();
@@ -275,7 +275,7 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
 
     /** Fetches a jar from the first peer that has an intact copy. Returns the reason on failure. */
     private Optional<String> fetch(String digest) throws InterruptedException {
-        String problem = "no node in reach has its jar";
+        String problem = "no reachable node has its jar";
         for (GroupMember peer : peers.all()) {
             ByteArrayOutputStream jar = new ByteArrayOutputStream();
             Reply chunk;
@@ -305,7 +305,7 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
         try {
             worker.execute(() -> reply.accept(attempt(work)));
         } catch (RejectedExecutionException e) {
-            reply.accept(Reply.failed("the node is leaving"));
+            reply.accept(Reply.failed("the node is stopping"));
         }
     }
 
@@ -316,9 +316,9 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
             return Reply.failed(e.reason());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Reply.failed("the node is leaving");
+            return Reply.failed("the node is stopping");
         } catch (Exception e) {
-            LOG.error("Administration has failed", e);
+            LOG.error("An administration request failed", e);
             return Reply.failed(e.toString());
         }
     }
@@ -329,7 +329,7 @@ final class Participant implements AuthenticatedPeers.Listener, AutoCloseable {
         peers.close();
         worker.shutdown();
         try {
-            var unused = worker.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+            worker.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

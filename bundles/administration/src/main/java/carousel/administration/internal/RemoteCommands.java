@@ -1,6 +1,7 @@
 package carousel.administration.internal;
 
 import carousel.api.cpg.GroupMember;
+import carousel.text.log.Futures;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -20,11 +21,11 @@ import org.apache.felix.service.command.Converter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the lines that peers send to this node's shell, each in a session and on a thread of its own. */
+/** Runs the shell commands that peers send, each in its own session and thread. */
 final class RemoteCommands {
     static final int MAX_RUNNING = 8;
 
-    /** Of output and of errors each. */
+    /** The limit for standard output, and separately for standard error. */
     static final int MAX_OUTPUT_BYTES = 256 * 1024;
 
     private static final Logger LOG = LoggerFactory.getLogger("ADMIN");
@@ -46,7 +47,7 @@ final class RemoteCommands {
 
     void run(GroupMember sender, Request.Run request, Consumer<Reply> reply) {
         if (running.size() >= MAX_RUNNING) {
-            reply.accept(Reply.failed(MAX_RUNNING + " commands run here already"));
+            reply.accept(Reply.failed(MAX_RUNNING + " commands are already running on this node; try again later"));
             return;
         }
         LOG.info("Member {} runs: {}", sender, withoutArguments(request.line()));
@@ -60,16 +61,19 @@ final class RemoteCommands {
         running.put(line, exit);
         thread.start();
         Exit timedOut = new Exit(TIMED_OUT, "interrupted after " + request.timeoutSeconds() + " s");
-        var unused = exit.completeOnTimeout(timedOut, request.timeoutSeconds(), TimeUnit.SECONDS)
-                .thenAcceptAsync(end -> {
-                    running.remove(line);
-                    reply.accept(new Reply(
-                            end.status,
-                            ByteBuffer.wrap(output.bytes.toByteArray()),
-                            errors.bytes.toString(StandardCharsets.UTF_8) + end.message));
-                    session.close(); // interrupts the threads that Gogo runs the line on
-                    thread.interrupt();
-                });
+        Futures.logFailure(
+                exit.completeOnTimeout(timedOut, request.timeoutSeconds(), TimeUnit.SECONDS)
+                        .thenAcceptAsync(end -> {
+                            running.remove(line);
+                            reply.accept(new Reply(
+                                    end.status,
+                                    ByteBuffer.wrap(output.bytes.toByteArray()),
+                                    errors.bytes.toString(StandardCharsets.UTF_8) + end.message));
+                            session.close(); // interrupts the threads that Gogo runs the line on
+                            thread.interrupt();
+                        }),
+                LOG,
+                "Replying to a remote command");
     }
 
     /** Returns the first command name of a line for the log. Everything after it may contain a password. */
@@ -106,7 +110,7 @@ final class RemoteCommands {
         }
     }
 
-    /** Ends the line when it writes too much. */
+    /** Collects output, and stops the command when it exceeds the limit. */
     private static final class Capture extends OutputStream {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         private final CompletableFuture<Exit> exit;

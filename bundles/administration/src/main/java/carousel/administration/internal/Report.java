@@ -75,7 +75,7 @@ record Report(NodeNames names, boolean json) {
                 .with("nodes", nodes(replies))
                 .with("absent", absent(replies.keySet())));
         if (!outcome.isAdopted()) {
-            throw new AdministrationException(subject + " is not " + participle + "; the change is taken back.");
+            throw new AdministrationException(subject + " is not " + participle + "; the change was rolled back.");
         }
         requireDone(subject + " is " + participle + ", but with a problem on ", replies);
         line(subject + " is " + participle + ".");

@@ -4,7 +4,7 @@ import carousel.administration.internal.Entry.Deployed;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** What one node asks of others. */
+/** A request from one node to its peers. */
 sealed interface Request {
     Wire write(Wire wire);
 
@@ -16,7 +16,7 @@ sealed interface Request {
         }
     }
 
-    /** The next part of the jar on trial. */
+    /** Carries the next chunk of the jar on trial. */
     record Chunk(ByteBuffer bytes) implements Request {
         @Override
         public Wire write(Wire wire) {
@@ -24,7 +24,7 @@ sealed interface Request {
         }
     }
 
-    /** Asks whether the jar on trial is whole, may run and resolves. */
+    /** Checks that the jar on trial is complete, is allowed to run, and resolves. */
     record Check() implements Request {
         @Override
         public Wire write(Wire wire) {
@@ -40,7 +40,7 @@ sealed interface Request {
         }
     }
 
-    /** Ends a trial: the node is as its catalogue says again, which takes back a change that was not adopted. */
+    /** Ends a trial. The node returns to the state in its catalogue, which rolls back a change that was not adopted. */
     record End(long revisionMillis) implements Request {
         @Override
         public Wire write(Wire wire) {
@@ -56,7 +56,7 @@ sealed interface Request {
         }
     }
 
-    /** Asks for the time of the catalogue's latest revision. */
+    /** Requests the time of the catalogue's latest revision. */
     record Latest() implements Request {
         @Override
         public Wire write(Wire wire) {
@@ -64,7 +64,7 @@ sealed interface Request {
         }
     }
 
-    /** Asks for a part of a jar; it is empty at the end. */
+    /** Requests a chunk of a jar. An empty chunk marks the end. */
     record Fetch(String digest, int offset) implements Request {
         @Override
         public Wire write(Wire wire) {
@@ -72,7 +72,7 @@ sealed interface Request {
         }
     }
 
-    /** Asks whether a deployed bundle runs. */
+    /** Checks whether a deployed bundle is running. */
     record Inspect(String name) implements Request {
         @Override
         public Wire write(Wire wire) {
@@ -80,7 +80,7 @@ sealed interface Request {
         }
     }
 
-    /** Runs a line of the shell. */
+    /** Runs a shell command. */
     record Run(long number, String line, int timeoutSeconds) implements Request {
         @Override
         public Wire write(Wire wire) {
@@ -88,7 +88,7 @@ sealed interface Request {
         }
     }
 
-    /** Interrupts the sender's line of this number. */
+    /** Interrupts the sender's command with this number. */
     record Cancel(long number) implements Request {
         @Override
         public Wire write(Wire wire) {
@@ -115,7 +115,7 @@ sealed interface Request {
             case "inspect" -> new Inspect(Wire.text(bytes));
             case "run" -> new Run(bytes.getLong(), Wire.text(bytes), bytes.getInt());
             case "cancel" -> new Cancel(bytes.getLong());
-            default -> throw new IllegalArgumentException("this version knows no request \"" + kind + "\"");
+            default -> throw new IllegalArgumentException("unknown request type \"" + kind + "\"");
         };
     }
 }

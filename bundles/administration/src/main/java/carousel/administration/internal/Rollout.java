@@ -19,7 +19,7 @@ final class Rollout {
     private final List<GroupMember> nodes;
     private final SortedMap<GroupMember, Reply> replies = new TreeMap<>();
 
-    /** Prepares a rollout. {@code patience} is the timeout of each step. */
+    /** Prepares a rollout. {@code stepTimeout} is the timeout of each step. */
     Rollout(AuthenticatedPeers peers, List<GroupMember> nodes, Duration stepTimeout, Deployed change) {
         this.peers = peers;
         this.nodes = nodes;

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What {@code etc/carousel.administration.cfg} says.
+ * The settings in {@code etc/carousel.administration.cfg}.
  *
- * @param groups whose configuration this node takes, beginning with {@link #ALL}
+ * @param groups the groups whose configuration this node applies, starting with {@link #ALL}
  */
 record Settings(Path key, List<String> groups) {
     static final String PID = "carousel.administration";
@@ -19,14 +19,14 @@ record Settings(Path key, List<String> groups) {
 
     private static final List<String> KEYS = List.of("key", "groups");
 
-    /** @param etc where a relative name begins */
+    /** Parses the settings. A relative key path is resolved against {@code etc}. */
     static Settings of(Map<String, ?> properties, Path etc) throws AdministrationException {
         Map<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         values.putAll(SettingsFile.texts(properties));
         String key = values.getOrDefault("key", "");
         if (key.isEmpty()) {
             throw new AdministrationException(etc.resolve(PID + ".cfg")
-                    + " has no line key=FILE; \"carousel keygen -k FILE\" writes a key, and every node needs the same");
+                    + " has no line key=FILE; create a key with \"carousel keygen -k FILE\" and copy it to every node");
         }
         List<String> groups = new ArrayList<>(List.of(ALL));
         for (String group : values.getOrDefault("groups", "").split("[,\\h]+", -1)) {
@@ -52,7 +52,7 @@ record Settings(Path key, List<String> groups) {
     /** Checks the name of a group, a PID or a key. */
     static String name(String kind, String text) throws AdministrationException {
         if (!text.matches("[\\w.$~-]{1,255}")) {
-            throw new AdministrationException("\"" + Report.printable(text) + "\" is no " + kind
+            throw new AdministrationException("\"" + Report.printable(text) + "\" is not a valid " + kind
                     + ", expected 1 to 255 letters, digits and . _ - $ ~");
         }
         return text;

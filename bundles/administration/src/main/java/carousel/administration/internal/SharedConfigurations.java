@@ -62,7 +62,7 @@ final class SharedConfigurations implements Configurations {
             } catch (AdministrationException e) {
                 problems.put(pid, e.reason());
             } catch (IOException | IllegalStateException | IllegalArgumentException e) {
-                problems.put(pid, "Config Admin does not take it: " + FileErrors.reason(e));
+                problems.put(pid, "Config Admin rejected it: " + FileErrors.reason(e));
             }
         }
         return problems;
@@ -75,7 +75,7 @@ final class SharedConfigurations implements Configurations {
                     ? List.of()
                     : Stream.of(shared).map(Configuration::getPid).toList();
         } catch (IOException | InvalidSyntaxException e) {
-            throw new IllegalStateException("Config Admin does not list its configurations", e);
+            throw new IllegalStateException("Cannot list the configurations of Config Admin", e);
         }
     }
 
@@ -87,11 +87,11 @@ final class SharedConfigurations implements Configurations {
                 : admin.getConfiguration(pid, ANY_LOCATION);
         Dictionary<String, Object> before = configuration.getProperties();
         if (before != null && before.get(MARK) == null) {
-            throw new AdministrationException("the node's own configuration of this PID stays in effect");
+            throw new AdministrationException("the node's local configuration with this PID takes precedence");
         }
         if (properties == null) {
             configuration.delete();
-            LOG.info("The shared configuration {} is deleted", pid);
+            LOG.info("Deleted the shared configuration {}", pid);
             return;
         }
         if (before == null) {
@@ -100,7 +100,7 @@ final class SharedConfigurations implements Configurations {
         Map<String, String> marked = new HashMap<>(properties);
         marked.put(MARK, "true");
         if (configuration.updateIfDifferent(FrameworkUtil.asDictionary(marked))) {
-            LOG.info("The shared configuration {} is updated", pid);
+            LOG.info("Updated the shared configuration {}", pid);
         }
     }
 
@@ -120,7 +120,9 @@ final class SharedConfigurations implements Configurations {
         try {
             admin.getConfiguration(BARRIER_PID, ANY_LOCATION).delete();
             if (!delivered.await(BARRIER_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("The events of Config Admin are more than {} s behind", BARRIER_SECONDS);
+                LOG.warn(
+                        "Config Admin has not delivered its events within {} s; components may keep outdated settings",
+                        BARRIER_SECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

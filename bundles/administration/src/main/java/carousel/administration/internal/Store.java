@@ -49,7 +49,7 @@ final class Store {
             return Wire.list(ByteBuffer.wrap(content.readAllBytes()), Entry::read);
         } catch (IOException | IllegalArgumentException | BufferUnderflowException e) {
             throw new AdministrationException(catalogue + " cannot be read (" + FileErrors.reason(e)
-                    + "); without this file the node takes that of the others");
+                    + "); delete the file, and the node fetches the catalogue from the other nodes");
         }
     }
 
@@ -93,7 +93,7 @@ final class Store {
 
     void saveJar(String digest, byte[] content) throws AdministrationException {
         if (!BundleFile.digest(content).equals(digest)) {
-            throw new AdministrationException("the jar has arrived damaged");
+            throw new AdministrationException("the received jar does not match its checksum");
         }
         try {
             Files.write(partOf(jar(digest)), content);

@@ -102,7 +102,7 @@ class FrameworkBundlesTest {
         installLocally(own);
         assertTrue(assertThrows(AdministrationException.class, () -> bundles.check(own))
                 .reason()
-                .contains("has a bundle of this name"));
+                .contains("has a local bundle with this name"));
     }
 
     private Bundle installLocally(Deployed bundle) throws BundleException {

@@ -86,7 +86,9 @@ class RemoteCommandsTest extends ThreeNodes {
                 .limit(RemoteCommands.MAX_RUNNING)
                 .toList();
         node(2).hanging.acquire(lines.size());
-        assertEquals("8 commands run here already", onSecond("note more", 30).problem());
+        assertEquals(
+                "8 commands are already running on this node; try again later",
+                onSecond("note more", 30).problem());
         lines.get(0).cancel(true);
         node(2).interrupted.acquire();
         group.isolate(1);

@@ -90,7 +90,7 @@ class RolloutTest extends ThreeNodes {
         } while (!starting.tryAcquire()); // on a busy machine an earlier step may be the late one
         mayStart.release();
         assertFalse(outcome.isAdopted());
-        assertEquals("no answer within 1 s", problems(outcome.replies()).get(1));
+        assertEquals("no reply within 1 s", problems(outcome.replies()).get(1));
         awaitVersions("1", "1", "1");
     }
 
@@ -100,7 +100,7 @@ class RolloutTest extends ThreeNodes {
         starting.acquire();
         for (int id : List.of(1, 2)) {
             assertEquals(
-                    Collections.nCopies(3, "node 1 is changing orders; try again when that is over"),
+                    Collections.nCopies(3, "node 1 is changing orders; try again when it has finished"),
                     problems(deploy(id, "3").replies()));
         }
         mayStart.release(3);

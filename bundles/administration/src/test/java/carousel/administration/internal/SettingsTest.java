@@ -31,7 +31,7 @@ class SettingsTest {
         Path key = Files.write(etc.resolve("k"), new byte[127]);
         assertKeyRejected("128 to 4096 bytes");
         Files.setPosixFilePermissions(Files.write(key, new byte[128]), PosixFilePermissions.fromString("rw-r-----"));
-        assertKeyRejected("open to other users");
+        assertKeyRejected("accessible to other users");
     }
 
     private void assertKeyRejected(String expected) {
