@@ -18,6 +18,10 @@ import carousel.itests.hotswap.SwapPart.Jars;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -32,9 +36,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Random swaps on three nodes under load: nothing is lost, and what the nodes hold does not grow. {@code -Dcarousel.swaps=1000} for a
- * long one; {@code -Dcarousel.swap.seed=N} for another one. Alone: a node that a busy machine leaves without time for longer than its token misses what the
- * others say meanwhile.
+ * Swaps random bundles on three nodes under load, and checks that no message is lost and no resource leaks. Use {@code
+ * -Dcarousel.swaps=1000} for a longer run and {@code -Dcarousel.swap.seed=N} for another sequence. The test runs alone,
+ * because a node that is not scheduled for a token timeout leaves the ring and misses messages.
  */
 @Alone
 @Soak
@@ -43,10 +47,10 @@ class SwapSoakIT {
     private static final long SEED = Long.getLong("carousel.swap.seed", 1);
     private static final Integer[] NODES = {1, 2, 3};
 
-    /** Swaps until everything has been done once: what is loaded by then stays. */
+    /** The swaps before the baseline is measured, so that lazily loaded classes do not count as a leak. */
     private static final int WARM_UP = SWAPS / 3;
 
-    /** What may come and go: pools of threads, classes that the virtual machine makes for itself, buffers. */
+    /** Tolerances for thread pools, classes that the JVM generates, and buffers. */
     private static final long SPARE_THREADS = 8;
 
     private static final long SPARE_CLASSES = 300;
@@ -54,7 +58,7 @@ class SwapSoakIT {
     private static final long SPARE_DESCRIPTORS = 10;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static NamespaceRing ring;
 
@@ -63,7 +67,7 @@ class SwapSoakIT {
         Optional<String> missing = NamespaceRing.missing(0);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         ring = new NamespaceRing(
-                folder,
+                directory,
                 0,
                 3,
                 "--token",
@@ -89,7 +93,7 @@ class SwapSoakIT {
     private static final List<Change> CHANGES = List.of(Change.values());
 
     private record Swap(int node, SwapPart part, Change change) {
-        /** Whatever leaves no member of a group behind, and no ring; an update of a compression may, when it takes long. */
+        /** Picks a swap that keeps all group members and the ring. A slow update of the compression might not. */
         static Swap random(Random random) {
             while (true) {
                 SwapPart part = PARTS.get(random.nextInt(PARTS.size()));
@@ -133,10 +137,10 @@ class SwapSoakIT {
     }
 
     @Test
-    void randomSwapsLoseNothingAndLeaveNothingBehind() throws Exception {
+    void randomSwapsLoseNoMessagesAndLeakNoResources() throws Exception {
         Map<SwapPart, Jars> jars = new EnumMap<>(SwapPart.class);
         for (SwapPart part : SwapPart.values()) {
-            jars.put(part, part.jars(folder));
+            jars.put(part, part.jars(directory));
         }
         List<GroupPeer> peers = new ArrayList<>();
         List<Traffic> traffic = new ArrayList<>();
@@ -168,15 +172,41 @@ class SwapSoakIT {
             sent += sender.stop();
         }
         assertTrue(sent >= 10L * SWAPS, "only " + sent + " messages were sent beside " + SWAPS + " swaps");
-        for (GroupPeer peer : peers) {
-            peer.awaitCount(sent, NamespaceRing.PATIENCE);
-            peer.messages().assertSameAs(peers.get(0).messages());
-        }
+        try {
+ for (GroupPeer peer : peers) { peer.awaitCount(sent, NamespaceRing.PATIENCE); peer.messages().assertSameAs(peers.get(0).messages()); }
+ } catch (AssertionError e) {
+ throw new AssertionError(e.getMessage() + "\n" + keepAndCompareLogs(peers), e);
+ }
         assertEquals(3, peers.get(0).members().size());
         awaitNothingLeft(before);
     }
 
-    /** Without load: what is under way, and what a collection has found but not yet given back, is no growth. */
+    /** Copies the logs out of the temporary directory, and names the first message that each member is missing. */
+    private static String keepAndCompareLogs(List<GroupPeer> peers) throws IOException {
+        Path kept = Files.createDirectories(Path.of("target", "swap-soak")).toAbsolutePath();
+        List<List<String>> logs = new ArrayList<>();
+        for (GroupPeer peer : peers) {
+            logs.add(peer.messages().messages());
+        }
+        List<String> longest = Collections.max(logs, Comparator.comparingInt(List::size));
+        StringBuilder report = new StringBuilder("The logs are kept in " + kept + ".");
+        for (int i = 0; i < NODES.length; i++) {
+            Path log = peers.get(i).log();
+            Files.copy(log, kept.resolve(log.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+            Files.writeString(kept.resolve("node" + NODES[i] + ".log"), ring.node(NODES[i]).log());
+            int missing = Arrays.mismatch(logs.get(i).toArray(), longest.toArray());
+            report.append("\nNode %d has %d messages".formatted(NODES[i], logs.get(i).size()));
+            if (missing >= 0) {
+                report.append("; the first missing one is number %d (M node pid length crc): %s".formatted(missing, longest.get(missing)));
+            }
+            try (Stream<String> lines = Files.lines(log)) {
+                report.append("; group changes: ").append(lines.filter(line -> line.startsWith("C ")).toList());
+            }
+        }
+        return report.toString();
+    }
+
+    /** Waits for the idle nodes to release in-flight buffers and collected objects, which are not leaks. */
     private static void awaitNothingLeft(Map<Integer, Held> before) throws InterruptedException {
         Await.until("nodes hold what they held before", NamespaceRing.PATIENCE, () -> {
             Map<Integer, Held> now = Held.now();
