@@ -31,7 +31,7 @@ class QuorumDeviceIT {
     private static final Pattern ADDRESS = Pattern.compile("ring0_addr: (\\S+)");
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static NamespaceRing ring;
     private static final List<Process> PROGRAMS = new ArrayList<>();
@@ -44,7 +44,7 @@ class QuorumDeviceIT {
                         .map(program -> program + " is missing (.ci/run installs it)")
                         .findFirst());
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        ring = new NamespaceRing(folder, 1, 1, "--sched-rr", "no");
+        ring = new NamespaceRing(directory, 1, 1, "--sched-rr", "no");
     }
 
     @AfterAll
@@ -63,7 +63,7 @@ class QuorumDeviceIT {
         command.addAll(List.of("sh", "-c", script));
         PROGRAMS.add(new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("program" + PROGRAMS.size()).toFile())
+                .redirectOutput(directory.resolve("program" + PROGRAMS.size()).toFile())
                 .start());
     }
 
@@ -71,7 +71,7 @@ class QuorumDeviceIT {
     private static String status(int node) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(ring.cluster().inside(node));
         command.addAll(List.of("corosync-quorumtool", "-s"));
-        return ProgramRun.of(folder, command).output();
+        return ProgramRun.of(directory, command).output();
     }
 
     private static void await(int node, String... lines) throws InterruptedException {
@@ -125,7 +125,7 @@ class QuorumDeviceIT {
 
     @Test
     @Order(2)
-    void oneNodeGoesOnWithTheDeviceAndTheOtherComesBack() throws Exception {
+    void deviceKeepsOneNodeQuorateUntilTheOtherRejoins() throws Exception {
         ring.kill(DAEMON);
         await(
                 NODE,
@@ -141,7 +141,7 @@ class QuorumDeviceIT {
 
     @Test
     @Order(3)
-    void deviceThatEndsTakesItsVoteAlong() throws Exception {
+    void stoppedDeviceLosesItsVote() throws Exception {
         Process device = PROGRAMS.get(2);
         device.descendants().forEach(ProcessHandle::destroy);
         device.destroy();

@@ -28,7 +28,7 @@ class QuorumIT {
     private static final int INQUORATE = 2;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static NamespaceRing ring;
 
@@ -36,7 +36,7 @@ class QuorumIT {
     static void start() throws IOException, InterruptedException {
         Optional<String> missing = NamespaceRing.missing(2);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        ring = new NamespaceRing(folder, 2, 1);
+        ring = new NamespaceRing(directory, 2, 1);
     }
 
     @AfterAll
@@ -93,7 +93,7 @@ class QuorumIT {
 
     @Test
     @Order(1)
-    void toolsOfBothKindsPrintTheSameWithTheNodesByName() throws Exception {
+    void quorumtoolOutputMatchesCorosync() throws Exception {
         awaitAgreement("3", "3", "2");
         String list = real(1, "corosync-quorumtool", "-l");
         assertTrue(list.contains("         3          1 node3\n"), list);
@@ -153,7 +153,7 @@ class QuorumIT {
 
     @Test
     @Order(4)
-    void applicationIsToldToStopAndToGoOn() throws Exception {
+    void notifiesApplicationOfLostAndRegainedQuorum() throws Exception {
         ring.cluster().run("partition", "1,2", "3");
         Await.until("node 3 stops", NamespaceRing.PATIENCE, () -> told().endsWith("stop [3]"));
         assertEquals(INQUORATE, carousel("carousel:quorumtool -s").status());
@@ -180,7 +180,7 @@ class QuorumIT {
 
     @Test
     @Order(5)
-    void killedNodeOfEitherKindIsMissedByTheOthers() throws Exception {
+    void killedNodeOrDaemonLosesItsVote() throws Exception {
         ring.kill(1);
         ring.awaitRing(2, 3);
         Await.until(
@@ -202,7 +202,7 @@ class QuorumIT {
 
     @Test
     @Order(6)
-    void waitingForAllIsCancelledByTheKeyOnEitherSide() throws Exception {
+    void cmapKeyCancelsWaitForAllFromEitherSide() throws Exception {
         assertEquals(
                 0,
                 carousel("carousel:cmapctl -s quorum.cancel_wait_for_all u8 1").status());

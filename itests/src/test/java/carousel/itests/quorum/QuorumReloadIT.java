@@ -43,7 +43,7 @@ class QuorumReloadIT {
             List.of(List.of(3), List.of(4), List.of(1, 2)));
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private TwinRings twins;
     private final List<String> script = new ArrayList<>();
@@ -59,7 +59,7 @@ class QuorumReloadIT {
     }
 
     @Test
-    void eachNodeCountsAsADaemonInItsPlace() throws Exception {
+    void votesMatchCorosyncAfterReloads() throws Exception {
         Optional<String> missing = NamespaceRing.missing(1);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         int decidedByChance = 0;
@@ -147,7 +147,7 @@ class QuorumReloadIT {
     private void start(String file) throws IOException, InterruptedException {
         boolean isFirst = twins == null;
         if (isFirst) {
-            twins = new TwinRings(folder, NODES, DAEMONS, file);
+            twins = new TwinRings(directory, NODES, DAEMONS, file);
         }
         countsLastMen = RandomQuorumFile.countsLastMen(file);
         regroup("start with " + brief(file), ring -> {

@@ -31,11 +31,11 @@ public final class VotingRing {
      *
      * @param daemons how many of them are daemons, the first
      */
-    public VotingRing(Path folder, int nodes, int daemons, String quorumAndNodelist)
+    public VotingRing(Path directory, int nodes, int daemons, String quorumAndNodelist)
             throws IOException, InterruptedException {
-        Files.createDirectories(folder);
+        Files.createDirectories(directory);
         ring = NamespaceRing.started(
-                folder,
+                directory,
                 daemons,
                 nodes - daemons,
                 (prepared, id) -> {

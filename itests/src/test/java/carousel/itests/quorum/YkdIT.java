@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two real daemons (nodes 1 and 2) and a Carousel node (node 3) with the provider corosync_ykd form primary components together. */
 class YkdIT {
     @TempDir
-    Path folder;
+    Path directory;
 
     private NamespaceRing ring;
 
@@ -49,10 +49,10 @@ class YkdIT {
     }
 
     @Test
-    void primaryComponentHoldsHalfOfTheLastOne() throws Exception {
+    void primaryComponentNeedsHalfOfThePreviousOne() throws Exception {
         Optional<String> missing = NamespaceRing.missing(2);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        ring = new NamespaceRing(folder, 2, 1, "--quorum", "no", "--set", "quorum.provider=corosync_ykd");
+        ring = new NamespaceRing(directory, 2, 1, "--quorum", "no", "--set", "quorum.provider=corosync_ykd");
         await("go on [1, 2, 3]", 1, true);
         await("go on [1, 2, 3]", 2, true);
 
