@@ -50,15 +50,16 @@ final class SatelliteView implements GroupListener {
     public void delivered(GroupMember sender, ByteBuffer message) {
         long number = message.duplicate().getLong();
         if (received.contains(number)) {
-            context.violated("L-2: satellite " + id + " is told message " + number + " of " + sender + " twice");
+            context.violated("L-2: satellite " + id + " received message " + number + " of " + sender + " twice");
         }
         List<ParentView> parent = context.parent();
         if (parent == null && sender.nodeId() != id) {
-            context.violated("L-3: satellite " + id + " is alone and hears message " + number + " of " + sender);
+            context.violated(
+                    "L-3: satellite " + id + " has no parent but received message " + number + " of " + sender);
         }
         if (parent != null && !isNext(parent, number)) {
-            context.violated("L-1: satellite " + id + " is told message " + number + " of " + sender
-                    + " when it is not its turn" + describePositions(parent, number));
+            context.violated("L-1: satellite " + id + " received message " + number + " of " + sender + " out of order"
+                    + describePositions(parent, number));
         }
         received.add(number);
     }

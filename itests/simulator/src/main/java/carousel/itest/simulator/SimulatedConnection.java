@@ -1,5 +1,6 @@
 package carousel.itest.simulator;
 
+import carousel.text.log.Futures;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -81,7 +82,7 @@ final class SimulatedConnection {
         }
 
         private void closeNow() {
-            var unused = close();
+            Futures.ignore(close());
         }
 
         /** Does something at this end, behind all that is on its way. */

@@ -96,7 +96,7 @@ public final class SimulatedNode implements TotemListener {
     /** Starts the node, or starts it again. */
     public void start() {
         if (totem != null) {
-            throw new IllegalStateException("node " + id + " runs");
+            throw new IllegalStateException("node " + id + " is already running");
         }
         undelivered = 0;
         backlog.clear();
@@ -189,7 +189,7 @@ public final class SimulatedNode implements TotemListener {
     /** The member under test. */
     public Totem totem() {
         if (totem == null) {
-            throw new IllegalStateException("node " + id + " does not run");
+            throw new IllegalStateException("node " + id + " is not running");
         }
         return totem;
     }
@@ -328,7 +328,7 @@ public final class SimulatedNode implements TotemListener {
         int at = message.position();
         int length = message.remaining();
         if (length < MIN_MESSAGE_BYTES || message.getInt(at) != senderNodeId || message.getInt(at + 12) != length) {
-            checker.damaged(log, "a message of " + length + " bytes from " + senderNodeId + " with a foreign head");
+            checker.damaged(log, "a message of " + length + " bytes from " + senderNodeId + " with a wrong header");
             return;
         }
         int incarnation = message.getInt(at + 4);
@@ -401,7 +401,7 @@ public final class SimulatedNode implements TotemListener {
     private static String describe(ConfigurationChange change) {
         return change.kind() == ConfigurationChange.Kind.REGULAR
                 ? "ring " + change.ring() + " of " + change.members() + ", joined " + change.joined()
-                : "to ring " + change.ring() + " with " + change.members() + ", left " + change.left();
+                : "transition to ring " + change.ring() + " with " + change.members() + ", left " + change.left();
     }
 
     @Override

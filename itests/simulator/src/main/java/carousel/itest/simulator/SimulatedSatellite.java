@@ -4,6 +4,7 @@ import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.JoinRequest;
 import carousel.satellite.internal.AssembledSatellite;
 import carousel.service.cpg.internal.AssembledCpg;
+import carousel.text.log.Futures;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -45,7 +46,7 @@ final class SimulatedSatellite implements SatelliteView.Context {
     /** Sends a message as soon as it is taken. */
     void sendWhenPossible(long number) {
         view.noteSent(number);
-        var unused = session.multicast(ByteBuffer.allocate(Long.BYTES).putLong(0, number));
+        Futures.ignore(session.multicast(ByteBuffer.allocate(Long.BYTES).putLong(0, number)));
     }
 
     /** Its processes say goodbye. */

@@ -4,6 +4,7 @@ import carousel.api.cpg.CpgSession;
 import carousel.itest.simulator.check.NodeLog;
 import carousel.itest.simulator.check.Violation;
 import carousel.service.satellite.internal.AssembledParent;
+import carousel.text.log.Futures;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -156,7 +157,7 @@ public final class SimulatedSatellites {
     }
 
     private void sendWhenPossible(CpgSession session) {
-        var unused = session.multicast(ByteBuffer.allocate(Long.BYTES).putLong(0, ++messages));
+        Futures.ignore(session.multicast(ByteBuffer.allocate(Long.BYTES).putLong(0, ++messages)));
     }
 
     private void send(ParentMember member) {
@@ -220,12 +221,12 @@ public final class SimulatedSatellites {
     public void finish() {
         long noticedNanos = time.nowNanos() + SimulatedConnection.SILENCE_NANOS;
         simulation.runUntil(
-                "L-4: each satellite has a parent, and all agree about it",
+                "L-4: each satellite has a parent, and all parents agree on it",
                 MAX_RECONNECT_MILLIS,
                 () -> time.nowNanos() > noticedNanos && isComplete());
         parents.values().forEach(member -> sendWhenPossible(member.session));
         satellites.values().forEach(satellite -> satellite.sendWhenPossible(++messages));
-        simulation.runUntil("L-4: all have heard all", MAX_RECONNECT_MILLIS, this::isUpToDate);
+        simulation.runUntil("L-4: all members have received all messages", MAX_RECONNECT_MILLIS, this::isUpToDate);
     }
 
     private boolean isComplete() {

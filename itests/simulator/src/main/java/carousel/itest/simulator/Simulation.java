@@ -202,7 +202,7 @@ public final class Simulation {
         long until = time.nowNanos() + timeoutMillis * NANOS_PER_MILLI;
         while (!condition.getAsBoolean()) {
             if (!time.step(until)) {
-                throw new Violation(describe("not within " + timeoutMillis + " ms: " + what));
+                throw new Violation(describe("Timed out after " + timeoutMillis + " ms waiting for: " + what));
             }
         }
         return nowMillis() - begin;
@@ -292,7 +292,7 @@ public final class Simulation {
                         .append(" backlog ")
                         .append(node.backlog());
             } else {
-                text.append(" does not run");
+                text.append(" is not running");
             }
         }
         return text.toString();

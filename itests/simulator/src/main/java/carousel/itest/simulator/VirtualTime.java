@@ -34,7 +34,7 @@ final class VirtualTime {
     void at(long nanos, Runnable task) {
         if (size == times.length) {
             if (size >= MAX_EVENTS_WAITING) {
-                throw new Violation("E-23: a storm of " + size + " events at " + nowNanos + " ns");
+                throw new Violation("E-23: the event queue overflowed with " + size + " events at " + nowNanos + " ns");
             }
             times = Arrays.copyOf(times, 2 * size);
             orders = Arrays.copyOf(orders, 2 * size);
@@ -62,7 +62,7 @@ final class VirtualTime {
         }
         inThisMoment = times[0] == nowNanos ? inThisMoment + 1 : 0;
         if (inThisMoment > MAX_EVENTS_AT_ONCE) {
-            throw new Violation("E-23: time stands still at " + nowNanos + " ns");
+            throw new Violation("E-23: an endless chain of events stopped the clock at " + nowNanos + " ns");
         }
         nowNanos = times[0];
         Runnable task = Objects.requireNonNull(tasks[0]);

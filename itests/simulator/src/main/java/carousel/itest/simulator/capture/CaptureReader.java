@@ -113,7 +113,7 @@ public final class CaptureReader {
             frames++;
             int length = at + RECORD_HEADER <= file.limit() ? file.getInt(at + 8) : -1;
             if (length < 0 || length > file.limit() - at - RECORD_HEADER) {
-                throw new IOException("frame " + frames + " is cut off");
+                throw new IOException("frame " + frames + " is truncated");
             }
             long fraction = Integer.toUnsignedLong(file.getInt(at + 4));
             long nanos = TimeUnit.SECONDS.toNanos(Integer.toUnsignedLong(file.getInt(at)))
@@ -141,7 +141,7 @@ public final class CaptureReader {
         }
         int udp = ip + (frame.get(ip) & 15) * 4;
         if (frame.limit() < udp + UDP_HEADER) {
-            throw new IOException("frame " + frames + " is cut off");
+            throw new IOException("frame " + frames + " is truncated");
         }
         int link = Short.toUnsignedInt(frame.getShort(udp + 2)) - FIRST_PORT;
         if (link < 0 || link >= LINKS) {
@@ -149,7 +149,7 @@ public final class CaptureReader {
         }
         int length = Short.toUnsignedInt(frame.getShort(udp + 4)) - UDP_HEADER;
         if (length < 0 || length > frame.limit() - udp - UDP_HEADER) {
-            throw new IOException("frame " + frames + " is cut off");
+            throw new IOException("frame " + frames + " is truncated");
         }
         byte[] payload = new byte[length];
         frame.get(udp + UDP_HEADER, payload);

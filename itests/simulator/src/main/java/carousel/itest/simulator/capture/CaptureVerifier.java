@@ -36,7 +36,7 @@ public final class CaptureVerifier {
         byte[] again = Reencoder.reencode(datagram, order);
         for (int i = 0; i < datagram.length; i++) {
             if (again[i] != datagram[i] && !isPadding(buffer, i)) {
-                return "comes back with byte " + i + " changed: " + Datagram.describe(buffer, 0, datagram.length);
+                return "differs in byte " + i + " after re-encoding: " + Datagram.describe(buffer, 0, datagram.length);
             }
         }
         return null;

@@ -36,13 +36,13 @@ public final class ReplayPlan {
             String[] pair = words[i].split("=", 2);
             if (pair.length != 2 || !KEYS.contains(pair[0])) {
                 throw new IllegalArgumentException(
-                        "\"" + words[i] + "\" is no WORD=VALUE with a word of " + new java.util.TreeSet<>(KEYS));
+                        "\"" + words[i] + "\" is not KEY=VALUE with one of the keys " + new java.util.TreeSet<>(KEYS));
             }
             values.put(pair[0], pair[1]);
         }
         settings(); // all that is needed is there, and numbers are numbers
         if (!Set.of("alone", "three").contains(text("start"))) {
-            throw new IllegalArgumentException("start is alone or three, not \"" + text("start") + "\"");
+            throw new IllegalArgumentException("start must be alone or three, not \"" + text("start") + "\"");
         }
         number("until");
         number("messages");
@@ -150,7 +150,7 @@ public final class ReplayPlan {
         try {
             return Double.parseDouble(text(key));
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException(key + "=" + text(key) + " is no number", e);
+            throw new IllegalArgumentException(key + "=" + text(key) + " is not a number", e);
         }
     }
 

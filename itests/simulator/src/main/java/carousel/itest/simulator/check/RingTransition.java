@@ -33,6 +33,6 @@ record RingTransition(
     @Override
     public String toString() {
         return log + " delivered " + packetsBefore + " packets, to message " + positionBefore + ", before and "
-                + packetsAfter + " behind " + transitional;
+                + packetsAfter + " after " + transitional;
     }
 }

@@ -82,7 +82,7 @@ final class ViewChecker {
         violations.require(change.members().contains(log.node), "E-11: {} got {}", log, change);
         violations.require(
                 change.members().equals(ring.members),
-                "E-10: {} got {}, the ring was made of {}",
+                "E-10: {} got {}, but the ring was created with {}",
                 log,
                 change,
                 ring.members);

@@ -104,19 +104,19 @@ public final class WireChecker {
             ring = rings.get(id);
             if (id.representative() == from.node) {
                 violations.require(
-                        ring == null || lostStores.contains(from.node), "E-13: {} makes the ring {} again", from, id);
+                        ring == null || lostStores.contains(from.node), "E-13: {} reused the ring id {}", from, id);
                 ring = new RingRecord(id, members(token));
                 rings.put(id, ring);
             }
             if (ring == null) {
-                throw violations.violation("E-13: {} committed to the ring {}, which nobody made", from, id);
+                throw violations.violation("E-13: {} committed to the ring {}, which no node created", from, id);
             }
             from.committed = ring;
             from.ringSentAtToken = 0;
             from.hasVisited = false;
             violations.require(
                     members(token).equals(ring.members),
-                    "E-13: {} committed to the ring {} of {}, it was made of {}",
+                    "E-13: {} committed to the ring {} of {}, but it was created with {}",
                     from,
                     ring,
                     members(token),
@@ -137,7 +137,7 @@ public final class WireChecker {
         RingRecord committed = from.committed;
         if (committed == null || !isOf(committed, datagram, ringAt)) {
             throw violations.violation(
-                    "E-13: {} speaks for the ring {}, but committed to {}",
+                    "E-13: {} sent a datagram of the ring {}, but committed to {}",
                     from,
                     RingIdField.describe(datagram, ringAt),
                     committed);
@@ -207,7 +207,7 @@ public final class WireChecker {
             int seq = OrfToken.rtrSeq(token, 0, i);
             if (seq - ring.released <= 0 && isOf(ring, token, OrfToken.rtrItem(0, i))) {
                 throw violations.violation(
-                        "E-21: message {} of ring {} is asked for, but everybody had acknowledged up to {} ({} sent {})",
+                        "E-21: message {} of ring {} was requested, but all members had acknowledged up to {} ({} sent {})",
                         Integer.toUnsignedString(seq),
                         ring,
                         Integer.toUnsignedString(ring.released),
@@ -267,7 +267,7 @@ public final class WireChecker {
                 || old.notePacket(Mcast.seq(message, at), checksum(message, at + Header.LENGTH))
                         != RingRecord.Seen.COPY) {
             throw violations.violation(
-                    "E-17: {} wrapped something that was never sent in {}: {}",
+                    "E-17: {} encapsulated a message that was never sent in {}: {}",
                     from,
                     old,
                     Datagram.describe(message, at, length - at));
@@ -333,7 +333,7 @@ public final class WireChecker {
     void accepted(NodeLog from, Stream stream) {
         if (from.sent(stream).waitingBytes() > MAX_WAITING_BYTES) {
             throw violations.violation(
-                    "E-21: {} bytes wait in a send queue of {}",
+                    "E-21: {} bytes are in a send queue of {}",
                     from.sent(stream).waitingBytes(),
                     from);
         }

@@ -81,7 +81,7 @@ final class ChartRecorder implements Trace {
         return new ChartRow(
                 simulation.nowNanos(),
                 0,
-                "\u2026 " + (idleTokens - IDLE_SHOWN) + " more hops of the token, nothing to send",
+                "\u2026 " + (idleTokens - IDLE_SHOWN) + " more token passes without messages",
                 null,
                 true,
                 false);
@@ -113,7 +113,7 @@ final class ChartRecorder implements Trace {
                 yield "token " + Integer.toUnsignedString(OrfToken.tokenSeq(datagram, 0)) + " seq "
                         + Integer.toUnsignedString(OrfToken.seq(datagram, 0)) + " aru "
                         + Integer.toUnsignedString(OrfToken.aru(datagram, 0))
-                        + (requests > 0 ? " asks for " + requests : "");
+                        + (requests > 0 ? " requests " + requests : "");
             }
             case MCAST ->
                 (encapsulated ? "old message in " : "message ")

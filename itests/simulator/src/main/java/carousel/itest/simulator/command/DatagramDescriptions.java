@@ -23,7 +23,7 @@ final class DatagramDescriptions {
         String candidates = ids(join, Join.procList(0), Join.procEntries(join, 0));
         String failed = ids(join, Join.failedList(join, 0), Join.failedEntries(join, 0));
         if (Join.isLeave(join, 0)) {
-            return "join: goodbye";
+            return "join: leaving";
         }
         return "join: candidates " + candidates + (failed.equals("{}") ? "" : ", failed " + failed);
     }
@@ -41,7 +41,7 @@ final class DatagramDescriptions {
     static String token(ByteBuffer token, boolean isRepeated) {
         StringJoiner text = new StringJoiner(", ");
         if (isRepeated) {
-            text.add("the token again");
+            text.add("retransmitted token");
         } else if (OrfToken.tokenSeq(token, 0) == 0) {
             text.add("first token of ring " + ring(token, OrfToken.RING_OFFSET));
         }
@@ -50,7 +50,7 @@ final class DatagramDescriptions {
             missing.add(Integer.toUnsignedString(OrfToken.rtrSeq(token, 0, i)));
         }
         if (missing.length() > 0) {
-            text.add("the token asks for message " + missing);
+            text.add("the token requests message " + missing);
         }
         return text.toString();
     }

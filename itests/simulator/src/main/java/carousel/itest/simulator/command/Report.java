@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What a simulation came to, for people. */
+/** Formats the summary of a run. */
 final class Report {
     private Report() {}
 
@@ -34,7 +34,7 @@ final class Report {
         line(
                 text,
                 "messages",
-                "%,d sent, %,d delivered; on the wire %,d packets, %,d of them sent again, %,d from old rings",
+                "%,d sent, %,d delivered; on the wire %,d packets, %,d of them retransmitted, %,d from old rings",
                 simulation.checker.messagesAccepted(),
                 delivered,
                 wire.messagesSent(),
@@ -43,7 +43,7 @@ final class Report {
         line(
                 text,
                 "tokens",
-                "%,d different ones; %,d joins, %,d commit tokens, %,d merge detections, %,d hold cancels",
+                "%,d distinct; %,d joins, %,d commit tokens, %,d merge detections, %,d hold cancels",
                 wire.tokensSent(),
                 wire.sent(MessageType.JOIN),
                 wire.sent(MessageType.COMMIT_TOKEN),
@@ -61,7 +61,7 @@ final class Report {
         line(
                 text,
                 "rings",
-                "%,d proposed, %,d changes of membership; %s",
+                "%,d proposed, %,d membership changes; %s",
                 wire.ringsCommitted(),
                 simulation.checker.viewChanges(),
                 end(simulation, outcome.experiment().convergenceMillis()));
@@ -83,8 +83,8 @@ final class Report {
                 members = node.members().size();
             }
         }
-        return "in the end ring " + ring + " of " + members + " members, " + convergenceMillis
-                + " ms after everything was mended";
+        return "final ring " + ring + " of " + members + " members, " + convergenceMillis
+                + " ms after all faults were repaired";
     }
 
     private static void line(StringBuilder text, String name, String pattern, Object... values) {

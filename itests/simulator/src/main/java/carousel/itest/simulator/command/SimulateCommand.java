@@ -28,31 +28,31 @@ import picocli.CommandLine.Spec;
         name = "./carousel simulate",
         description = {
             "Simulates a ring on a faulty network in virtual time, and checks every property of"
-                    + " docs/protocol/totem-checklist.md while it runs. Everything follows from the seed.",
+                    + " docs/protocol/totem-checklist.md while it runs. The seed determines the whole run.",
             "",
-            "Without a scenario the nodes, their settings, the traffic and the faults are random."
+            "Without a scenario, the nodes, their settings, the traffic and the faults are random."
         },
         footer = {
             "",
-            "A scenario file has one word and its values on a line; # begins a comment:",
-            "  nodes 3                          how many, or their ids: nodes 1 7 65535",
+            "Each line of a scenario file has a keyword and its values; # starts a comment:",
+            "  nodes 3                          the number of nodes, or their ids: nodes 1 7 65535",
             "  seconds 60                       or: minutes 10",
             "  set token 1000                   a setting of corosync.conf's totem section",
-            "  traffic 20/s 50..200             what each node sends; or: traffic none",
+            "  traffic 20/s 50..200             the rate and message sizes of each node; or: traffic none",
             "  delay exponential 0.2..3 ms      or uniform, normal",
-            "  faults mixed                     random faults as well",
-            "  at 5 crash 3                     at a second; at 5..8 chooses one",
-            "  every 2..5 between 10..40 ACTION again and again",
+            "  faults mixed                     adds random faults",
+            "  at 5 crash 3                     runs an action at that second; at 5..8 picks a random time",
+            "  every 2..5 between 10..40 ACTION repeats an action",
             "Actions: start NODE|all [without-disk], crash, restart, leave NODE|random, pause NODE 500 ms,",
             "clock NODE +1000 ms, send NODE BYTES, partition 1 2 | 3, cut 1 > 3, heal, loss 5%% [from 1] [to 2],",
             "duplicate 10%% x2, reorder 30%% 50 ms, delay ..., corrupt 1%% [anywhere], mend, tell WORDS.",
-            "docs/simulator.md tells more."
+            "See docs/simulator.md for details."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false,
         usageHelpAutoWidth = true,
         exitCodeListHeading = "%nExit status:%n",
-        exitCodeList = {"0:every property held", "1:a property was violated", "2:wrong use"})
+        exitCodeList = {"0:every property held", "1:a property was violated", "2:usage error"})
 public final class SimulateCommand implements Callable<Integer> {
     private static final int VIOLATED = 1;
     private static final int USAGE_ERROR = 2;
@@ -63,43 +63,40 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description = "how many nodes, 1 to 384; default: as the scenario says, or random")
+            description = "number of nodes, 1 to 384; default: from the scenario, or random")
     private @Nullable Integer nodes;
 
-    @Option(
-            names = "--satellites",
-            paramLabel = "N",
-            description = "how many satellites around the ring, 0 to 100; default: none")
+    @Option(names = "--satellites", paramLabel = "N", description = "number of satellites, 0 to 100; default: none")
     private int satellites;
 
-    @Option(names = "--seed", paramLabel = "N", description = "where all chance comes from, default 1")
+    @Option(names = "--seed", paramLabel = "N", description = "seed of all random choices; default: 1")
     private @Nullable Long seed;
 
     @Option(
             names = "--minutes",
             paramLabel = "M",
-            description = "how long, default: as the scenario says, or 1; may be a fraction")
+            description = "simulated duration, may be a fraction; default: from the scenario, or 1")
     private @Nullable Double minutes;
 
-    @Option(names = "--scenario", paramLabel = "FILE", description = "what happens, see below")
+    @Option(names = "--scenario", paramLabel = "FILE", description = "run this scenario file (see below)")
     private @Nullable Path scenario;
 
-    @Option(names = "--no-faults", description = "a healthy ring with light traffic instead of a scenario")
+    @Option(names = "--no-faults", description = "run a healthy ring with light traffic instead of a scenario")
     private boolean noFaults;
 
-    @Option(names = "--seeds", paramLabel = "N", description = "a swarm: so many seeds, on all cores")
+    @Option(names = "--seeds", paramLabel = "N", description = "run this many seeds, on all cores")
     private @Nullable Integer seeds;
 
-    @Option(names = "--first", paramLabel = "SEED", description = "the first seed of a swarm, default 1")
+    @Option(names = "--first", paramLabel = "SEED", description = "first seed for --seeds; default: 1")
     private @Nullable Long first;
 
-    @Option(names = "--log", paramLabel = "FILE", description = "write what happens, line by line")
+    @Option(names = "--log", paramLabel = "FILE", description = "write every event and datagram to a file")
     private @Nullable Path log;
 
-    @Option(names = "--story", paramLabel = "FILE", description = "write it for readers who learn the protocol")
+    @Option(names = "--story", paramLabel = "FILE", description = "write a short log for learning the protocol")
     private @Nullable Path story;
 
-    @Option(names = "--svg", paramLabel = "FILE", description = "draw the messages of the last moments")
+    @Option(names = "--svg", paramLabel = "FILE", description = "write a sequence diagram of the last datagrams")
     private @Nullable Path svg;
 
     @Option(names = "--interactive", hidden = true, description = "standard error is a terminal")
@@ -112,19 +109,18 @@ public final class SimulateCommand implements Callable<Integer> {
 
     SimulateCommand() {}
 
-    /** Runs the simulations; the process ends with the result. */
+    /** Runs the simulations and exits with their status. */
     public static void main(String[] arguments) {
         System.exit(commandLine().execute(arguments));
     }
 
-    /** The command, as yet without arguments. */
+    /** Creates the command line parser. */
     static CommandLine commandLine() {
         return new CommandLine(new SimulateCommand()).setParameterExceptionHandler((usageError, arguments) -> {
             usageError
                     .getCommandLine()
                     .getErr()
-                    .println("carousel simulate: " + usageError.getMessage()
-                            + " (\"./carousel simulate --help\" says how)");
+                    .println("carousel simulate: " + usageError.getMessage() + " (see \"./carousel simulate --help\")");
             return USAGE_ERROR;
         });
     }
@@ -132,7 +128,7 @@ public final class SimulateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         check();
-        plan(1); // a mistake in the scenario is told before anything runs
+        plan(1); // reports errors in the scenario before anything runs
         return seeds == null ? runOne(seed == null ? 1 : seed) : runSwarm(first == null ? 1 : first, seeds);
     }
 
@@ -145,14 +141,14 @@ public final class SimulateCommand implements Callable<Integer> {
         Double duration = minutes;
         require(
                 duration == null || (duration > 0 && duration <= MAX_MINUTES),
-                "--minutes must be above 0, and 100000 at most");
+                "--minutes must be above 0 and at most 100000");
         Integer seedCount = seeds;
         require(seedCount == null || seedCount > 0, "--seeds must be 1 or more");
-        require(seedCount == null || seed == null, "--seed is for one run, a swarm begins with --first");
-        require(seedCount != null || first == null, "--first is for a swarm (--seeds)");
-        require(seedCount == null || (log == null && svg == null), "--log and --svg are for one run (--seed)");
-        require(seedCount == null || story == null, "--story is for one run (--seed)");
-        require(scenario == null || !noFaults, "--no-faults and --scenario exclude each other");
+        require(seedCount == null || seed == null, "--seed cannot be combined with --seeds; use --first");
+        require(seedCount != null || first == null, "--first requires --seeds");
+        require(seedCount == null || (log == null && svg == null), "--log and --svg cannot be combined with --seeds");
+        require(seedCount == null || story == null, "--story cannot be combined with --seeds");
+        require(scenario == null || !noFaults, "--no-faults cannot be combined with --scenario");
         if (scenario != null) {
             try {
                 scenarioLines = Files.readAllLines(scenario);
@@ -264,7 +260,7 @@ public final class SimulateCommand implements Callable<Integer> {
         String title = "seed " + outcome.seed() + ", to "
                 + String.format(Locale.ROOT, "%.3f s", outcome.simulatedSeconds())
                 + (outcome.violation() == null ? "" : ": " + firstLine(outcome.violation()));
-        write(file, "picture", SequenceChart.draw(title, SequenceChart.lanes(all, rows, MAX_LANES), rows));
+        write(file, "diagram", SequenceChart.draw(title, SequenceChart.lanes(all, rows, MAX_LANES), rows));
     }
 
     private void write(Path file, String what, String text) {
@@ -290,14 +286,14 @@ public final class SimulateCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         out.printf(
                 Locale.ROOT,
-                "%,d seeds from %d, %,.0f s simulated in %.1f s (%.0f simulated seconds per second), %,d changes of membership: %s%n",
+                "%,d seeds from %d, %,.0f s simulated in %.1f s (%.0f simulated seconds per second), %,d membership changes: %s%n",
                 count,
                 firstSeed,
                 swarm.simulatedSeconds(),
                 wallSeconds,
                 swarm.simulatedSeconds() / wallSeconds,
                 swarm.viewChanges(),
-                violations.isEmpty() ? "every property held" : violations.size() + " seeds or more VIOLATE a property");
+                violations.isEmpty() ? "every property held" : violations.size() + " or more seeds VIOLATE a property");
         out.flush();
         return violations.isEmpty() ? 0 : VIOLATED;
     }
@@ -317,7 +313,7 @@ public final class SimulateCommand implements Callable<Integer> {
         err.flush();
     }
 
-    /** The command that does it all again. */
+    /** Returns the command that repeats a run. */
     private String replay(long forSeed) {
         return "./carousel simulate --seed " + forSeed
                 + (nodes == null ? "" : " --nodes " + nodes)

@@ -73,7 +73,7 @@ final class StoryWriter implements Trace {
         receivers++;
         lastReceiver = to;
         if (fate == Fate.LOST) {
-            lost.append(lost.length() == 0 ? " (lost on the way to " : " and ").append(name(to));
+            lost.append(lost.length() == 0 ? " (not received by " : " and ").append(name(to));
         }
     }
 
@@ -100,7 +100,7 @@ final class StoryWriter implements Trace {
             if (!change.left().isEmpty()) {
                 line(
                         node,
-                        "from its old ring come along " + DatagramDescriptions.ids(change.members()) + ", lost are "
+                        "transitional members " + DatagramDescriptions.ids(change.members()) + ", left "
                                 + DatagramDescriptions.ids(change.left()));
             }
         } else {
@@ -111,7 +111,7 @@ final class StoryWriter implements Trace {
     @Override
     public void delivered(int node, int from) {
         flush();
-        line(node, "delivers message " + simulation.node(node).status().highDelivered() + ", of node " + name(from));
+        line(node, "delivers message " + simulation.node(node).status().highDelivered() + " from node " + name(from));
     }
 
     /** Writes what was not written yet. */
@@ -134,14 +134,14 @@ final class StoryWriter implements Trace {
         return switch (Header.type(sent, 0)) {
             case ORF_TOKEN -> token(sent);
             case MCAST -> message(sent);
-            case MERGE_DETECT -> unlessRepeated("merge detect", "is there another ring?");
+            case MERGE_DETECT -> unlessRepeated("merge detect", "merge detect");
             case JOIN -> {
                 String join = unlessRepeated("join", DatagramDescriptions.join(sent));
                 repeatedJoins += join.isEmpty() ? 1 : 0;
                 yield join;
             }
             case COMMIT_TOKEN -> DatagramDescriptions.commitToken(sent);
-            case HOLD_CANCEL -> "let the token go";
+            case HOLD_CANCEL -> "hold cancel";
         };
     }
 
@@ -158,14 +158,14 @@ final class StoryWriter implements Trace {
     private String message(ByteBuffer sent) {
         int length = sent.capacity();
         if (DatagramDescriptions.isEncapsulated(sent)) {
-            return DatagramDescriptions.message(sent, 0) + ", in it "
+            return DatagramDescriptions.message(sent, 0) + ", containing "
                     + DatagramDescriptions.message(sent, Mcast.LENGTH);
         }
         if (DatagramDescriptions.isSynchronisation(sent, 0, length)) {
             return "";
         }
         String message = DatagramDescriptions.message(sent, 0);
-        return sentMessages.add(message) ? message : message + " again";
+        return sentMessages.add(message) ? message : message + ", retransmitted";
     }
 
     private String unlessRepeated(String type, String text) {
@@ -199,7 +199,7 @@ final class StoryWriter implements Trace {
             String tokens = hops >= MANY_HOPS ? "the token makes " + hops + " hops" : "";
             String joins = repeatedJoins == 0
                     ? ""
-                    : repeatedJoins == 1 ? "a join is sent again" : repeatedJoins + " joins are sent again";
+                    : repeatedJoins == 1 ? "1 join is repeated" : repeatedJoins + " joins are repeated";
             out.println("            ... " + tokens + (tokens.isEmpty() || joins.isEmpty() ? "" : ", ") + joins);
         }
         hops = 0;

@@ -21,23 +21,25 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "carousel verify totem",
         description = {
-            "Reads every totem datagram of the captures (*.pcap.gz) in a folder, writes it again and compares; padding that a daemon"
-                    + " does not set may differ. Then members take the places of daemons: they get what these got, and must decide the"
-                    + " same. Which places, is told by replays.txt in the folder, or, by the captures' names, by the project's own list.",
-            "The captures are Ethernet, IPv4 and UDP to the ports 5405 to 5412, with knet uncompressed and in clear, or udpu."
+            "Decodes and re-encodes every Totem datagram of the captures (*.pcap.gz) in a directory, and compares the"
+                    + " bytes. Padding that a daemon does not set may differ.",
+            "Then replays the input of captured daemons to a ring member, which must make the same decisions. The file"
+                    + " replays.txt in the directory lists these replays; without it, the built-in list applies.",
+            "Captures must contain Ethernet, IPv4 and UDP to ports 5405 to 5412, with udpu or with knet that is neither"
+                    + " compressed nor encrypted."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit status:%n",
         exitCodeList = {
-            "0:every datagram came back, every member decided the same",
-            "1:some did not",
-            "2:wrong use, or no captures there"
+            "0:all datagrams and replays matched",
+            "1:a datagram or a replay differed",
+            "2:usage error, or no captures found"
         })
 public final class VerifyTotemCommand implements Callable<Integer> {
     private static final String SUFFIX = ".pcap.gz";
 
-    @Parameters(paramLabel = "DIR", description = "folder of captures")
+    @Parameters(paramLabel = "DIR", description = "directory of the captures")
     private @Nullable Path directory;
 
     @Spec
@@ -65,7 +67,7 @@ public final class VerifyTotemCommand implements Callable<Integer> {
         for (Path capture : captures) {
             verify(capture, plans);
         }
-        System.out.println("places of daemons in which a member decided the same: " + replayed);
+        System.out.println("replays that matched the daemon: " + replayed);
         System.out.println(captures.size() + " captures, " + datagrams + " datagrams, " + failed + " failed");
         return failed == 0 ? 0 : 1;
     }
@@ -73,7 +75,7 @@ public final class VerifyTotemCommand implements Callable<Integer> {
     private List<Path> captures() {
         Path from = directory;
         if (from == null || !Files.isDirectory(from)) {
-            throw usageError("there is no folder " + from);
+            throw usageError("there is no directory " + from);
         }
         List<Path> captures;
         try (Stream<Path> files = Files.list(from)) {
@@ -81,10 +83,10 @@ public final class VerifyTotemCommand implements Callable<Integer> {
                     .sorted()
                     .toList();
         } catch (IOException unreadable) {
-            throw usageError("the folder " + from + " cannot be read: " + unreadable.getMessage());
+            throw usageError("the directory " + from + " cannot be read: " + unreadable.getMessage());
         }
         if (captures.isEmpty()) {
-            throw usageError("the folder " + from + " holds no captures (*" + SUFFIX + ")");
+            throw usageError("the directory " + from + " contains no captures (*" + SUFFIX + ")");
         }
         return captures;
     }
@@ -129,7 +131,7 @@ public final class VerifyTotemCommand implements Callable<Integer> {
         datagrams += number;
         if (number == 0) {
             failed++;
-            System.err.println(capture.getFileName() + ": holds no totem datagram");
+            System.err.println(capture.getFileName() + ": contains no Totem datagram");
         } else if (failed > failedBefore) {
             System.err.println(capture.getFileName() + ": " + (failed - failedBefore) + " of " + number
                     + " datagrams failed, the first: " + first);
@@ -157,7 +159,7 @@ public final class VerifyTotemCommand implements Callable<Integer> {
             replayed++;
         } else {
             failed++;
-            System.err.println(plan.capture() + ", in the place of " + plan.describeNode() + ": " + differences.size()
+            System.err.println(plan.capture() + ", replay of " + plan.describeNode() + ": " + differences.size()
                     + " differences, the first: " + differences.get(0));
         }
     }

@@ -36,7 +36,7 @@ final class ActionReader {
             case "delay" -> delay(words);
             case "tell" -> new Action.Tell(words.rest());
             case "corrupt" -> new Action.Corrupt(words.share(), words.takeIf("anywhere"));
-            default -> throw new PlanFormatException("there is no action \"" + verb + "\"");
+            default -> throw new PlanFormatException("unknown action \"" + verb + "\"");
         };
         words.end();
         return action;
@@ -85,19 +85,20 @@ final class ActionReader {
         }
         String word = words.word("a number of copies");
         if (!word.startsWith("x")) {
-            throw new PlanFormatException("\"" + word + "\" is no number of copies like x2");
+            throw new PlanFormatException("\"" + word + "\" is not a number of copies such as x2");
         }
         return (int) LineScanner.number("the number of copies", word.substring(1), 1, MAX_COPIES);
     }
 
     static Action.Delay delay(LineScanner words) throws PlanFormatException {
-        String name = words.word("the shape of the delay");
+        String name = words.word("the delay distribution");
         for (DelayShape shape : DelayShape.values()) {
             if (shape.name().toLowerCase(Locale.ROOT).equals(name)) {
                 long[] nanos = words.millisRangeInNanos("the delay");
                 return new Action.Delay(shape, nanos[0], nanos[1]);
             }
         }
-        throw new PlanFormatException("there is no delay \"" + name + "\"; there are uniform, exponential and normal");
+        throw new PlanFormatException(
+                "unknown delay distribution \"" + name + "\"; use uniform, exponential or normal");
     }
 }

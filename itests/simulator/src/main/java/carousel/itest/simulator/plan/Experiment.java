@@ -142,7 +142,7 @@ public final class Experiment {
         apply(new Action.Mend());
         apply(new Action.Start(Action.ANY, false));
         simulation.runUntil(
-                "pauses end",
+                "all pauses have ended",
                 plan.durationMillis() + boundMillis(),
                 () -> simulation.nodes().stream().noneMatch(SimulatedNode::isPaused));
         if (!simulation.checker.areContentsIntact()) {
@@ -239,8 +239,8 @@ public final class Experiment {
             return;
         }
         if (since >= 0 && simulation.nowMillis() - since > boundMillis()) {
-            throw new Violation(simulation.describe("E-23: no one ring of those that run within " + boundMillis()
-                    + " ms after the network was mended"));
+            throw new Violation(simulation.describe("E-23: the running nodes did not form one ring within "
+                    + boundMillis() + " ms after the network was repaired"));
         }
         simulation.afterMillis(RING_CHECK_MILLIS, () -> {
             if (simulation.nowMillis() < faultyMillis) {

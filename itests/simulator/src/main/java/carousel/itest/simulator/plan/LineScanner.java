@@ -52,7 +52,7 @@ final class LineScanner {
 
     void end() throws PlanFormatException {
         if (hasMore()) {
-            throw new PlanFormatException("\"" + words.get(next) + "\" is too much");
+            throw new PlanFormatException("unexpected \"" + words.get(next) + "\" at the end of the line");
         }
     }
 
@@ -71,9 +71,9 @@ final class LineScanner {
                 return id;
             }
         } catch (NumberFormatException notNumeric) {
-            throw new PlanFormatException("\"" + word + "\" is no node id");
+            throw new PlanFormatException("\"" + word + "\" is not a node id");
         }
-        throw new PlanFormatException("0 is no node id");
+        throw new PlanFormatException("0 is not a node id");
     }
 
     long integer(String meaning, long min, long max) throws PlanFormatException {
@@ -91,11 +91,11 @@ final class LineScanner {
 
     /** For instance {@code 5%}. */
     double share() throws PlanFormatException {
-        String word = word("a share");
+        String word = word("a percentage");
         if (!word.endsWith("%")) {
-            throw new PlanFormatException("\"" + word + "\" is no share like 5%");
+            throw new PlanFormatException("\"" + word + "\" is not a percentage such as 5%");
         }
-        return number("a share", word.substring(0, word.length() - 1), 0, 100) / 100;
+        return number("a percentage", word.substring(0, word.length() - 1), 0, 100) / 100;
     }
 
     /** One number, or two with {@code ..} between them. */

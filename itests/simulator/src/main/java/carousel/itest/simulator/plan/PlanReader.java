@@ -73,7 +73,7 @@ public final class PlanReader {
                 steps.add(new Step(millis(when[0]), millis(when[1]), 0, 0, ActionReader.read(words)));
             }
             case "every" -> every(words);
-            default -> throw new PlanFormatException("\"" + first + "\" cannot begin a line");
+            default -> throw new PlanFormatException("unknown keyword \"" + first + "\"");
         }
         words.end();
     }
@@ -92,7 +92,7 @@ public final class PlanReader {
             ids.add(words.node());
         }
         if (ids.stream().distinct().count() < ids.size() || ids.size() > MAX_NODES) {
-            throw new PlanFormatException("node ids must differ, and there may be " + MAX_NODES);
+            throw new PlanFormatException("node ids must be distinct, and at most " + MAX_NODES + " are allowed");
         }
         nodes = ids;
     }
@@ -104,7 +104,7 @@ public final class PlanReader {
         }
         String rate = words.word("a rate");
         if (!rate.endsWith("/s")) {
-            throw new PlanFormatException("\"" + rate + "\" is no rate like 20/s");
+            throw new PlanFormatException("\"" + rate + "\" is not a rate such as 20/s");
         }
         messagesPerSecond = LineScanner.number("the rate", rate.substring(0, rate.length() - 2), 0, 100_000);
         if (words.hasMore()) {
@@ -115,7 +115,7 @@ public final class PlanReader {
     }
 
     private void every(LineScanner words) throws PlanFormatException {
-        double[] gap = words.range("the time between", 0.001, MAX_SECONDS);
+        double[] gap = words.range("the interval", 0.001, MAX_SECONDS);
         double[] window = {0, MAX_SECONDS};
         if (words.takeIf("between")) {
             window = words.range("the time", 0, MAX_SECONDS);

@@ -30,7 +30,7 @@ final class ScenarioSettings {
                     "miss_count_const",
                     "netmtu" -> values.put(name, words.integer(name, 0, MAX));
             case "cancel_token_hold_on_retransmit" -> values.put(name, words.takeIf("yes") ? 1L : no(words));
-            default -> throw new PlanFormatException("there is no setting \"" + name + "\"");
+            default -> throw new PlanFormatException("unknown setting \"" + name + "\"");
         }
         words.end();
     }

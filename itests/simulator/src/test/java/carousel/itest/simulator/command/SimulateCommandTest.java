@@ -43,20 +43,20 @@ class SimulateCommandTest {
                     --nodes 0|--nodes must be from 1 to 384
                     --nodes 385|--nodes must be from 1 to 384
                     --nodes x|Invalid value for option '--nodes': 'x' is not an int
-                    --minutes 0|--minutes must be above 0, and 100000 at most
+                    --minutes 0|--minutes must be above 0 and at most 100000
                     --seeds 0|--seeds must be 1 or more
-                    --seeds 2 --seed 1|--seed is for one run, a swarm begins with --first
-                    --first 2|--first is for a swarm (--seeds)
-                    --seeds 2 --log x|--log and --svg are for one run (--seed)
+                    --seeds 2 --seed 1|--seed cannot be combined with --seeds; use --first
+                    --first 2|--first requires --seeds
+                    --seeds 2 --log x|--log and --svg cannot be combined with --seeds
                     --scenario /nonexistent|the scenario /nonexistent cannot be read
-                    --no-faults --scenario /nonexistent|--no-faults and --scenario exclude each other
+                    --no-faults --scenario /nonexistent|--no-faults cannot be combined with --scenario
                     --foo|Unknown option: '--foo'
                     """)
     void reportsUsageErrorsWithStatus2(String arguments, String message) {
         ProgramRun run = ProgramRun.of(arguments.split(" ", -1));
         assertEquals(2, run.status());
         assertEquals(
-                "carousel simulate: " + message + " (\"./carousel simulate --help\" says how)",
+                "carousel simulate: " + message + " (see \"./carousel simulate --help\")",
                 run.err().strip());
     }
 
@@ -65,7 +65,7 @@ class SimulateCommandTest {
         Path file = scenario("nodes 3\n\n# nothing\nat 5 crahs 3\n");
         ProgramRun run = ProgramRun.of("--scenario", file.toString());
         assertEquals(2, run.status());
-        assertTrue(run.err().contains(file + ", line 4: there is no action \"crahs\""), run.err());
+        assertTrue(run.err().contains(file + ", line 4: unknown action \"crahs\""), run.err());
     }
 
     @Test

@@ -62,7 +62,7 @@ class VerifyTotemCommandTest {
     void acceptsTheBuiltInCaptures() throws URISyntaxException {
         assertEquals(0, VerifyTotemCommand.run(captures().toString()));
         assertEquals(
-                "places of daemons in which a member decided the same: 12\n7 captures, 15381 datagrams, 0 failed\n",
+                "replays that matched the daemon: 12\n7 captures, 15381 datagrams, 0 failed\n",
                 out.toString(StandardCharsets.UTF_8));
         assertEquals("", err.toString(StandardCharsets.UTF_8));
     }
@@ -74,7 +74,7 @@ class VerifyTotemCommandTest {
         copy("knet-3node-restart.pcap.gz", 0, new byte[0]);
         assertEquals(1, VerifyTotemCommand.run(directory.toString()));
         assertEquals(
-                "places of daemons in which a member decided the same: 2\n2 captures, 1612 datagrams, 1 failed\n",
+                "replays that matched the daemon: 2\n2 captures, 1612 datagrams, 1 failed\n",
                 out.toString(StandardCharsets.UTF_8));
         assertEquals(
                 "udpu-3node.pcap.gz: 1 of 1350 datagrams failed, the first: datagram 1 has wrong type\n",
@@ -88,10 +88,10 @@ class VerifyTotemCommandTest {
         Files.writeString(directory.resolve("ignored.txt"), "no capture");
         assertEquals(1, VerifyTotemCommand.run(directory.toString()));
         assertEquals(
-                "places of daemons in which a member decided the same: 0\n2 captures, 0 datagrams, 2 failed\n",
+                "replays that matched the daemon: 0\n2 captures, 0 datagrams, 2 failed\n",
                 out.toString(StandardCharsets.UTF_8));
         assertEquals(
-                "text.pcap.gz: Not in GZIP format\nudpu-3node.pcap.gz: frame 1 is cut off\n",
+                "text.pcap.gz: Not in GZIP format\nudpu-3node.pcap.gz: frame 1 is truncated\n",
                 err.toString(StandardCharsets.UTF_8));
     }
 
@@ -101,12 +101,10 @@ class VerifyTotemCommandTest {
         String place = "knet-3node-restart node=1 token=2000 start=three messages=17 until=100 missing=";
         Files.writeString(directory.resolve("replays.txt"), "# two\n" + place + "1\n" + place + "0\n");
         assertEquals(1, VerifyTotemCommand.run(directory.toString()));
-        assertTrue(out.toString(StandardCharsets.UTF_8)
-                .startsWith("places of daemons in which a member decided the same: 1\n"));
+        assertTrue(out.toString(StandardCharsets.UTF_8).startsWith("replays that matched the daemon: 1\n"));
         assertTrue(
                 err.toString(StandardCharsets.UTF_8)
-                        .startsWith(
-                                "knet-3node-restart, in the place of node 1: 1 differences, the first: tokens that"),
+                        .startsWith("knet-3node-restart, replay of node 1: 1 differences, the first: tokens that"),
                 err.toString(StandardCharsets.UTF_8));
     }
 
@@ -125,9 +123,10 @@ class VerifyTotemCommandTest {
     void reportsUsageErrors() {
         assertEquals(2, VerifyTotemCommand.run());
         assertEquals(2, VerifyTotemCommand.run(directory.resolve("absent").toString()));
-        assertTrue(err.toString(StandardCharsets.UTF_8).contains("there is no folder " + directory.resolve("absent")));
+        assertTrue(
+                err.toString(StandardCharsets.UTF_8).contains("there is no directory " + directory.resolve("absent")));
         assertEquals(2, VerifyTotemCommand.run(directory.toString()));
-        assertTrue(err.toString(StandardCharsets.UTF_8).contains("holds no captures (*.pcap.gz)"));
+        assertTrue(err.toString(StandardCharsets.UTF_8).contains("contains no captures (*.pcap.gz)"));
         assertEquals("", out.toString(StandardCharsets.UTF_8));
     }
 }

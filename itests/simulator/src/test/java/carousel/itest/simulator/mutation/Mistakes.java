@@ -2,7 +2,7 @@ package carousel.itest.simulator.mutation;
 
 import java.util.List;
 
-/** The mistakes. */
+/** The deliberate bugs that {@link MutationTest} injects. */
 final class Mistakes {
     /** In {@code services/quorum}. */
     static final List<Mutation> VOTES = List.of(
@@ -13,7 +13,7 @@ final class Mistakes {
                     "own.expectedVotes = Math.max(votes.expected(), leastExpected());",
                     "own.expectedVotes = own.expectedVotes == 0 ? votes.expected() : own.expectedVotes;"),
             Mutation.of(
-                    "nobody hears of new votes after a reload",
+                    "new votes are not announced after a reload",
                     "VotequorumService",
                     "announce(); if (own.votes != votes) {",
                     "if (false) {"));
@@ -42,7 +42,7 @@ final class Mistakes {
                     "SequenceNumber.precedes(low, window.lastReleased()) ? window.lastReleased() : low;",
                     "(SequenceNumber.precedes(low, window.lastReleased()) ? window.lastReleased() : low) + 1;"),
             Mutation.of(
-                    "who misses something is not marked",
+                    "a member that misses messages is not marked",
                     "Commitment",
                     "CommitToken.receivedFlag(token, entry, false);",
                     ""),
@@ -79,12 +79,12 @@ final class Mistakes {
                     "if (context.running) { context.listener.configurationChanged(new ConfigurationChange( ConfigurationChange.Kind.TRANSITIONAL,",
                     "if (context.running && !left.isEmpty()) { context.listener.configurationChanged(new ConfigurationChange( ConfigurationChange.Kind.TRANSITIONAL,"),
             Mutation.of(
-                    "behind a gap, messages of members that are gone are delivered",
+                    "after a gap, messages of members that are gone are delivered",
                     "Delivery",
                     "frame != null && originators.contains(Mcast.systemFrom(frame.bytes, frame.start))",
                     "frame != null"),
             Mutation.of(
-                    "behind a gap, nothing is delivered",
+                    "after a gap, nothing is delivered",
                     "Delivery",
                     "frame != null && originators.contains(Mcast.systemFrom(frame.bytes, frame.start))",
                     "false"),
@@ -94,7 +94,7 @@ final class Mistakes {
                     "OrfToken.aru(token, 0, window.aru());",
                     "OrfToken.aru(token, 0, window.highSeq());"),
             Mutation.of(
-                    "messages are given back before everybody has them",
+                    "messages are released before all members have them",
                     "TokenPassing",
                     "SequenceNumber.min(SequenceNumber.min(aru, lastAru), context.highDelivered)",
                     "context.highDelivered"),
@@ -114,12 +114,12 @@ final class Mistakes {
                     "if (!SequenceNumber.precedes(tokenSeq, OrfToken.tokenSeq(received, at))) {",
                     "if (false) {"),
             Mutation.of(
-                    "a ring is installed before everybody has everything",
+                    "a ring is installed before all members have all messages",
                     "Recovery",
-                    "quietVisits >= QUIET_VISITS_TO_COUNT && hasEverybodyAll ? rotations + 1 : 0",
+                    "quietVisits >= QUIET_VISITS_TO_COUNT && allMembersComplete ? rotations + 1 : 0",
                     "quietVisits >= 1 ? 2 : 0"),
             Mutation.of(
-                    "a node that came by another ring counts as coming along",
+                    "a node from another ring counts as a transitional member",
                     "Recovery",
                     "context.members.contains(nodeId) && RingIdField.matches(commit, entry, context.installedRingId)",
                     "context.members.contains(nodeId)"),
@@ -134,16 +134,20 @@ final class Mistakes {
                     "delivery.forget(left.get(i));",
                     ""),
             Mutation.of(
-                    "what waits to be sent is lost when the membership changes",
-                    "TokenPassing",
-                    "states.install();",
-                    "states.install(); streams.clear();"),
+                    "queued messages are lost when the membership changes",
+                    "SendQueues",
+                    "normal.isolatePartlySentMessage();",
+                    "normal.clear();"),
             Mutation.of(
                     "messages of applications are sent before the end of the synchronisation",
                     "Installation",
                     "context.waitingForTransition = true;",
                     ""),
-            Mutation.of("a gap is never asked for", "RetransmitList", "if (!window.contains(seq)", "if (false"));
+            Mutation.of(
+                    "a missing message is never requested",
+                    "RetransmitList",
+                    "if (!window.contains(seq)",
+                    "if (false"));
 
     private Mistakes() {}
 }

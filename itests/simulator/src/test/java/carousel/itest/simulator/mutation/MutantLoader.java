@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
@@ -49,17 +50,20 @@ final class MutantLoader extends URLClassLoader {
 
     private static MutantLoader of(Mutation mutation, Class<?> component, String module, Path directory)
             throws IOException {
-        String source = Files.readString(Path.of(
-                "../..",
-                module,
-                "src/main/java",
-                component.getPackageName().replace('.', '/'),
-                mutation.file() + ".java"));
+        String source = Files.readString(findSource(module, mutation.file()));
         for (Mutation.Edit edit : mutation.edits()) {
             source = replace(source, edit);
         }
         compile(mutation.file(), source, directory);
         return new MutantLoader(component, directory);
+    }
+
+    private static Path findSource(String module, String className) throws IOException {
+        try (Stream<Path> files = Files.walk(Path.of("../..", module, "src/main/java"))) {
+            return files.filter(file -> file.endsWith(className + ".java"))
+                    .findFirst()
+                    .orElseThrow(() -> new AssertionError(module + " has no class " + className));
+        }
     }
 
     private static String replace(String source, Mutation.Edit edit) {
@@ -70,11 +74,11 @@ final class MutantLoader extends URLClassLoader {
         }
         Matcher matcher = Pattern.compile(pattern.toString()).matcher(source);
         if (!matcher.find()) {
-            throw new AssertionError("the text to be changed is not there any more: " + edit.from());
+            throw new AssertionError("the source no longer contains the text to replace: " + edit.from());
         }
         String changed = source.substring(0, matcher.start()) + edit.to() + source.substring(matcher.end());
         if (matcher.find()) {
-            throw new AssertionError("the text to be changed is there twice: " + edit.from());
+            throw new AssertionError("the text to replace occurs twice: " + edit.from());
         }
         return changed;
     }

@@ -79,24 +79,24 @@ class PlanReaderTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    nodes 0|line 1: 0 is no node id
+                    nodes 0|line 1: 0 is not a node id
                     nodes 500|line 1: the number of nodes must be from 1 to 384
-                    nodes 1 1|line 1: node ids must differ, and there may be 384
-                    nodes x|line 1: "x" is no node id
-                    hello|line 1: "hello" cannot begin a line
+                    nodes 1 1|line 1: node ids must be distinct, and at most 384 are allowed
+                    nodes x|line 1: "x" is not a node id
+                    hello|line 1: unknown keyword "hello"
                     at|line 1: the time is missing at the end
                     at 5|line 1: an action is missing at the end
                     at five heal|line 1: the time is "five", not a number
-                    at 5 heal now|line 1: "now" is too much
+                    at 5 heal now|line 1: unexpected "now" at the end of the line
                     at 5..4 heal|line 1: the time ends before it begins: 5..4
                     at 5 pause 1 500|line 1: "ms" is missing at the end
-                    at 5 loss 5|line 1: "5" is no share like 5%
-                    at 5 loss 101%|line 1: a share is 101, it must be from 0 to 100
+                    at 5 loss 5|line 1: "5" is not a percentage such as 5%
+                    at 5 loss 101%|line 1: a percentage is 101, it must be from 0 to 100
                     at 5 partition 1 |line 1: a side of the partition has no node
-                    at 5 delay long 1..2 ms|line 1: there is no delay "long"; there are uniform, exponential and normal
-                    set tokn 5|line 1: there is no setting "tokn"
+                    at 5 delay long 1..2 ms|line 1: unknown delay distribution "long"; use uniform, exponential or normal
+                    set tokn 5|line 1: unknown setting "tokn"
                     set token five|line 1: token is "five", not a whole number
-                    traffic 5|line 1: "5" is no rate like 20/s
+                    traffic 5|line 1: "5" is not a rate such as 20/s
                     at 5 crash 4|"crash 4": there is no node 4
                     """)
     void reportsSyntaxErrors(String line, String message) {
