@@ -5,34 +5,40 @@ import java.nio.ByteBuffer;
 import java.util.Set;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** What the engine offers an attached service. */
+/**
+ * Gives an attached service access to the node. {@link #nodeId} and {@link #loop} may be called from any thread, and
+ * the other methods only on the event loop. No method blocks.
+ */
 @ProviderType
 public interface ServiceContext {
-    /** This node's id. */
+    /** Returns this node's id. */
     int nodeId();
 
-    /** The node's loop. */
+    /** Returns the node's event loop. */
     EventLoop loop();
 
-    /** Whether a synchronisation is complete, so that messages may be sent. */
+    /** Returns whether the synchronisation is complete, so that messages may be sent. */
     boolean isSynchronised();
 
     /**
-     * Sends an executive message to all members, this one included. Within {@link ClusterService#syncProcess} always allowed,
-     * else only while {@link #isSynchronised}.
+     * Sends a message to this service on all members, including this node. Sending is allowed inside {@link
+     * ClusterService#syncProcess} and while {@link #isSynchronised} is true.
      *
-     * @param header the message from its request header on; copied, left as it was
-     * @param payload what follows it; copied, left as it was; may be empty
-     * @return false when a synchronisation runs or the queue has no room: {@link ClusterService#synchronised} or
-     *     {@link ClusterService#sendQueueAvailable} tells when to try again
-     * @throws IllegalArgumentException when the message is longer than the ring allows
+     * @param header the first part of the message, starting with its {@link RequestHeader}; the buffer is copied and
+     *     not modified
+     * @param payload the second part, which may be empty; the buffer is copied and not modified
+     * @return false if a synchronisation is running or the queue is full. Retry in {@link ClusterService#synchronised}
+     *     or {@link ClusterService#sendQueueAvailable}
+     * @throws IllegalArgumentException if the message is longer than {@link carousel.api.totem.Totem#MAX_MESSAGE_BYTES}
      */
     boolean multicast(ByteBuffer header, ByteBuffer payload);
 
     /**
-     * Sends as {@link #multicast} does, in the name of a node outside of the ring: every member is told that node's id as the sender's.
+     * Sends a message like {@link #multicast}, on behalf of a node outside the ring. All members see that node as the
+     * sender.
      *
-     * @param senderNodeId not 0, and no member's
+     * @param senderNodeId the sender's id, which must not be 0 or the id of a member
+     * @throws UnsupportedOperationException if this node cannot send for other nodes
      */
     default boolean multicastAs(int senderNodeId, ByteBuffer header, ByteBuffer payload) {
         throw new UnsupportedOperationException("This node speaks for itself alone.");
@@ -46,6 +52,6 @@ public interface ServiceContext {
         return Set.of();
     }
 
-    /** For services that steer the node. */
+    /** Returns the interface for inspecting, reconfiguring and stopping the node. */
     NodeControl control();
 }

@@ -1,4 +1,7 @@
-/** SPI for cluster services: what is dispatched by service id and takes part in the synchronisation. */
+/**
+ * The interfaces for cluster services, which run inside the node, receive messages by service id and synchronise their
+ * state after ring changes.
+ */
 @Export
 @NullMarked
 @Version("1.2.0")

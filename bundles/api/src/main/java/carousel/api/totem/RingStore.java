@@ -3,13 +3,13 @@ package carousel.api.totem;
 import java.io.IOException;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Keeps the ring sequence over restarts (totem-protocol A-1). */
+/** Persists the ring sequence number across restarts (totem-protocol A-1). Methods are called on the event loop. */
 @ConsumerType
 public interface RingStore {
     /**
-     * The stored sequence; 0 when there is none, or what is there is too short.
+     * Returns the stored sequence, or 0 if none is stored or the stored data is truncated.
      *
-     * @throws IOException when the store cannot be made; the node then must not start
+     * @throws IOException if the store cannot be created; the node then does not start
      */
     long load() throws IOException;
 

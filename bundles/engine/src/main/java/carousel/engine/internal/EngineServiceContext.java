@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The node as its services see it: they send by it, and those that steer the node do so by {@link #control}. */
+/** The interface through which cluster services send messages and control the node. */
 final class EngineServiceContext implements ServiceContext, NodeControl {
     private final int nodeId;
     private final NodeEngine node;
@@ -81,7 +81,6 @@ final class EngineServiceContext implements ServiceContext, NodeControl {
         return this;
     }
 
-    // ---- what services that steer the node may do
 
     @Override
     public ClusterConfiguration configuration() {

@@ -45,34 +45,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One running node: starts and stops it, and lets its services follow the ring. Below are the ring and the links ({@link RingOverLinks}),
- * above the services, which see the node as a {@link EngineServiceContext}. Everything happens on the node's loop; the methods are to be called there.
+ * Runs one node: connects the ring and its links ({@link RingOverLinks}) with the cluster services, which access the
+ * node through {@link EngineServiceContext}. Call all methods on the event loop.
  */
 final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
-    /** Services and links get this long to settle before the ring is looked for. */
+    /** The delay before the ring starts, which lets services and links initialise. */
     private static final long START_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** Reads the file again, and what to do about the process; from whoever made the node. */
+    /** Provides configuration changes and controls the process that the node runs in. */
     interface Owner extends ConfigurationChanges.Source {
-        /** Where the node keeps what must outlive it. */
+        /** Returns the directory for persistent state. */
         Path stateDirectory();
 
-        /** Sends the log elsewhere. */
+        /** Applies new logging settings. */
         void log(LoggingConfiguration settings) throws IOException;
 
-        /** Every service is up to date with the ring. */
+        /** Signals that all services are synchronised with the ring. */
         void synchronised();
 
-        /** The node cannot go on and has stopped. */
+        /** Signals that the node has stopped after a fatal error. */
         void failed(Throwable cause);
 
-        /** The process is to end in order. */
+        /** Requests a clean shutdown of the process. */
         void shutDown();
 
-        /** The node is closed, and the process is to end with this status. */
+        /** Exits the process with this status. The node is already closed. */
         void exit(int status);
     }
 
@@ -88,24 +88,20 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
     private final EngineServiceContext port;
     private final MembershipLog membershipLog = new MembershipLog();
     private List<Integer> transitionalMembers = List.of();
-    /** Until the ring is looked for: links have their time, and the node is whole. */
+    /** The ring starts when both conditions are met: the start delay has passed, and all components are ready. */
     private int pendingStartConditions = 2;
 
     private boolean started;
-    /** A service came that the present ring does not know: a new one is on its way. */
+    /** Set when a service was attached that the current ring has not synchronised. A new ring has been requested. */
     private boolean outdated;
 
     private boolean stopped;
     /** Set while the node leaves the ring. */
     private @Nullable Runnable whenLeft;
-    /** Set when a message of a service was not taken: a round runs, or there is no room. */
+    /** Set when a service's message was rejected, because a synchronisation was running or the queue was full. */
     private boolean hasRejectedMessage;
 
-    /**
-     * Builds the node; {@link #start} lets it look for others.
-     *
-     * @param owner asked for the file, and told when the node or the process is to end
-     */
+    /** Creates the node without starting it. */
     NodeEngine(
             ClusterConfiguration configuration,
             EventLoop loop,
@@ -132,13 +128,13 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
                 owner);
     }
 
-    /** Configures the links at once and starts the ring a moment later, when the node is {@link #componentsReady}. */
+    /** Configures the links immediately. The ring starts after a short delay and after {@link #componentsReady}. */
     void start() {
         live.openLinks();
         loop.newTimer(this::startRingWhenReady).start(START_DELAY_NANOS);
     }
 
-    /** The local address of a link that another process has, and the system's word for it; null when there is none. */
+    /** Returns the error of a link whose local address another process uses, or null if there is none. */
     @Nullable
     String addressInUse() {
         return knet.links().stream()
@@ -148,7 +144,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
                 .orElse(null);
     }
 
-    /** Nothing is to come any more that the first ring should know. Called once. */
+    /** Signals that all services for the first ring are attached. Call it once. */
     void componentsReady() {
         startRingWhenReady();
     }
@@ -161,7 +157,10 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
         }
     }
 
-    /** Adds a service that the configuration wants; when the ring turns already, a new ring of the same members brings the service up to date if it needs that. */
+    /**
+     * Attaches a service if the configuration enables it. If the ring is already running and the service needs
+     * synchronisation, forms a new ring of the same members.
+     */
     void attach(ClusterService service) {
         if (stopped || !service.isWanted(live.get()) || !admit(service) || !started) {
             return;
@@ -184,8 +183,8 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
     }
 
     /**
-     * Removes a service, and lets in one that waits for its id. What it could not say to the others (a round runs, or the queue is
-     * full) they learn from a new ring's round, in which it is missing.
+     * Detaches a service and attaches the next one that is waiting for its id. If the service's final messages were
+     * rejected, forms a new ring, so that the other members learn from the synchronisation that it is gone.
      */
     void detach(ClusterService service) {
         hasRejectedMessage = false;
@@ -202,9 +201,9 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
     }
 
     /**
-     * Services say goodbye, then the node leaves the ring, then the links are closed (X-1).
+     * Detaches the services, leaves the ring and closes the links, in this order (X-1).
      *
-     * @param done run when nothing is left open
+     * @param done runs when everything is closed
      */
     void stop(Runnable done) {
         if (stopped) {
@@ -217,7 +216,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
         totem.leave(this::left);
     }
 
-    /** While the last round is still complete: services may multicast. */
+    /** Detaches the services before aborting the synchronisation, so that they can still send final messages. */
     private void detachServices() {
         List.copyOf(services.bySlot().values()).forEach(synchronisation::forget);
         services.detachAll();
@@ -235,7 +234,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
 
     private void close() {
         schedulingWatch.stop();
-        synchronisation.abort(); // of a ring that came while the node left
+        synchronisation.abort(); // a new ring may have formed while the node was leaving
         knet.close();
     }
 
@@ -243,7 +242,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
         return ring;
     }
 
-    /** How the node stands. */
+    /** Returns a snapshot of the node's status. */
     NodeStatus status() {
         ClusterConfiguration configuration = live.get();
         TreeMap<Integer, String> nodeNames = new TreeMap<>();
@@ -311,7 +310,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
         owner.synchronised();
     }
 
-    /** Not those that came after the round began: theirs is the next one. */
+    /** Calls the services of the last round. Services that were attached later wait for the next round. */
     private void eachSynchronised(Consumer<ClusterService> call) {
         services.each(service -> {
             if (synchronisation.includes(service)) {
@@ -343,22 +342,22 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
         });
     }
 
-    /** Whether a synchronisation is complete, so that services may send. */
+    /** Returns whether the synchronisation is complete, so that services may send. */
     boolean isSynchronised() {
         return !stopped && synchronisation.isComplete();
     }
 
-    /** Whether the ring knows all services that are there. */
+    /** Returns whether all attached services are synchronised. */
     boolean isUpToDate() {
         return isSynchronised() && !outdated;
     }
 
-    /** Sends a message of a service to all members; false when a round runs or there is no room. */
+    /** Sends a service's message to all members. Returns false during a synchronisation or if the queue is full. */
     boolean multicast(ByteBuffer header, ByteBuffer payload) {
         return sent(mayMulticast() && totem.multicast(MessageGroup.EXECUTIVE, header, payload), header);
     }
 
-    /** Sends a message of a service in the name of a node outside of the ring. */
+    /** Sends a service's message on behalf of a node outside the ring. */
     boolean multicastAs(int senderNodeId, ByteBuffer header, ByteBuffer payload) {
         return sent(mayMulticast() && totem.multicastAs(senderNodeId, MessageGroup.EXECUTIVE, header, payload), header);
     }
@@ -371,7 +370,10 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
         return sent;
     }
 
-    /** Not while a round waits for others: what is queued behind the own barrier would stay when the round is over. */
+    /**
+     * Returns whether a message may be queued now. A message queued after this node's barrier would remain in the
+     * transitional queue when the round ends.
+     */
     private boolean mayMulticast() {
         return !stopped && (synchronisation.isComplete() || synchronisation.isProcessing());
     }
@@ -381,7 +383,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
         return synchronisation.servicesOf(nodeId);
     }
 
-    /** What the node runs with. */
+    /** Returns the running configuration. */
     ClusterConfiguration configuration() {
         return live.get();
     }
@@ -396,7 +398,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
         totem.gather();
     }
 
-    /** Ends the node at once, without a word to the other members. */
+    /** Stops the node immediately, without notifying the other members. */
     void abandon() {
         if (!stopped) {
             stopped = true;

@@ -39,23 +39,23 @@ import org.osgi.framework.Constants;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts the node, stops it, and ends the process when the node cannot go on. */
+/** Starts and stops the node, and exits the process after a fatal error. */
 final class NodeLifecycle implements NodeEngine.Owner {
-    /** How far the node is; it never goes back. */
+    /** The lifecycle state. It only moves forward. */
     private enum State {
-        /** There may be a node yet: bundles that it needs may still come. */
+        /** The node has not been created yet, and may be waiting for bundles. */
         STARTING,
-        /** The node was made. */
+        /** The node has been created. */
         RUNNING,
-        /** The component is taken down, and the node with it. */
+        /** The component is being deactivated, which stops the node. */
         LEAVING,
-        /** The node failed or was told to go, and the process ends with a status of its own. */
+        /** The node failed or was killed, and the process exits with the corresponding status. */
         ENDED
     }
 
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
-    /** What of the features that a daemon may be built with is here: {@code sd_notify}. */
+    /** The Corosync build features that Carousel also has. "systemd" stands for {@code sd_notify}. */
     private static final String FEATURES = "systemd";
 
     private final BundleContext bundle;
@@ -63,7 +63,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
     private final EventLoop loop;
     private final KnetFactory knet;
 
-    /** For a ring without knet; null while no bundle has them. */
+    /** Provides the udp and udpu transports; null if no bundle offers them. */
     volatile @Nullable DirectLinksFactory directLinks;
 
     private final TotemFactory totem;
@@ -72,21 +72,20 @@ final class NodeLifecycle implements NodeEngine.Owner {
     private final ProcessExit process;
     private final AtomicReference<State> state = new AtomicReference<>(State.STARTING);
 
-    /** Null while there is no node to keep it for. */
+    /** Null until the node starts. */
     private @Nullable RingIdFile ringIdFile;
 
-    /** Null until the node is about to be made. */
+    /** Null until the node starts. */
     private volatile @Nullable Path stateDirectory;
 
-    /** The running node; written and read on the loop only. */
+    /** The running node. Accessed only on the event loop. */
     private @Nullable NodeEngine node;
 
-    /** What is there for a node, which may be made later; on the loop only. */
+    /** The registered services, which may arrive before the node is created. Accessed only on the event loop. */
     private final Set<ClusterService> services = new LinkedHashSet<>();
 
     private final StartupProgress steps = new StartupProgress(this::componentsReady, this::ready);
 
-    /** The life of a node that is not started yet. */
     NodeLifecycle(
             BundleContext bundle,
             NodeRegistration registration,
@@ -106,16 +105,16 @@ final class NodeLifecycle implements NodeEngine.Owner {
         this.process = process;
     }
 
-    /** Starts the node, or ends the process. */
+    /** Starts the node, or exits the process if that fails. */
     void start(Path file) {
         start(file, true);
     }
 
     /**
-     * Starts the node, or ends the process.
+     * Starts the node, or exits the process if that fails.
      *
-     * @param first whether a configuration that lacks nothing but a provider is read again when all bundles have had their start:
-     *     those that were dropped in come last
+     * @param first whether this is the first attempt. If only a provider is missing, the start is retried after all
+     *     bundles have started, because hot-deployed bundles start last
      */
     private void start(Path file, boolean first) {
         try {
@@ -152,12 +151,12 @@ final class NodeLifecycle implements NodeEngine.Owner {
             terminate(ExitStatus.STATE_DIRECTORY);
         } catch (RuntimeException e) {
             LOG.error("The node cannot start: {}", e.getMessage(), e);
-            stop(() -> {}); // behind a start that failed half-way, or that the loop has yet to come to
+            stop(() -> {}); // the node may be partly started, or its creation may still be queued on the loop
             terminate(ExitStatus.FATAL);
         }
     }
 
-    /** What the file's {@code totem.transport} asks for. */
+    /** Returns the link implementation that {@code totem.transport} selects. */
     private KnetFactory links(ClusterConfiguration configuration) throws ConfigurationException {
         String transport = configuration.keys().getOrDefault("totem.transport", "knet");
         DirectLinksFactory direct = directLinks;
@@ -174,10 +173,10 @@ final class NodeLifecycle implements NodeEngine.Owner {
         return (settings, nodeLoop, listener) -> direct.open(configuration, nodeLoop, listener);
     }
 
-    /** On the loop. */
+    /** Creates and starts the node. Runs on the event loop. */
     private void createEngine(ClusterConfiguration configuration, KnetFactory links, RingIdFile ringId) {
         if (!state.compareAndSet(State.STARTING, State.RUNNING)) {
-            return; // on a thread that did not hear of it
+            return; // the component was deactivated in the meantime
         }
         NodeEngine engine = new NodeEngine(configuration, loop, links, totem, ringId, this);
         node = engine;
@@ -191,7 +190,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
         }
     }
 
-    /** A file may have become unusable since the configuration was checked. */
+    /** Opens the log targets. This can fail although the configuration was checked, because files may have changed. */
     private boolean startLog(LoggingConfiguration settings) {
         try {
             log(settings);
@@ -203,7 +202,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
         }
     }
 
-    /** Has the node leave the ring in order, if there is one. */
+    /** Leaves the ring cleanly if the node is running, and waits for that. */
     void leave() {
         boolean processEnds = bundle.getBundle(Constants.SYSTEM_BUNDLE_ID).getState() == Bundle.STOPPING;
         if (processEnds) {
@@ -216,7 +215,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
         if (leaves) {
             LoopWait.await(loop, done, "The node did not leave the ring");
         } else if (stateDirectory != null) {
-            environment.writeFlightData(stateDirectory); // its loop has died
+            environment.writeFlightData(stateDirectory); // the event loop has terminated
         }
         if (ringIdFile != null) {
             ringIdFile.close();
@@ -226,7 +225,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
         }
     }
 
-    /** Stops the node if there is one; false when the loop is gone, and the node with it. */
+    /** Stops the node if it is running. Returns false if the event loop has already terminated. */
     private boolean stop(Runnable done) {
         return loop.tryExecute(() -> {
             NodeEngine running = node;
@@ -239,7 +238,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
         });
     }
 
-    /** A service came, perhaps before the node. */
+    /** Attaches a service now, or when the node is created. */
     void attach(ClusterService service) {
         onLoop(() -> {
             services.add(service);
@@ -250,7 +249,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
         });
     }
 
-    /** Returns when the node does not use the service any more. */
+    /** Detaches a service and waits until the node no longer uses it. */
     void detach(ClusterService service) {
         CountDownLatch done = new CountDownLatch(1);
         boolean accepted = loop.tryExecute(() -> {
@@ -274,7 +273,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
 
     private void componentStarted(@Nullable Throwable failure) {
         if (state.get() == State.ENDED) {
-            return; // An earlier part has decided the exit status.
+            return; // An earlier failure has decided the exit status.
         }
         NodeEngine engine = node;
         if (engine != null
@@ -321,15 +320,15 @@ final class NodeLifecycle implements NodeEngine.Owner {
         });
     }
 
-    /** Not on the loop: who hears of it may do what he likes. */
+    /** Publishes readiness on another thread, because service listeners may block. */
     private void ready() {
         var unused = CompletableFuture.runAsync(registration::publishReady);
     }
 
-    /** Asks the running node on the loop. */
+    /** Runs a query against the running node on the event loop. */
     <T> CompletableFuture<T> query(Function<NodeEngine, T> query) {
         try {
-            // Not on the loop: who waits for the result may do there what he likes.
+            // Complete the result on another thread, because the caller's continuations may block.
             return CompletableFuture.supplyAsync(
                             () -> {
                                 NodeEngine running = node;
@@ -370,7 +369,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
         environment.log(settings);
     }
 
-    /** The service manager is told each time, as a daemon does it. */
+    /** Notifies systemd after every synchronisation, as Corosync does. */
     @Override
     public void synchronised() {
         NodeEngine running = node;
@@ -394,7 +393,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
     public void failed(Throwable cause) {
         boolean isDiskAtFault = cause instanceof IOException;
         if (isDiskAtFault) {
-            LOG.error("The node stopped: {}", cause.getMessage()); // where it noticed does not matter
+            LOG.error("The node stopped: {}", cause.getMessage()); // a stack trace would not help with a disk error
         } else {
             LOG.error("The node stopped: {}", cause.getMessage(), cause);
         }
@@ -406,7 +405,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
         terminate(isDiskAtFault ? ExitStatus.RING_ID : ExitStatus.FATAL);
     }
 
-    /** The node is closed already. */
+    /** Records that the node has closed itself. */
     private void closed() {
         node = null;
         state.set(State.ENDED);
@@ -418,7 +417,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
         process.exit(status);
     }
 
-    /** Hands over what has no meaning without the loop. */
+    /** Runs a task on the event loop, or drops it if the loop has terminated. */
     private void onLoop(Runnable task) {
         var unused = loop.tryExecute(task);
     }

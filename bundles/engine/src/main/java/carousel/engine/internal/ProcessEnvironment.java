@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Log, operating system and service manager around the node, set up as its configuration and environment say. All are optional, and
- * may be replaced while the node runs: the new one gets the settings at once.
+ * Applies the configuration to the log, the operating system and the service manager. The services behind these are
+ * optional and may be replaced at run time. A replacement receives the current settings immediately.
  */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ProcessEnvironment.class)
 public final class ProcessEnvironment {
@@ -49,7 +49,7 @@ public final class ProcessEnvironment {
             cardinality = ReferenceCardinality.OPTIONAL)
     volatile @Nullable FlightRecorder flightRecorder;
 
-    /** The launcher's; null in other frameworks. */
+    /** Loads the node's code into memory. Provided by the launcher; null in other frameworks. */
     @Reference(
             target = "(carousel.resident=true)",
             policy = ReferencePolicy.DYNAMIC,
@@ -66,16 +66,15 @@ public final class ProcessEnvironment {
     private @Nullable LoggingConfiguration logging;
     private @Nullable SystemConfiguration system;
 
-    /** Called by DS. */
     @Activate
     public ProcessEnvironment(@Reference EventLoop loop) {
         this.loop = loop;
     }
 
     /**
-     * Sends the log where the configuration says, at the start and at each reload.
+     * Applies the logging settings, at startup and at each reload.
      *
-     * @throws IOException when a file cannot be opened, with Corosync's sentence; the log stays as it was
+     * @throws IOException with Corosync's message if a file cannot be opened; the log targets are then unchanged
      */
     synchronized void log(LoggingConfiguration settings) throws IOException {
         if (targets != null) {
@@ -84,7 +83,10 @@ public final class ProcessEnvironment {
         logging = settings;
     }
 
-    /** Asks for real time and locked memory, once for the life of the process. What is refused is told, and the node runs without. */
+    /**
+     * Requests real-time scheduling and locked memory, once per process. A denied request is logged, and the node
+     * continues.
+     */
     synchronized void applySystemSettings(SystemConfiguration settings) {
         system = settings;
         if (process == null) {
@@ -96,7 +98,8 @@ public final class ProcessEnvironment {
     }
 
     /**
-     * Keeps what was said last, because the node broke. Waits for the disk, but not for long: the process is about to end.
+     * Writes the flight data (the blackbox) after a fatal error. Waits at most two seconds for the disk, because the
+     * process is about to exit.
      *
      * @param directory the node's state directory
      */
@@ -127,12 +130,12 @@ public final class ProcessEnvironment {
         }
     }
 
-    /** The node's services are synchronised. */
+    /** Notifies the service manager that the services are synchronised. */
     void ready() {
         serviceManager.ready();
     }
 
-    /** The process is about to end. */
+    /** Notifies the service manager that the process is about to exit. */
     void stopping() {
         serviceManager.stopping();
     }

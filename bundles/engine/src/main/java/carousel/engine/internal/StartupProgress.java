@@ -1,6 +1,6 @@
 package carousel.engine.internal;
 
-/** What is still to come before a node looks for its ring, and before it calls itself ready. On the loop only. */
+/** Tracks when the node may start its ring, and when it may report that it is ready. Use it only on the event loop. */
 final class StartupProgress {
     private final Runnable componentsReady;
     private final Runnable ready;
@@ -9,22 +9,24 @@ final class StartupProgress {
     private boolean complete;
 
     /**
-     * @param componentsReady run once, when every part of the node is there: it may look for its ring
-     * @param ready run once, when the start is over
+     * Creates a tracker that initially waits for the node itself.
+     *
+     * @param componentsReady runs once, when all components have started and the ring may start
+     * @param ready runs once, when startup is complete
      */
     StartupProgress(Runnable componentsReady, Runnable ready) {
         this.componentsReady = componentsReady;
         this.ready = ready;
     }
 
-    /** Another part is to come; nobody waits for it when all others are there. */
+    /** Adds a component to wait for. Does nothing if all components have already started. */
     void componentStarting() {
         if (pendingComponents > 0) {
             pendingComponents++;
         }
     }
 
-    /** A part is there; the first is the node itself. */
+    /** Records that a component has started. */
     void componentStarted() {
         if (pendingComponents > 0 && --pendingComponents == 0) {
             componentsReady.run();
@@ -36,16 +38,15 @@ final class StartupProgress {
         return complete;
     }
 
-    /** Every bundle has had its start: what they offer is there. */
+    /** Records that all bundles have started and registered their services. */
     void bundlesStarted() {
         bundlesStarted = true;
     }
 
     /**
-     * To be called whenever something has changed.
+     * Completes the startup if its conditions are met, and returns whether it is complete.
      *
-     * @param synchronised whether the ring knows all services that are there
-     * @return whether the start is over
+     * @param synchronised whether all attached services are synchronised
      */
     boolean update(boolean synchronised) {
         if (!complete && bundlesStarted && synchronised) {

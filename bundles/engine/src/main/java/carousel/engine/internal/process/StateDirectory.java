@@ -8,15 +8,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Where the node keeps what must outlive it. */
+/** Selects and creates the directory for the node's persistent state. */
 public final class StateDirectory {
     private StateDirectory() {}
 
     /**
-     * {@code system.state_dir} when the file has it; else the instance's own folder, so that a node needs no right to
-     * Corosync's; without one Corosync's. Made when it is missing.
+     * Returns the state directory and creates it if necessary. Uses {@code system.state_dir} if that is set. Otherwise
+     * prefers the instance's own directory to Corosync's, which the node may not be allowed to write.
      *
-     * @throws IOException when nothing can be kept there, with a sentence that names it and the reason
+     * @throws IOException if the directory is not writable; the message names it and the reason
      */
     public static Path open(ClusterConfiguration configuration, @Nullable String instanceState) throws IOException {
         Path directory = configuration.keys().containsKey("system.state_dir") || instanceState == null

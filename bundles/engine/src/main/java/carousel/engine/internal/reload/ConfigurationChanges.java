@@ -21,29 +21,30 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of a running node's configuration, by its file or by one key. A change is read and checked
- * through {@link FileOperations}, and applied in one go on the loop. If it lacks host names, it is checked again when they are known.
+ * Changes the configuration of a running node, by a reload or by setting one key. A change is read and checked through
+ * {@link FileOperations}, and applied atomically on the event loop. If it contains unresolved host names, it is checked
+ * again after they are resolved.
  */
 public final class ConfigurationChanges {
-    /** Where new configurations come from. */
+    /** Provides new configurations. */
     public interface Source {
-        /** The file as it is now. */
+        /** Reads the configuration file. */
         ConfigurationDraft draft(ClusterConfiguration running) throws ConfigurationException;
 
-        /** What runs, with another value of one key. */
+        /** Returns the running configuration with one key changed. */
         ConfigurationDraft draft(ClusterConfiguration running, String key, @Nullable CmapValue value)
                 throws ConfigurationException;
     }
 
-    /** What follows a change. */
+    /** The node whose configuration is changed. */
     public interface Node {
-        /** Whether nothing can be changed any more. */
+        /** Returns whether the node has stopped, so that no change can be applied. */
         boolean isStopped();
 
-        /** Whether a node is in the ring. */
+        /** Returns whether a node is in the ring. */
         boolean isMember(int nodeId);
 
-        /** The node runs with something else. */
+        /** Notifies the node and its services of an applied change. */
         void changed(ReloadPlan change, BiConsumer<ClusterService, ReloadPlan> notification);
     }
 
@@ -62,7 +63,7 @@ public final class ConfigurationChanges {
         this.node = node;
     }
 
-    /** Follows the file, however long it takes. */
+    /** Reloads the file. Blocks until it is read and all host names are resolved. */
     public ReloadPlan reload() throws ConfigurationException {
         ConfigurationDraft draft = source.draft(live.get());
         Optional<ReloadPlan> plan = draft.plan(live.get());
@@ -73,7 +74,7 @@ public final class ConfigurationChanges {
         return apply(plan.get(), ClusterService::configurationReread);
     }
 
-    /** Reads the file. */
+    /** Starts to read the file, which the result applies later. */
     public PendingReload readAgain() {
         ClusterConfiguration running = live.get();
         CompletableFuture<ConfigurationDraft> read =
@@ -96,7 +97,7 @@ public final class ConfigurationChanges {
         };
     }
 
-    /** Sets a key, or takes it away. */
+    /** Sets a key, or removes it if the value is null. */
     public CompletableFuture<ReloadPlan> change(String key, @Nullable CmapValue value) {
         try {
             return planAndApply(source.draft(live.get(), key, value), ClusterService::configurationChanged);
@@ -144,8 +145,8 @@ public final class ConfigurationChanges {
     }
 
     /**
-     * Refuses another id for a node that runs. It would refuse that itself, and all others would drop it; now who asked for the reload is
-     * told.
+     * Rejects a new id for a running member. That member would reject the change itself, and all others would then drop
+     * its packets. Rejecting it everywhere gives the administrator an error instead.
      */
     private void checkMembersKeepTheirIds(ReloadPlan plan) throws ConfigurationException {
         List<ConfigurationProblem> problems = new ArrayList<>();

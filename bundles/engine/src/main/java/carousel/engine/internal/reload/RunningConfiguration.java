@@ -30,13 +30,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the node runs with, and how links and ring are brought to follow a changed file (config reference 9). A change is applied as a
- * whole or not at all: what may be refused comes first and is taken back when something after it is.
+ * Holds the running configuration and applies changes to the links and the ring (config reference 9). A change is
+ * atomic: if one step fails, the earlier steps are rolled back.
  */
 public final class RunningConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
-    /** Sends the log elsewhere. */
+    /** Applies new logging settings. */
     @FunctionalInterface
     public interface Log {
         void apply(LoggingConfiguration settings) throws IOException;
@@ -49,13 +49,13 @@ public final class RunningConfiguration {
     private ClusterConfiguration current;
     /** The slot that outgoing packets use, or {@link Knet#CLEAR}. */
     private int cryptoSlot;
-    /** What is made ready, until it is the only one; null while nothing changes. */
+    /** The key change in progress, or null if there is none. */
     private @Nullable CryptoChange cryptoChange;
 
     /**
-     * From one slot to another; {@link Knet#CLEAR} stands for clear traffic.
+     * A change from one crypto slot to another. {@link Knet#CLEAR} stands for unencrypted traffic.
      *
-     * @param next what is in the other slot
+     * @param next the settings of the target slot
      */
     private record CryptoChange(int from, int to, @Nullable CryptoSettings next) {}
 
@@ -72,7 +72,7 @@ public final class RunningConfiguration {
         return current;
     }
 
-    /** Makes all other nodes and their links known. */
+    /** Adds all other nodes and their links to the link manager. */
     public void openLinks() {
         linkKey.replace(current.key());
         NodeConfiguration local = current.local();
@@ -87,7 +87,7 @@ public final class RunningConfiguration {
         }
     }
 
-    /** In the words of a daemon, which has a link of its own number whoever is at the other end. */
+    /** Logs a link in Corosync's wording: once per link number, not per peer. */
     private static void logLink(ClusterConfiguration configuration, int number) {
         InetAddress from = configuration.local().addresses().get(number);
         InterfaceConfiguration settings = configuration.interfaces().get(number);
@@ -123,7 +123,7 @@ public final class RunningConfiguration {
     /**
      * Applies a change.
      *
-     * @throws ConfigurationException when a part of it is refused; everything is as it was
+     * @throws ConfigurationException if any part is rejected; nothing is changed in that case
      */
     void apply(ReloadPlan change) throws ConfigurationException {
         Deque<Runnable> undo = new ArrayDeque<>();
@@ -135,7 +135,7 @@ public final class RunningConfiguration {
             changeRing(change, undo);
             changeHandle(change.running().knet(), change.next().knet(), undo);
             changeLinks(change, undo);
-            changeLog(change); // has nothing after it that would have to take it back
+            changeLog(change); // the last step, so it needs no rollback
         } catch (IllegalArgumentException | IOException e) {
             undo.forEach(Runnable::run);
             String text = String.valueOf(e.getMessage());
@@ -182,7 +182,7 @@ public final class RunningConfiguration {
         cryptoChange = new CryptoChange(cryptoSlot, slot, next);
     }
 
-    /** Understands from now on what others send by a new key, while it is not known yet whether the rest of the change can be made. */
+    /** Starts to accept packets encrypted with a new key, before the rest of the change has been checked. */
     void expectKey(@Nullable CryptoSettings next) {
         if (next == null
                 || cryptoChange != null
@@ -197,7 +197,7 @@ public final class RunningConfiguration {
         }
     }
 
-    /** Takes back what was made ready, unless it is in use. */
+    /** Discards a prepared key, unless it is in use. */
     void forgetKey() {
         linkKey.forget();
         CryptoChange move = cryptoChange;
@@ -212,12 +212,12 @@ public final class RunningConfiguration {
         cryptoChange = null;
     }
 
-    /** Whether a new key is ready, or in use but not the only one yet. */
+    /** Returns whether a new key is prepared, or the old key is still accepted. */
     public boolean isCryptoChanging() {
         return cryptoChange != null || linkKey.isChanging();
     }
 
-    /** Second phase: every member can open what is sent now. */
+    /** Encrypts with the new key, which all members can now decrypt. This is the second phase of a key change. */
     public void activateCrypto() {
         linkKey.activate();
         CryptoChange move = cryptoChange;
@@ -225,13 +225,13 @@ public final class RunningConfiguration {
             knet.useCrypto(move.to());
             cryptoSlot = move.to();
             if (!Objects.equals(move.next(), current.knet().crypto())) {
-                // the ring took the key before this node knew all of its host names
+                // the ring switched to the key before this node had resolved the host names of the reload
                 current = current.withKnet(current.knet().withCrypto(move.next()));
             }
         }
     }
 
-    /** Third phase: nobody sends by the old key any more. */
+    /** Discards the old key, which no member uses any more. This is the third phase of a key change. */
     public void cleanUpCrypto() {
         linkKey.cleanUp();
         CryptoChange move = cryptoChange;
@@ -303,8 +303,7 @@ public final class RunningConfiguration {
             NodeConfiguration peer = after.get(link.nodeId());
             if (peer != null && link.nodeId() != change.next().local().nodeId()) {
                 changeLink(change, link, before.get(link.nodeId()), peer, undo);
-            } // else the own end, which opens and closes with the links that use it; or a node that is gone with its
-            // links
+            } // Nothing to do for the local end, which opens and closes with its links, or for a removed node.
         }
     }
 

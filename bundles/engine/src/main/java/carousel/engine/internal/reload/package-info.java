@@ -1,3 +1,4 @@
+/** Applies configuration changes to a running node. */
 @NullMarked
 package carousel.engine.internal.reload;
 

@@ -52,7 +52,7 @@ public final class RingIdFile implements RingStore, AutoCloseable {
     private final long storeWaitMillis;
     private final ExecutorService writer;
 
-    /** What the disk has. Written while holding this object's lock. */
+    /** The sequence that is synced to disk. Written while holding this object's lock. */
     private volatile long durable;
 
     /** Whether the last write failed, so that a lasting failure is logged once. For the writing thread only. */
@@ -61,7 +61,7 @@ public final class RingIdFile implements RingStore, AutoCloseable {
     /** The last write that the loop has stopped waiting for. For the loop only. */
     private @Nullable Future<?> overdue;
 
-    /** The newest sequence that was stored; null before. Written by the loop only. */
+    /** The most recently stored sequence, or null before the first. Written only by the event loop. */
     private volatile @Nullable Long newest;
 
     public RingIdFile(Path stateDirectory, int nodeId) {
@@ -94,7 +94,8 @@ public final class RingIdFile implements RingStore, AutoCloseable {
         } catch (NoSuchFileException e) {
             LOG.debug("{} is made, this is the node's first start", file);
         } catch (IOException e) {
-            LOG.warn("The ring id in {} cannot be read, it begins anew: {}", file, FileErrors.reason(e));
+            // Corosync also restarts at 0
+            LOG.warn("The ring id in {} cannot be read, it begins anew: {}", file, FileErrors.reason(e));
         }
         if (bytes.length < LENGTH) {
             write(0);
@@ -199,7 +200,7 @@ public final class RingIdFile implements RingStore, AutoCloseable {
         }
     }
 
-    /** Writes the sequence itself: the node has left its ring. Must not be called on the loop. */
+    /** Writes the exact sequence after the node has left its ring. This blocks, so do not call it on the event loop. */
     @Override
     public void close() {
         writer.shutdown();

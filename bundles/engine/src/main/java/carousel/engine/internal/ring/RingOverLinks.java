@@ -19,13 +19,13 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The ring and the links below it: carries datagrams of the ring down to all nodes or one, and up those that are for this node. */
+/** Connects the ring to the link manager and passes datagrams between them. */
 public final class RingOverLinks implements KnetListener, TotemNetwork {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
     /**
-     * What fills 44 packets at an MTU of 1500 with the most that sealing adds. They go through the kernel as one, which takes no more than 64 KiB; the
-     * last packets of a longer datagram would cost every node a second system call.
+     * Fills 44 packets at an MTU of 1500 with the largest encryption overhead. The kernel sends up to 64 KiB of packets
+     * in one system call, so a longer datagram would need a second call on every node.
      */
     private static final int PREFERRED_DATAGRAM_BYTES = 58 << 10;
 
@@ -35,9 +35,9 @@ public final class RingOverLinks implements KnetListener, TotemNetwork {
     private final MembershipTrace trace;
 
     /**
-     * Opens the links and the ring, which do nothing yet.
+     * Creates the link manager and the ring member, without starting them.
      *
-     * @param listener gets what the ring delivers
+     * @param listener receives the ring's messages and membership changes
      */
     public RingOverLinks(
             ClusterConfiguration configuration,
@@ -119,12 +119,12 @@ public final class RingOverLinks implements KnetListener, TotemNetwork {
         if (sourceHostId != nodeId) {
             trace.received(sourceHostId, datagram);
         }
-        totem.received(sourceHostId, datagram); // also while the node leaves: its last messages wait for the token
+        totem.received(sourceHostId, datagram); // also while leaving, because the last messages need the token
     }
 
     @Override
     public void reachabilityChanged(int hostId, boolean reachable) {
-        // The ring finds members by their messages and misses them by the token; Corosync does not use this either.
+        // As in Corosync, the state of the links does not change the membership.
     }
 
     @Override

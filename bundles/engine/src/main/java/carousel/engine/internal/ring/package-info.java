@@ -1,3 +1,4 @@
+/** Connects the ring to its links, persists its id and records its membership changes. */
 @NullMarked
 package carousel.engine.internal.ring;
 

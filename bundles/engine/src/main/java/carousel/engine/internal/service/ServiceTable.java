@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The services attached to the node, by id; on the loop only. A service that throws is logged and does not hurt the others. One
- * whose id is taken waits for the other to leave, so that a new version may come before the old one goes.
+ * The attached services, by id. Use it only on the event loop. An exception from one service is logged and does not
+ * affect the others. A service whose id is in use waits until that id is free, so that a new version can be deployed
+ * before the old one is removed.
  */
 public final class ServiceTable {
     private static final Logger LOG = LoggerFactory.getLogger("SERV");
@@ -41,7 +42,7 @@ public final class ServiceTable {
     private final TreeMap<Integer, ClusterService> services = new TreeMap<>();
     private final List<ClusterService> waiting = new ArrayList<>();
 
-    /** The services again, with what is counted of them, for the way of each message. */
+    /** The services and their counters indexed by id, for a fast lookup per message. */
     private final @Nullable Attached[] attached = new @Nullable Attached[RequestHeader.MAX_SERVICE_ID + 1];
 
     private Set<String> reportedConflicts = Set.of();
@@ -77,11 +78,7 @@ public final class ServiceTable {
         reportedConflicts = conflicts;
     }
 
-    /**
-     * Adds a service.
-     *
-     * @return false when its id is out of range or taken, or it failed
-     */
+    /** Attaches a service. Returns false if its id is out of range or in use, or if it throws. */
     public boolean attach(ClusterService service, ServiceContext context) {
         if (service.id() < 0 || service.id() > RequestHeader.MAX_SERVICE_ID) {
             LOG.error(
@@ -112,11 +109,7 @@ public final class ServiceTable {
         return true;
     }
 
-    /**
-     * Removes a service.
-     *
-     * @return false when it was not attached
-     */
+    /** Detaches a service. Returns false if it was not attached. */
     public boolean detach(ClusterService service) {
         if (!services.remove(slot(service), service)) {
             waiting.remove(service);
@@ -129,7 +122,7 @@ public final class ServiceTable {
         return true;
     }
 
-    /** Takes the first of those that wait for a slot, or null. */
+    /** Removes and returns the first service that is waiting for this slot, or null. */
     public @Nullable ClusterService takeWaiting(int slot) {
         for (ClusterService service : waiting) {
             if (slot(service) == slot) {
@@ -141,8 +134,9 @@ public final class ServiceTable {
     }
 
     /**
-     * Removes every service: first what Corosync does not have, which may stand on the others, the newest id first; then Corosync's
-     * in its order, where votequorum goes before all and the others in the order they came (services reference 1.1).
+     * Detaches all services. Those that Corosync does not have go first, in descending order of id, because they may
+     * depend on the others. Corosync's follow in Corosync's order: votequorum, then ascending ids (services reference
+     * 1.1).
      */
     public void detachAll() {
         LOG.info(Priority.NOTICE, "Unloading all Corosync service engines.");
@@ -169,7 +163,7 @@ public final class ServiceTable {
         LOG.info(Priority.NOTICE, "Service engine unloaded: {}", service.description());
     }
 
-    /** Hands a message to the service that its header names; without that service it is dropped (totem-wire 12). */
+    /** Delivers a message to the service in its header, or drops it if that service is not attached (totem-wire 12). */
     public void deliver(int senderNodeId, ByteBuffer message) {
         int length = message.remaining();
         int size = length < RequestHeader.LENGTH ? 0 : RequestHeader.size(message);
@@ -196,7 +190,7 @@ public final class ServiceTable {
         }
     }
 
-    /** Hands a message without a request header to the services that read its group. */
+    /** Delivers a message without a request header to the services that subscribe to its group. */
     public void deliverToGroup(MessageGroup group, int senderNodeId, ByteBuffer message) {
         each(service -> {
             if (service instanceof GroupService reader && reader.group() == group) {
@@ -205,7 +199,7 @@ public final class ServiceTable {
         });
     }
 
-    /** Counts a message of a service of this node. */
+    /** Counts a message that a local service has sent. */
     public void sent(ByteBuffer header) {
         int id = RequestHeader.id(header);
         Attached sender = attached(RequestHeader.service(id));
@@ -214,7 +208,7 @@ public final class ServiceTable {
         }
     }
 
-    /** Messages of a service by function number. */
+    /** Returns a service's message counts by function number. */
     public List<ServiceTraffic> traffic(int serviceId) {
         Attached service = attached(serviceId);
         return service == null ? List.of() : service.counts.get();
@@ -224,7 +218,7 @@ public final class ServiceTable {
         return serviceId >= 0 && serviceId < attached.length ? attached[serviceId] : null;
     }
 
-    /** Messages that no node should send; only every so many are logged (checklist 62). */
+    /** Counts a malformed message and logs one in every thousand (checklist 62). */
     private void drop(int senderNodeId, ByteBuffer message) {
         if (dropped++ % DROPS_PER_LOG_LINE == 0) {
             LOG.warn(
@@ -235,12 +229,12 @@ public final class ServiceTable {
         }
     }
 
-    /** Messages that were malformed. */
+    /** Returns the number of malformed messages. */
     long dropped() {
         return dropped;
     }
 
-    /** Tells every service something. */
+    /** Calls every service and logs its failures. */
     public void each(Consumer<ClusterService> call) {
         for (ClusterService service : services.values()) {
             guarded(service, call);
@@ -248,9 +242,9 @@ public final class ServiceTable {
     }
 
     /**
-     * Calls a service, which may be anybody's and half gone.
+     * Calls a service and logs its failure. It may be third-party code, or its bundle may be stopping.
      *
-     * @return whether the call came back
+     * @return whether the call returned normally
      */
     static boolean guarded(ClusterService service, Consumer<ClusterService> call) {
         try {

@@ -24,25 +24,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The synchronisation of services after each change of the ring (totem-protocol 13, rules S-1 to S-9): members exchange lists
- * of their services, then take one service after the other through process, barrier and activation.
+ * Synchronises the services after each ring change (totem-protocol 13). The members exchange their lists of services.
+ * Each service in turn then sends its state, waits at a barrier and is activated.
  */
 public final class Synchronisation {
     private static final Logger LOG = LoggerFactory.getLogger("SYNC");
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
-    /** There is no time-out (S-7), but somebody should know whom everybody waits for. */
+    /** A round has no timeout (S-7), so the nodes that block it are logged at this interval. */
     private static final long WARNING_INTERVAL_SECONDS = 10;
 
-    /** Where the round stands. */
+    /** The phase of a round. */
     enum Phase {
-        /** No round runs, or none ever did. */
+        /** No round is running. */
         IDLE,
-        /** Own service list to send, or others' to come (S-2, S-3). */
+        /** The members exchange their lists of services (S-2, S-3). */
         SERVICE_BUILD,
         /** The current service sends its messages (S-4). */
         PROCESS,
-        /** Own barrier to send, or others' to come (S-5). */
+        /** The members exchange barriers for the current service (S-5). */
         BARRIER
     }
 
@@ -64,8 +64,9 @@ public final class Synchronisation {
     private @Nullable ByteBuffer unsent;
 
     /**
-     * @param totem carries the messages
-     * @param completed run when a round is complete
+     * Creates an idle instance.
+     *
+     * @param completed runs when a round is complete
      */
     public Synchronisation(Totem totem, EventLoop loop, Runnable completed) {
         this.totem = totem;
@@ -73,17 +74,17 @@ public final class Synchronisation {
         warningTimer = loop.newTimer(this::warn);
     }
 
-    /** Whether the newest ring's round is complete, so that clients may send (S-6). */
+    /** Returns whether the current ring's round is complete, so that clients may send (S-6). */
     public boolean isComplete() {
         return complete && phase == Phase.IDLE;
     }
 
-    /** Whether the current service is being asked for its messages right now. */
+    /** Returns whether a call of {@link ClusterService#syncProcess} is in progress. */
     public boolean isProcessing() {
         return processing;
     }
 
-    /** Whether the service takes part in this round, or did in the last one. */
+    /** Returns whether the service takes part in the current or last round. */
     public boolean includes(ClusterService service) {
         return localServices.get(ServiceTable.slot(service)) == service;
     }
@@ -93,7 +94,7 @@ public final class Synchronisation {
         return servicesByNode.getOrDefault(nodeId, Set.of());
     }
 
-    /** Begins a round for a new ring; one that runs is void (S-1). */
+    /** Starts a round for a new ring and aborts any running round (S-1). */
     public void start(
             RingId newRing,
             List<Integer> newMembers,
@@ -117,7 +118,7 @@ public final class Synchronisation {
         }
     }
 
-    /** Ends a round that runs, without its effects (S-1: the abort hook also runs for a service that waits at its barrier). */
+    /** Aborts a running round. A service that is waiting at its barrier is aborted too (S-1). */
     public void abort() {
         if (phase != Phase.IDLE) {
             for (ClusterService service : localServices.values()) {
@@ -134,7 +135,7 @@ public final class Synchronisation {
         current = 0;
     }
 
-    /** Lets a service in that needs no round: it is told the present ring. */
+    /** Adds a service that needs no synchronisation, and reports the current ring to it. */
     public void addWithoutRound(ClusterService service) {
         localServices.put(ServiceTable.slot(service), service);
         List<Integer> present = List.copyOf(new TreeSet<>(members));
@@ -143,19 +144,19 @@ public final class Synchronisation {
         ServiceTable.guarded(service, ClusterService::synchronised);
     }
 
-    /** A service left the node in the middle of a round: its place in the round stays, empty. */
+    /** Removes a detached service. A running round still sends its barrier. */
     public void forget(ClusterService service) {
         localServices.remove(ServiceTable.slot(service), service);
     }
 
-    /** A message of group {@code sync}. */
+    /** Handles a message of the group {@code sync}. */
     public void received(int senderNodeId, ByteBuffer message) {
         if (!SyncMessages.isWellFormed(message)) {
             LOG.warn("Dropped a malformed synchronisation message of node {}", Integer.toUnsignedString(senderNodeId));
             return;
         }
         if (phase == Phase.IDLE || !SyncMessages.ring(message).equals(ring) || !members.contains(senderNodeId)) {
-            return; // of an old ring (S-3, S-5)
+            return; // left over from an earlier ring (S-3, S-5)
         }
         if (RequestHeader.id(message) == SyncMessages.SERVICE_BUILD) {
             if (phase == Phase.SERVICE_BUILD) {
@@ -191,7 +192,7 @@ public final class Synchronisation {
         completed.run();
     }
 
-    /** The token was passed on: one step (S-4). */
+    /** Performs one step after the token was forwarded (S-4). */
     public void tokenSent() {
         ByteBuffer waiting = unsent;
         if (waiting != null) {
@@ -209,7 +210,7 @@ public final class Synchronisation {
     private boolean processCurrent() {
         ClusterService service = localServices.get(order.get(current));
         if (service == null) {
-            return true; // somebody else's service: its barrier is all that is asked of us (S-8)
+            return true; // only other nodes run this service, so this node just sends the barrier (S-8)
         }
         processing = true;
         try {
@@ -230,7 +231,7 @@ public final class Synchronisation {
         totem.wantTokenSteps(!sent || phase == Phase.PROCESS);
     }
 
-    /** S-7. */
+    /** Logs the nodes that block the round (S-7). */
     private void warn() {
         LOG.warn(
                 "The synchronisation of ring {} is not complete and still waits for nodes {}: {} {}",
@@ -241,7 +242,7 @@ public final class Synchronisation {
         warningTimer.start(TimeUnit.SECONDS.toNanos(WARNING_INTERVAL_SECONDS));
     }
 
-    /** Nodes that the round waits for. */
+    /** Returns the nodes that the round is waiting for. */
     Set<Integer> missing() {
         Set<Integer> missing = new TreeSet<>(members);
         missing.removeAll(responded);

@@ -1,3 +1,4 @@
+/** Forms a new ring: gather, commit, recovery and installation. */
 @NullMarked
 package carousel.totem.internal.membership;
 

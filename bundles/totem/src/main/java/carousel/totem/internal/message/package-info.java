@@ -1,3 +1,4 @@
+/** Packs, stores, reassembles and delivers the ring's messages. */
 @NullMarked
 package carousel.totem.internal.message;
 
