@@ -23,10 +23,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes of one ring that differ in what they may differ in: a daemon (1) and two Carousel nodes (2, 3). */
+/** Tests a ring of a daemon (node 1) and two Carousel nodes (2, 3) whose settings differ where that is allowed. */
 @Alone
 class DifferentSettingsIT {
-    /** With the zero byte behind it the shortest key. */
+    /** The shortest valid key, counting its terminating zero byte. */
     private static final String KEY = "k".repeat(126) + "!";
 
     private static final String NETWORK = "fd77:5:5::";
@@ -64,15 +64,15 @@ class DifferentSettingsIT {
                 file,
                 text.replace("crypto_model: openssl", "crypto_model: " + CRYPTO_MODELS.get(id) + "\n\tkey: " + KEY)
                         .replace("model: zlib", "model: " + COMPRESSION_MODELS.get(id)));
-        // whoever takes this one is alone
+        // a node that uses this value cannot join the ring
         Path authkey = file.resolveSibling("authkey");
         Files.delete(authkey);
         Files.write(authkey, ReloadRing.key(id));
     }
 
-    /** The link of the other family is the one that all goes by. */
+    /** All traffic uses the link of the second address family. */
     @Test
-    void linksOfBothFamiliesModelsOfEachNodesOwnAndAKeyInTheFile() throws Exception {
+    void formsRingWithBothAddressFamiliesDifferentModelsAndInlineKey() throws Exception {
         ring = NamespaceRing.prepared(
                 folder,
                 1,
@@ -115,7 +115,7 @@ class DifferentSettingsIT {
         }
     }
 
-    /** Both links of both others are up, and the one of IPv6 is active. */
+    /** Checks that both links to both peers are up and that the IPv6 link is active. */
     private void awaitLinks(int id) throws InterruptedException {
         Await.until("the links of node " + id + " are up", NamespaceRing.PATIENCE, () -> {
             String text = ring.node(id).shell("carousel:links");
@@ -159,9 +159,9 @@ class DifferentSettingsIT {
         return Long.parseLong(answer.strip().substring(answer.strip().lastIndexOf(' ') + 1));
     }
 
-    /** Neither gives up what its file says, but the node tells why it is alone. */
+    /** Both sides keep their configuration, and the node logs why it cannot join. */
     @Test
-    void encryptionOfOneSideAloneIsToldOf() throws Exception {
+    void logsEncryptionMismatch() throws Exception {
         ring = new NamespaceRing(folder, 1, 1, "--crypto", "aes256/sha256");
         String sealed = Files.readString(ring.configuration(2));
         String clear = sealed.replaceAll("(?m)^\\s*crypto_.*\\n", "");

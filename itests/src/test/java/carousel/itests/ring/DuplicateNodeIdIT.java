@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two nodes of one id, where the access list does not keep them apart (checklist 7): the ring of a daemon and two Carousel nodes,
- * and at the place of node 4 a second node 3. Every test leaves the ring whole.
+ * Tests two nodes with the same id that the access list does not separate (checklist 7). The ring has a daemon and two
+ * Carousel nodes, and a second node 3 runs on the host of node 4. Every test restores the ring.
  */
 class DuplicateNodeIdIT {
     private static final String SIZES = "64,1500,30000";
@@ -80,9 +80,9 @@ class DuplicateNodeIdIT {
         return text.substring(0, text.indexOf("\tnode {\n\t\tname: node4")) + "}\n";
     }
 
-    /** Whoever hears it answers the address that the file has. */
+    /** The other nodes send their responses to the configured address. */
     @Test
-    void secondNodeOfAnIdAtAnotherAddressStaysAlone() throws Exception {
+    void duplicateIdAtAnotherAddressStaysAlone() throws Exception {
         List<GroupPeer> peers = joinAll("apart");
         GroupTraffic traffic = GroupTraffic.begin(peers, 1, SIZES);
         String text = threeNodes().replace("name: node3", "name: node4").replace("10.77.0.3", "10.77.0.4");
@@ -100,9 +100,9 @@ class DuplicateNodeIdIT {
                 "no change of the group or the ring");
     }
 
-    /** As if node 3 had been started anew, for the others; it is alone until the second one goes. */
+    /** The other nodes see a restart of node 3. The original stays alone until the duplicate stops. */
     @Test
-    void secondNodeOfAnIdAndAddressTakesThePlaceOfTheFirstUntilItGoes() throws Exception {
+    void duplicateIdAndAddressReplacesOriginalUntilItStops() throws Exception {
         List<GroupPeer> peers = joinAll("taken");
         in(4, "ip", "addr", "add", "10.77.0.3/24", "dev", "l0");
         String hardware = in(4, "cat", "/sys/class/net/l0/address").strip();

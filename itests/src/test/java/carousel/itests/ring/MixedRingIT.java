@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Real corosync daemons and Carousel nodes in one ring. */
 class MixedRingIT {
     private static final String GROUP = "mixed";
-    /** A byte, what fills an Ethernet frame, several knet fragments, and what travels in several pieces (services 2.1). */
+    /** One byte, a full Ethernet frame, several knet fragments, and a message that CPG fragments (services 2.1). */
     private static final String SIZES = "=1,=1500,=102400,=5242880";
 
     private static final Duration GONE_PATIENCE = Duration.ofSeconds(8);
@@ -47,7 +47,7 @@ class MixedRingIT {
     private NamespaceRing ring;
     private final List<GroupPeer> peers = new ArrayList<>();
 
-    /** One kind of ring: who is in it, and what its configuration says. */
+    /** One ring to test: its members and its configuration. */
     record Cell(int real, int carousel, int links, String crypto, String model, String compression) {
         String[] options() {
             return new String[] {
@@ -65,7 +65,9 @@ class MixedRingIT {
         }
     }
 
-    /** Nearly each value of each column with each of the others, as the tests below are without; all with {@code -Dcarousel.matrix=full}. */
+    /**
+     * Returns rings that cover nearly all pairs of values, or every combination with {@code -Dcarousel.matrix=full}.
+     */
     static Stream<Cell> cells() {
         if (!"full".equals(System.getProperty("carousel.matrix"))) {
             return Stream.of(
@@ -116,7 +118,7 @@ class MixedRingIT {
         return peers.get(id - 1);
     }
 
-    /** A seed of its own for each round and sender, so that no message stands twice in a log. */
+    /** Uses a separate seed for each round and sender, so that all messages differ. */
     private void sendFromAll(int each, int round, String sizes) throws Exception {
         List<CompletableFuture<Void>> senders = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
@@ -147,7 +149,7 @@ class MixedRingIT {
                 .toList();
     }
 
-    /** What each node answers when it is asked for the members, by the tool that it has. */
+    /** Checks the members that each node reports through its own tool. */
     private void assertMembersEverywhere(int real, int carousel) throws IOException, InterruptedException {
         List<String> told = peer(real).members().stream().sorted().toList();
         String cpgtool = ring.cluster().run("exec", Integer.toString(real), "corosync-cpgtool");
@@ -158,7 +160,7 @@ class MixedRingIT {
 
     @ParameterizedTest
     @MethodSource("cells")
-    void messagesOfEverySizeComeInOneOrderOnAllNodes(Cell cell) throws Exception {
+    void deliversAllSizesInTotalOrder(Cell cell) throws Exception {
         startAll(cell.real(), cell.carousel(), cell.options());
         sendFromAll(20, 1, SIZES);
         sendFromAll(300, 2, "64,1500,30000");
@@ -171,7 +173,7 @@ class MixedRingIT {
         }
     }
 
-    /** What a daemon and a Carousel node have sent or received of this kind: some, or none at all. */
+    /** Checks that a daemon and a Carousel node have counted either some packets of this kind or none. */
     private void assertPackets(String counter, boolean some) throws IOException, InterruptedException {
         String key = "-m stats -g stats.knet.handle." + counter;
         List<String> exec = new ArrayList<>(List.of("exec", "1", "corosync-cmapctl"));
@@ -184,7 +186,7 @@ class MixedRingIT {
 
     @Essential
     @Test
-    void twoDaemonsAndOneCarouselNodeOutliveTheDeathOfEither() throws Exception {
+    void twoDaemonsAndOneCarouselNodeSurviveAnyCrash() throws Exception {
         startAll(2, 1);
         sendFromAll(1000, 1, "64,1500,30000,300000");
         awaitCounts(3000, 3000, 3000);
@@ -195,15 +197,15 @@ class MixedRingIT {
     }
 
     @Test
-    void oneDaemonAndTwoCarouselNodesOutliveTheDeathOfEither() throws Exception {
+    void oneDaemonAndTwoCarouselNodesSurviveAnyCrash() throws Exception {
         startAll(1, 2, "--links", "2");
         dieAndReturn(2, 1);
     }
 
-    /** G-8: the Carousel node knows by the system of the dead that its process has ended, and the other daemon follows it. */
+    /** The Carousel node learns from the host that the process has exited, and the other daemon follows it (G-8). */
     @Alone
     @Test
-    void killedDaemonIsMissedLongBeforeTheTokenTimesOut() throws Exception {
+    void detectsKilledDaemonBeforeTokenTimeout() throws Exception {
         startAll(2, 1, "--token", "8000"); // and 650 ms for the third node, then 10.4 s for the consensus
         ring.kill(2);
         peer(1).awaitMembers(2, GONE_PATIENCE);
@@ -217,7 +219,7 @@ class MixedRingIT {
         MessageLog.events(peer(1).log(), 3).assertSameAs(MessageLog.events(peer(3).log(), 3));
     }
 
-    /** Node by node: killed under load, missed by the others with the same last message, back, and heard again. */
+    /** Kills each node in turn under load. The others must agree on its last message, and it must rejoin. */
     private void dieAndReturn(int... victims) throws Exception {
         for (int victim : victims) {
             Integer[] others = Stream.of(1, 2, 3).filter(id -> id != victim).toArray(Integer[]::new);
@@ -233,7 +235,7 @@ class MixedRingIT {
             for (int other : others) {
                 peer(other).awaitMembers(2, NamespaceRing.PATIENCE);
             }
-            // the same last message of the dead node; one of them may have come later than the other
+            // both have the same last message of the dead node, but one may have joined later
             peer(others[0]).messages().assertEndsLike(peer(others[1]).messages());
             long[] atDeath = {peer(others[0]).count(), peer(others[1]).count()};
             peer(others[0]).send(50, 1000 + victim, "3000");
@@ -259,9 +261,9 @@ class MixedRingIT {
         }
     }
 
-    /** The pieces of the message that was given up do not get into the next one, on either kind of node. */
+    /** Fragments of the abandoned message must not appear in the next message, on either kind of node. */
     @Test
-    void longMessageIsGivenUpWhenTheGroupChangesBetweenItsPieces() throws Exception {
+    void abandonsFragmentedMessageWhenGroupChanges() throws Exception {
         startAll(2, 1);
         CompletableFuture<Void> sending = peer(3).sendInBackground(200, 50, "=20000000");
         for (int i = 0; !sending.isDone(); i++) {
@@ -284,7 +286,7 @@ class MixedRingIT {
         assertSameEvents(3);
     }
 
-    /** Every member's last are of a length of their own, and behind all that it sent before. */
+    /** Each member's final messages have a unique length and follow everything that it sent before. */
     private static long lastMessages(GroupPeer peer) throws Exception {
         return peer.count() == 0
                 ? 0
@@ -293,9 +295,9 @@ class MixedRingIT {
                         .count();
     }
 
-    /** What real daemons do: they drop its packets and say so, and the two rings know nothing of each other. */
+    /** Like a daemon, the node drops and logs the duplicate's packets, and the two rings stay separate. */
     @Test
-    void secondNodeWithTheSameIdIsLoggedAndDisturbsNobody() throws Exception {
+    void logsAndIgnoresDuplicateNodeId() throws Exception {
         startAll(1, 2, "--token", "3000", "--nodes", "4", "--slots", "2,3,4");
         String conf = Files.readString(ring.configuration(1));
         int fourth = conf.indexOf("\tnode {\n\t\tname: node4");

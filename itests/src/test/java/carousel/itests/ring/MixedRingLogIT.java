@@ -17,18 +17,18 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Node 3, a Carousel node, logs what node 1, a daemon, logs of the same ring, while node 2, another daemon, comes and goes. */
+/** Compares the logs of a Carousel node (3) and a daemon (1) while another daemon (2) joins and leaves their ring. */
 @Alone
 class MixedRingLogIT {
-    /** See {@link ThreeNamespacesIT}: sooner, a ring forms when a link fails. */
+    /** A link failure before this time would cause a ring change; see {@link ThreeNamespacesIT}. */
     private static final Duration UNTIL_LINKS_ARE_SETTLED = Duration.ofSeconds(10);
 
-    /** For an event that leaves nothing out. */
+    /** Used for events whose log lines are all compared. */
     private static final String NOTHING = "";
 
     /**
-     * For both links of a node at once: libknet tells the best link of what it has in hand when it gets to it, also of a node that
-     * has none.
+     * Used when both links of a node fail together. libknet's "best link" line then depends on timing, and may appear
+     * for a node that has no link left.
      */
     private static final String BEST_LINK = ".*best link: .*";
 
@@ -38,7 +38,7 @@ class MixedRingLogIT {
     private NamespaceRing ring;
     private RingLog log;
 
-    /** Of four nodes in the file, three, so that the death of one of them takes the quorum away. */
+    /** Starts three of the four configured nodes, so that one failure costs quorum. */
     @BeforeEach
     void form() throws Exception {
         Optional<String> missing = NamespaceRing.missing(2);
@@ -54,12 +54,12 @@ class MixedRingLogIT {
     }
 
     @Test
-    void carouselNodeLogsWhatADaemonLogsAndBothLeaveWithAWord() throws Exception {
+    void logsSameLinesAsDaemon() throws Exception {
         long formedNanos = System.nanoTime();
         awaitPathsSearched(1, 2, 3);
         awaitPathsSearched(3, 1, 2);
         log = new RingLog(ring, 1, 3);
-        linkIsCutAndHealed(1); // by which nothing goes
+        linkIsCutAndHealed(1); // carries no traffic
         Await.until(
                 "the links are settled",
                 NamespaceRing.PATIENCE,
@@ -71,7 +71,7 @@ class MixedRingLogIT {
         carouselNodeStops();
     }
 
-    /** The last of what is told of a link that comes up for the first time. */
+    /** The last log line for a link that comes up for the first time. */
     private void awaitPathsSearched(int node, int... others) throws InterruptedException {
         for (int other : others) {
             for (int link = 0; link < 2; link++) {
@@ -119,7 +119,8 @@ class MixedRingLogIT {
     }
 
     private void assertNodeTwoJoined() throws Exception {
-        log.excuseFirst(".*has no active links"); // libknet may get to a node before it has noted its first link
+        // libknet may process a node before it has registered the node's first link
+        log.excuseFirst(".*has no active links");
         log.assertSame(
                 BEST_LINK,
                 "info    [KNET  ] rx: host: 2 link: 0 is up",
@@ -132,7 +133,7 @@ class MixedRingLogIT {
                 "notice  [MAIN  ] Completed service synchronization, ready to provide service.");
     }
 
-    /** Nobody's process ends: the token is missed. */
+    /** No process exits, so the failure is detected by the token timeout. */
     private void ringIsCutAndHealed() throws Exception {
         ring.cluster().run("partition", "1,3", "2");
         ring.awaitRing(1, 3);

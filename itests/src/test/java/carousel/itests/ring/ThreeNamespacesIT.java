@@ -30,16 +30,19 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three Carousel nodes in processes and network namespaces of their own, with two links; every test leaves the ring whole. */
+/**
+ * Tests three Carousel nodes with two links, each in its own process and network namespace. Every test restores the
+ * ring.
+ */
 class ThreeNamespacesIT {
     private static final String SIZES = "64,64,64,64,1500,30000";
 
     private static final String FAILOVER_SIZES = SIZES + ",300000";
 
-    /** A link that came up is given ten times its timeout, one time less each second (knet-wire 4.2). */
+    /** A new link starts with ten times its timeout, and that factor falls by one each second (knet-wire 4.2). */
     private static final Duration UNTIL_LINKS_ARE_SETTLED = Duration.ofSeconds(10);
 
-    /** Some 100 MB to three nodes of a machine that has other things to do, with a link's timeout among it. */
+    /** Allows for about 100 MB to three nodes on a busy machine, including one link timeout. */
     private static final Duration UNTIL_LARGE_MESSAGES_ARE_THERE = Duration.ofMinutes(2);
 
     @TempDir
@@ -51,7 +54,7 @@ class ThreeNamespacesIT {
     static void form() throws IOException, InterruptedException {
         Optional<String> missing = NamespaceRing.missing(0);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        // With 1000 a link's timeout and one repetition of the token are hardly less than the token's own timeout.
+        // With 1000 ms, a link timeout plus one token retransmission would almost reach the token timeout.
         ring = new NamespaceRing(folder, 0, 3, "--links", "2", "--token", "3000");
     }
 
@@ -109,7 +112,7 @@ class ThreeNamespacesIT {
     }
 
     @Test
-    void messagesOfAllNodesComeInOneOrderUnderLoad() throws Exception {
+    void deliversInTotalOrderUnderLoad() throws Exception {
         List<GroupPeer> peers = joinAll("order");
         awaitSent(sendFromAll(peers, 2000, 1));
         peers.get(1).send(20, 4, "=1,=300000,=5242880,=1500");
@@ -119,12 +122,12 @@ class ThreeNamespacesIT {
     }
 
     /**
-     * When the links have proved themselves: sooner, the token is lost before the link is given up, as it is with daemons
-     * (docs/failure-detection.md).
+     * Waits until the links have their normal timeout. Before that, the token times out before the link, as it does
+     * with daemons (docs/failure-detection.md).
      */
     @Alone
     @Test
-    void linkThatFailsUnderLoadIsReplacedByTheOtherWithoutANewRing() throws Exception {
+    void failsOverToOtherLinkWithoutRingChange() throws Exception {
         List<GroupPeer> peers = joinAll("failover");
         awaitLink(1, 0, "connected");
         awaitLink(1, 1, "connected");
@@ -152,7 +155,7 @@ class ThreeNamespacesIT {
         prefer(0);
     }
 
-    /** Makes this the link that everything goes by. */
+    /** Makes this link the active one. */
     private static void prefer(int link) throws IOException, InterruptedException {
         for (int id = 1; id <= 3; id++) {
             Path file = ring.configuration(id);
@@ -170,7 +173,7 @@ class ThreeNamespacesIT {
         }
     }
 
-    /** Waits until a node sees this link of both others so: its state, whether it is active, and its priority. */
+    /** Waits until a node reports this state, activity and priority for its link to both peers. */
     private static void awaitLink(int node, int link, String state) throws InterruptedException {
         Await.until("link " + link + " of node " + node + " is " + state, NamespaceRing.PATIENCE, () -> {
             String text = ring.node(node).shell("carousel:links");
@@ -237,7 +240,7 @@ class ThreeNamespacesIT {
         assertEquals(1, changes(peers.get(2), "+1:", "/4"));
     }
 
-    /** Of the cut. */
+    /** Checks the events that the partition caused. */
     private static int side(int node) {
         return node / 3;
     }
@@ -248,7 +251,7 @@ class ThreeNamespacesIT {
                 .count();
     }
 
-    /** The lines behind the last change of the ring. */
+    /** Returns the lines after the last ring change. */
     private static List<String> afterMerge(GroupPeer peer) throws IOException {
         peer.count();
         List<String> lines = Files.readAllLines(peer.log());
@@ -260,7 +263,7 @@ class ThreeNamespacesIT {
     }
 
     @Test
-    void killedNodeIsMissedWithTheSameLastMessageAndReturns() throws Exception {
+    void survivorsAgreeOnLastMessageOfKilledNode() throws Exception {
         List<GroupPeer> peers = joinAll("death");
         GroupTraffic traffic = GroupTraffic.begin(peers, 8, SIZES);
         ring.kill(3);
@@ -284,9 +287,12 @@ class ThreeNamespacesIT {
         back.messages().assertStretchOf(peers.get(0).messages());
     }
 
-    /** A member that does not come back from its listener loses its place when what waits is too much, and nobody waits for it. */
+    /**
+     * A member whose listener blocks is removed from the group when its backlog is too large, without delaying the
+     * others.
+     */
     @Test
-    void slowApplicationLosesItsPlaceAndTheRingGoesOn() throws Exception {
+    void removesSlowClientWithoutStallingRing() throws Exception {
         List<GroupPeer> peers = joinAll("slow");
         List<GroupPeer> quick = joinAll("quick");
         String before = ringId();
@@ -309,9 +315,9 @@ class ThreeNamespacesIT {
         awaitCounts(quick, 750);
     }
 
-    /** From another machine on the link: noise, packets that nearly are knet's, and empty ones. */
+    /** Sends random bytes, almost valid knet packets and empty datagrams from another host on the link. */
     @Test
-    void garbageDatagramsDisturbNobody() throws Exception {
+    void ignoresGarbageDatagrams() throws Exception {
         List<GroupPeer> peers = joinAll("garbage");
         String before = ringId();
         GroupTraffic traffic = GroupTraffic.begin(peers, 13, SIZES);

@@ -114,7 +114,7 @@ class ThreeNodesIT {
     }
 
     @Test
-    void messagesOfAllNodesComeInTheSameOrderEverywhereAndAKilledNodeReturns() throws Exception {
+    void deliversInTotalOrderAndReadmitsKilledNode() throws Exception {
         startNodes();
         for (int id = 1; id <= 3; id++) {
             nodes.get(id - 1).shell("load:join flood " + log(id, "first"));

@@ -30,7 +30,7 @@ public final class BuiltInServiceIds {
             return Optional.empty();
         }
         return Optional.of("Service id conflict: " + service + " uses the id " + id + ", as does the built-in service "
-                + builtIn.name + ", which the section " + builtIn.section + " turns on. Both run on this node, but"
+                + builtIn.name + ", which the section " + builtIn.section + " enables. Both run on this node, but"
                 + " a node of version 0.2.0 runs only one of them. Give your service another id.");
     }
 }

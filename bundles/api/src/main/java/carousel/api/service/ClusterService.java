@@ -14,7 +14,7 @@ import org.osgi.annotation.versioning.ConsumerType;
  *
  * <p>After each ring change, the engine synchronises the services one at a time, in ascending order of id. It calls
  * {@link #syncInit}, then {@link #syncProcess} until that returns true, and then {@link #syncActivate} once all members
- * have reached this point. All members call {@code syncActivate} at the same position in the message order.
+ * have reached this point. All members call {@code syncActivate} at the same position in the message order. By default these methods do nothing, which suits a service without replicated state.
  */
 @ConsumerType
 public interface ClusterService {
@@ -89,23 +89,25 @@ public interface ClusterService {
      * @param members all members of the new ring
      * @param ring the new ring
      */
-    void syncInit(List<Integer> transitional, List<Integer> members, RingId ring);
+    default void syncInit(List<Integer> transitional, List<Integer> members, RingId ring) {}
 
     /**
      * Sends the state that other members need, or the next part of it. Called at a visit of the token.
      *
      * @return true if everything has been sent; false to be called again at the next visit
      */
-    boolean syncProcess();
+    default boolean syncProcess() {
+        return true;
+    }
 
     /** Applies the state that was received during the synchronisation. All members have finished sending. */
-    void syncActivate();
+    default void syncActivate() {}
 
     /** Discards the state that was received during the synchronisation, because the ring changed again. */
-    void syncAbort();
+    default void syncAbort() {}
 
     /** Signals that all services are synchronised. The service may send messages until the next {@link #syncInit}. */
-    void synchronised();
+    default void synchronised() {}
 
     /**
      * Handles a configuration change, caused by a reload or by setting a cmap key.
@@ -127,5 +129,5 @@ public interface ClusterService {
     }
 
     /** Signals that {@link ServiceContext#multicast} would accept a message again after it rejected one. */
-    void sendQueueAvailable();
+    default void sendQueueAvailable() {}
 }

@@ -1,8 +1,6 @@
 package carousel.api.service;
 
-import carousel.api.totem.RingId;
 import java.nio.ByteBuffer;
-import java.util.List;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
@@ -22,24 +20,4 @@ public interface LocalService extends ClusterService {
 
     @Override
     default void deliver(int function, int senderNodeId, ByteBuffer message) {}
-
-    @Override
-    default void syncInit(List<Integer> transitional, List<Integer> members, RingId ring) {}
-
-    @Override
-    default boolean syncProcess() {
-        return true;
-    }
-
-    @Override
-    default void syncActivate() {}
-
-    @Override
-    default void syncAbort() {}
-
-    @Override
-    default void synchronised() {}
-
-    @Override
-    default void sendQueueAvailable() {}
 }

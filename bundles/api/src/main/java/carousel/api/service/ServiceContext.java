@@ -41,7 +41,7 @@ public interface ServiceContext {
      * @throws UnsupportedOperationException if this node cannot send for other nodes
      */
     default boolean multicastAs(int senderNodeId, ByteBuffer header, ByteBuffer payload) {
-        throw new UnsupportedOperationException("This node speaks for itself alone.");
+        throw new UnsupportedOperationException("This node cannot send messages on behalf of other nodes.");
     }
 
     /**

@@ -81,7 +81,6 @@ final class EngineServiceContext implements ServiceContext, NodeControl {
         return this;
     }
 
-
     @Override
     public ClusterConfiguration configuration() {
         return live.get();

@@ -1,6 +1,7 @@
 package carousel.engine.internal;
 
 import carousel.api.loop.EventLoop;
+import carousel.text.log.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -23,7 +24,7 @@ final class LoopWait {
         }
         try {
             if (!loop.await(done)) {
-                LOG.warn("{}: the event loop has ended or hangs", otherwise);
+                LOG.warn("{}: the event loop has terminated or is blocked", otherwise);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -38,15 +39,15 @@ final class LoopWait {
         }
         CountDownLatch done = new CountDownLatch(1);
         CompletableFuture<Void> result = CompletableFuture.runAsync(task, loop);
-        var unused = result.whenComplete((nothing, failure) -> done.countDown());
+        Futures.whenDone(result, LOG, "Completing a startup step", (nothing, failure) -> done.countDown());
         try {
             if (!loop.await(done)) {
-                throw new IllegalStateException("The event loop has ended or hangs");
+                throw new IllegalStateException("The event loop has terminated or is blocked");
             }
             result.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("Interrupted while the node started", e);
+            throw new IllegalStateException("Interrupted while starting the node", e);
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new IllegalStateException(String.valueOf(cause.getMessage()), cause);

@@ -81,7 +81,7 @@ public final class NodeComponent implements Node {
     void activate() {
         String file = bundle.getProperty("carousel.conf");
         if (file == null) {
-            LOG.warn("No node starts: the framework property carousel.conf names no corosync.conf");
+            LOG.warn("The node is not started: set the framework property carousel.conf to the path of corosync.conf");
             return;
         }
         lifecycle.start(Path.of(file));
@@ -131,9 +131,14 @@ public final class NodeComponent implements Node {
     }
 
     @Override
-    public void delayStartUntil(CompletionStage<?> part) {
-        lifecycle.startsWith(part);
-    }
+    public void delayStartUntil(CompletionStage<?> prerequisite) {
+        lifecycle.delayStartUntil(prerequisite); }
+
+    /** Serves bundles that were compiled against 0.2.0. */
+    @Override @SuppressWarnings("deprecation")
+    public void startsWith(CompletionStage<?> prerequisite) { delayStartUntil(prerequisite); }
+
+    
 
     @Override
     public CompletableFuture<List<RingDatagram>> membershipDatagrams() {

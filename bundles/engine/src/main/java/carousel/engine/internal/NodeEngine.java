@@ -328,7 +328,7 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
             close();
             owner.failed(cause);
         } else if (whenLeft != null) {
-            LOG.warn("The node did not leave the ring in order: {}", cause.toString());
+            LOG.warn("The node could not leave the ring cleanly: {}", cause.toString());
             left();
         }
     }

@@ -19,6 +19,7 @@ import carousel.api.totem.TotemFactory;
 import carousel.engine.internal.process.ProcessExit;
 import carousel.engine.internal.process.StateDirectory;
 import carousel.engine.internal.ring.RingIdFile;
+import carousel.text.log.Futures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
@@ -164,7 +165,8 @@ final class NodeLifecycle implements NodeEngine.Owner {
             return knet;
         }
         if (direct == null) {
-            String text = "totem.transport is " + transport + ", which no bundle of this node offers";
+            String text = "totem.transport is " + transport
+                    + ", but no installed bundle provides it (install carousel.totemudp)";
             throw new ConfigurationException(
                     ExitStatus.CONFIGURATION,
                     List.of(new ConfigurationProblem(configuration.file().toString(), 0, text, "")),
@@ -266,9 +268,13 @@ final class NodeLifecycle implements NodeEngine.Owner {
     }
 
     /** See {@link carousel.api.node.Node#delayStartUntil}. */
-    void startsWith(CompletionStage<?> part) {
+    void delayStartUntil(CompletionStage<?> prerequisite) {
         onLoop(steps::componentStarting);
-        var unused = part.whenComplete((nothing, failure) -> onLoop(() -> componentStarted(failure)));
+        Futures.whenDone(
+                prerequisite,
+                LOG,
+                "Continuing the startup",
+                (nothing, failure) -> onLoop(() -> componentStarted(failure)));
     }
 
     private void componentStarted(@Nullable Throwable failure) {
@@ -322,7 +328,8 @@ final class NodeLifecycle implements NodeEngine.Owner {
 
     /** Publishes readiness on another thread, because service listeners may block. */
     private void ready() {
-        var unused = CompletableFuture.runAsync(registration::publishReady);
+        Futures.logFailure(
+                CompletableFuture.runAsync(registration::publishReady), LOG, "Publishing that the node is ready");
     }
 
     /** Runs a query against the running node on the event loop. */
@@ -345,7 +352,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
     }
 
     private static CorosyncException notRunning() {
-        return new CorosyncException(CorosyncStatus.LIBRARY, "The node does not run.");
+        return new CorosyncException(CorosyncStatus.LIBRARY, "The node is not running.");
     }
 
     @Override
@@ -361,7 +368,7 @@ final class NodeLifecycle implements NodeEngine.Owner {
 
     @Override
     public Path stateDirectory() {
-        return Objects.requireNonNull(stateDirectory, "asked for by a node");
+        return Objects.requireNonNull(stateDirectory, "the state directory is set before the node is created");
     }
 
     @Override
@@ -419,6 +426,6 @@ final class NodeLifecycle implements NodeEngine.Owner {
 
     /** Runs a task on the event loop, or drops it if the loop has terminated. */
     private void onLoop(Runnable task) {
-        var unused = loop.tryExecute(task);
+        loop.tryExecute(task);
     }
 }

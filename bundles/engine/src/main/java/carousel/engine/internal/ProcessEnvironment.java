@@ -91,7 +91,7 @@ public final class ProcessEnvironment {
         system = settings;
         if (process == null) {
             LOG.info(
-                    "Neither real-time scheduling nor locked memory: the bundle carousel.native is not there or does not run");
+                    "Running without real-time scheduling and locked memory, because the bundle carousel.native is not active");
         } else {
             new RealTimeSetup(process, loop).apply(settings);
         }

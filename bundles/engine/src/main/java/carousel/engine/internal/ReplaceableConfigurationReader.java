@@ -98,7 +98,7 @@ public final class ReplaceableConfigurationReader implements ConfigurationReader
                     List.of(new ConfigurationProblem(
                             file.toString(),
                             0,
-                            file + " is not read: no bundle that reads it is running (carousel.config)",
+                            "Cannot read " + file + ": the bundle carousel.config is not active",
                             "")));
         }
         return reader;

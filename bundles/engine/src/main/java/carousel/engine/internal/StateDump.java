@@ -41,7 +41,7 @@ public final class StateDump implements Runnable {
         } catch (ExecutionException e) {
             LOG.info("State dump: {}", String.valueOf(e.getCause()));
         } catch (TimeoutException e) {
-            LOG.warn("State dump: the event loop did not answer within {} s", TIMEOUT_SECONDS);
+            LOG.warn("State dump: the event loop did not respond within {} s", TIMEOUT_SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -26,7 +26,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Configurations as the reader would make them. */
+/** Builds configurations as the configuration reader would. */
 public final class Configurations {
     private Configurations() {}
 
@@ -40,7 +40,7 @@ public final class Configurations {
         return with(stateDirectory, node(1, 1), node(2, 2));
     }
 
-    /** What changes when node 1 of three reads another file: the differences are as the reader would work them out. */
+    /** Returns the plan for a reload on node 1 of three, as the reader would compute it. */
     public static ReloadPlan plan(ClusterConfiguration running, ClusterConfiguration next, LinkChange... links) {
         SortedSet<String> totemKeys = new TreeSet<>();
         if (!running.totem().equals(next.totem())) {
@@ -62,7 +62,7 @@ public final class Configurations {
         return nodes.stream().filter(node -> !ids.contains(node.nodeId())).toList();
     }
 
-    /** The same with other settings and nodes. */
+    /** Returns a copy with other settings and nodes. */
     public static ClusterConfiguration changed(
             ClusterConfiguration before,
             TotemSettings totem,
@@ -121,7 +121,7 @@ public final class Configurations {
         return new NodeConfiguration(id, "node" + id, addresses);
     }
 
-    /** A reader that is asked once. */
+    /** Returns a reader that supports only the initial read. */
     @FunctionalInterface
     interface FirstReading extends ConfigurationReader {
         @Override

@@ -18,15 +18,15 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Links that write down what they are asked. */
+/** A link manager that records its calls. */
 public final class FakeKnet implements Knet, KnetFactory {
     private final List<String> log;
     private @Nullable KnetListener listener;
 
-    /** What is refused, by how it begins. */
+    /** Calls whose log entry starts with this prefix are rejected. */
     public @Nullable String rejected;
 
-    /** What {@link #links} answers. */
+    /** The result of {@link #links}. */
     List<LinkStatus> links = List.of();
 
     public FakeKnet(List<String> log) {

@@ -11,7 +11,7 @@ import java.nio.ByteOrder;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A service that writes down what it is asked, and throws where the test wants it. */
+/** A service that records its calls and throws where the test requests it. */
 public final class FakeService implements GroupService {
     private final int id;
     private final String name;

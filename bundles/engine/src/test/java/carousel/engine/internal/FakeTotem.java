@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A ring member that writes down what it is asked and does what the test says. */
+/** A ring member that records its calls and is controlled by the test. */
 public final class FakeTotem implements Totem, TotemFactory {
     private final List<String> log;
     private @Nullable TotemListener listener;
@@ -67,7 +67,7 @@ public final class FakeTotem implements Totem, TotemFactory {
         return opened;
     }
 
-    /** A new ring; members come along, others are new. */
+    /** Installs a new ring with the given transitional and joining members. */
     void form(RingId ring, List<Integer> transitional, List<Integer> members) {
         listener()
                 .configurationChanged(new ConfigurationChange(
@@ -77,7 +77,7 @@ public final class FakeTotem implements Totem, TotemFactory {
                         new ConfigurationChange(ConfigurationChange.Kind.REGULAR, ring, members, List.of(), List.of()));
     }
 
-    /** This node's round, alone in its ring, for the services with these ids. */
+    /** Completes a synchronisation of these services, with this node as the only member. */
     void synchronise(RingId ring, Integer... services) {
         deliver(1, SyncMessages.serviceBuild(ring, new TreeSet<>(List.of(services))));
         for (int i = 0; i < services.length; i++) {

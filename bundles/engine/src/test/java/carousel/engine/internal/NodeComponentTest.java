@@ -47,7 +47,7 @@ import org.osgi.framework.Version;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
 
-/** The component's life as DS leads it, with a loop on the test's thread. */
+/** Drives the component as Declarative Services would, with an event loop on the test's thread. */
 class NodeComponentTest {
     @TempDir
     Path state;
@@ -64,7 +64,7 @@ class NodeComponentTest {
 
     private final ProcessEnvironment environment = new ProcessEnvironment(loop);
 
-    /** When every bundle has had its start. */
+    /** The start levels of the fake framework. */
     private NodeComponent start(Configurations.FirstReading reader) {
         Levels levels = new Levels();
         levels.reached = 30;
@@ -75,7 +75,7 @@ class NodeComponentTest {
         return start((file, host) -> Configurations.threeNodes(state));
     }
 
-    /** As much of a framework as the component asks for. */
+    /** Fakes the parts of a framework that the component uses. */
     private BundleContext bundle(@Nullable String file) {
         ServiceRegistration<?> registration = fake(ServiceRegistration.class, (method, argument) -> {
             if (method.equals("setProperties")) {
@@ -155,9 +155,11 @@ class NodeComponentTest {
     }
 
     @Test
+    
+    @SuppressWarnings("deprecation") // the released name must still work
     void ringWaitsForRegisteredStartupTasks() {
         CompletableFuture<Void> sockets = new CompletableFuture<>();
-        whenRegistered = node -> node.delayStartUntil(sockets);
+        whenRegistered = node -> node.startsWith(sockets);
         start();
         loop.advanceMillis(1000);
         assertEquals("register", log.get(log.size() - 1));
@@ -198,7 +200,9 @@ class NodeComponentTest {
                 problem);
     }
 
-    /** Either alone may be meant: several nodes on one machine, or a port that is free soon. */
+    /**
+     * Either conflict alone can be legitimate: several nodes on one machine, or a port that is about to be released.
+     */
     @Test
     void exitsWhenAnotherEngineUsesSocketsAndAddress() {
         CorosyncException exist = new CorosyncException(CorosyncStatus.EXIST, "the sockets are taken");
@@ -257,7 +261,7 @@ class NodeComponentTest {
         assertNotRunning(component.status());
     }
 
-    /** Waits for the bundles behind it, once: a start level that is reached. */
+    /** Signals that the framework has reached its start level, after the later bundles have started. */
     private static final class Levels {
         final List<FrameworkListener> listeners = new ArrayList<>();
         int reached = 25;

@@ -26,7 +26,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A node between links and ring that only write down what is asked of them. */
+/** Tests the engine against a link manager and a ring that only record their calls. */
 class NodeEngineTest {
     private static final RingId RING = new RingId(1, 8);
 
@@ -491,7 +491,7 @@ class NodeEngineTest {
         assertTrue(status.synchronised());
     }
 
-    /** Services reference 1.1; what Corosync does not have may stand on the others. */
+    /** Services that Corosync does not have may depend on those that it has (services reference 1.1). */
     @Test
     void unloadsCorosyncServicesLastInCorosyncOrder() {
         List<String> names =

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps what a node failed by. */
+/** Records the failures of a node. */
 record TestOwner(List<Throwable> failures) implements NodeEngine.Owner {
     @Override
     public ConfigurationDraft draft(ClusterConfiguration running, String key, @Nullable CmapValue value) {
@@ -32,7 +32,7 @@ record TestOwner(List<Throwable> failures) implements NodeEngine.Owner {
 
     @Override
     public void synchronised() {
-        // nobody waits for it
+        // no test waits for this
     }
 
     @Override

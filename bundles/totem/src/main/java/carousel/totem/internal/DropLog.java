@@ -1,6 +1,8 @@
 package carousel.totem.internal;
 
+import carousel.text.log.LogLimiter;
 import carousel.totem.internal.wire.ValidationResult;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -9,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /** Counts malformed datagrams by reason and logs them at a limited rate. */
 final class DropLog {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
-    private static final long LOG_INTERVAL_NANOS = 10_000_000_000L;
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     private final Map<ValidationResult, Count> counts = new EnumMap<>(ValidationResult.class);
     private long total;
@@ -27,21 +29,17 @@ final class DropLog {
         Count count = counts.computeIfAbsent(verdict, reason -> new Count());
         total++;
         count.dropped++;
-        count.unlogged++;
-        if (count.dropped == 1 || nowNanos - count.loggedAtNanos >= LOG_INTERVAL_NANOS) {
+        if (count.limiter.tryAcquire(nowNanos)) {
             LOG.warn(
                     "Received message of {} bytes {}... ignoring ({} since the last report).",
                     length,
                     verdict.text(),
-                    count.unlogged);
-            count.loggedAtNanos = nowNanos;
-            count.unlogged = 0;
+                    count.limiter.takeSuppressed() + 1);
         }
     }
 
     private static final class Count {
         long dropped;
-        long unlogged;
-        long loggedAtNanos;
+        final LogLimiter limiter = LogLimiter.every(LOG_INTERVAL);
     }
 }

@@ -153,7 +153,7 @@ public final class RingContext {
         if (!running) {
             return;
         }
-        LOG.error("Totem stops: {}", cause.toString());
+        LOG.error("Totem stopped after a fatal error: {}", cause.toString());
         stop();
         listener.failed(cause);
     }

@@ -91,7 +91,7 @@ public final class RingMember implements Totem {
         long length = (long) header.remaining() + payload.remaining();
         if (length > MAX_MESSAGE_BYTES) {
             throw new IllegalArgumentException(
-                    "message of " + length + " bytes, at most " + MAX_MESSAGE_BYTES + " are possible");
+                    "The message has " + length + " bytes, but the maximum is " + MAX_MESSAGE_BYTES);
         }
         if (!context.running || !sendQueues.add(senderNodeId, group, header, payload)) {
             return false;

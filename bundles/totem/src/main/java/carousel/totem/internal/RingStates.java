@@ -177,7 +177,7 @@ public final class RingStates {
             case OPERATIONAL -> current == RingState.RECOVERY;
         };
         if (!isAllowed) {
-            throw new IllegalStateException("no way from " + current + " to " + next);
+            throw new IllegalStateException("invalid ring state transition from " + current + " to " + next);
         }
         current = next;
         context.statistics.count(entered(next));

@@ -24,7 +24,7 @@ class JoinRulesTest {
     void formRing() {
         members.formRing();
         ringSequence = member.totem.status().ring().sequence();
-        members.second().mute = true; // what the test says is all that is heard
+        members.second().mute = true; // the member receives only the joins that the test injects
     }
 
     private void join(int sender, long sequence, int[] proc, int[] failed) {

@@ -102,7 +102,7 @@ class PackingTest {
         }
     }
 
-    /** Also 51: parts end anywhere, also inside the headers of messages. */
+    /** Also covers scenario 51: a part may end anywhere, even inside a message header. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void scenario51_roundTripsRandomLengths(long seed) {
@@ -180,7 +180,7 @@ class PackingTest {
         assertEquals(4, frames.size());
         unpacker.unpack(frames.get(0));
         unpacker.unpack(frames.get(2)); // the second is missing
-        unpacker.unpack(frames.get(3)); // ends the thrown away message
+        unpacker.unpack(frames.get(3)); // ends the discarded message
         assertEquals(List.of(), member.takeDelivered());
         add(packer, 10, 2);
         drain(packer).forEach(unpacker::unpack);
@@ -197,7 +197,7 @@ class PackingTest {
         assertEquals(List.of(message(10, 2)), member.takeDelivered());
     }
 
-    /** A member that came between two fragments drops the frame with the end of a message that it does not know. */
+    /** A member that joined between two fragments drops the frame that ends the unknown message. */
     @Test
     void nodeJoiningMidMessageReceivesNextMessage() {
         MessagePacker packer = new MessagePacker(pool, UDP_MTU);
@@ -207,7 +207,7 @@ class PackingTest {
         Mcast.put(sent.bytes, sent.start, (byte) 2, 1, 0, 0, RingId.NONE);
         add(packer, 2000, 3);
         packer.isolatePartlySentMessage();
-        packer.isolatePartlySentMessage(); // changes nothing more
+        packer.isolatePartlySentMessage(); // a second call has no effect
         add(packer, 20, 4);
         List<Frame> frames = drain(packer);
         frames.forEach(unpacker::unpack);
@@ -222,7 +222,7 @@ class PackingTest {
         assertEquals(all, member.takeDelivered());
     }
 
-    /** Receivers put cut messages together by the frame's sender. */
+    /** Receivers reassemble fragments by the frame's sender. */
     @Test
     void startsNewFrameForEachSender() {
         MessagePacker packer = new MessagePacker(pool, UDP_MTU);

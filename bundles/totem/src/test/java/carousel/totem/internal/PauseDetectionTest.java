@@ -32,7 +32,7 @@ class PauseDetectionTest {
         assertEquals(false, isDiscarded(MessageType.JOIN));
     }
 
-    /** With the old token time the timers come later than the new one allows. */
+    /** The timers still run at the old interval, which is longer than the new pause threshold. */
     @Test
     void shorterTokenTimeoutIsNotMistakenForPause() {
         recording.context().settings = TotemSettings.defaults(1, 10_000);

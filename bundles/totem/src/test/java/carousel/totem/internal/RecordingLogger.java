@@ -8,7 +8,7 @@ import org.slf4j.event.Level;
 import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.helpers.MessageFormatter;
 
-/** Keeps what is logged. */
+/** Records the logged lines. */
 public final class RecordingLogger extends LegacyAbstractLogger {
     private static final long serialVersionUID = 1;
 

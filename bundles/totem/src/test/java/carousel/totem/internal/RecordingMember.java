@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A context for the tests of single parts: nothing happens by itself, and what is delivered is recorded. */
+/** A passive context for testing single components. It records delivered messages. */
 final class RecordingMember implements TotemListener, TotemNetwork, RingStore {
     private final List<ByteBuffer> delivered = new ArrayList<>();
     private final RingContext context;

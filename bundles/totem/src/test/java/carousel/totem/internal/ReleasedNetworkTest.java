@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** In version 1.0 of the API a network sent to all by {@code multicast}. */
+/** In version 1.0 of the API, {@code broadcast} was called {@code multicast}. */
 @SuppressWarnings("deprecation")
 class ReleasedNetworkTest {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);

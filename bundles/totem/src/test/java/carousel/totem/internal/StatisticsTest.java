@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The counters of a member, against what went over the network. */
+/** Compares a member's counters with the traffic on the network. */
 class StatisticsTest {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 

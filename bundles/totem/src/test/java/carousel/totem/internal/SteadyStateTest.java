@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Memory of a ring of three under load and idle. The network between them does not allocate either. */
+/** Measures the memory of a ring of three, under load and idle. The test's network does not allocate. */
 class SteadyStateTest {
     private static final int MEMBERS = 3;
     private static final int SLOTS = 1024;
@@ -48,7 +48,7 @@ class SteadyStateTest {
         assertEquals(MEMBERS, members[0].totem.status().members().size());
     }
 
-    /** Carries what waits, one datagram at a time. */
+    /** Delivers the queued datagrams one at a time. */
     private boolean step() {
         if (taken == put) {
             return false;
@@ -58,12 +58,12 @@ class SteadyStateTest {
         return true;
     }
 
-    /** Tokens turn until they are held; time goes on only then. */
+    /** Circulates the token until it is held, and only then advances the time. */
     private void idle(int millis) {
         for (int i = 0; i < millis; i++) {
             loop.advanceMillis(1);
             while (step()) {
-                // what they answer waits behind it
+                // responses are queued after it
             }
         }
     }
@@ -138,10 +138,10 @@ class SteadyStateTest {
         return members[1].totem.status().tokensReceived();
     }
 
-    /** The token goes round, and is not held before it has done so many times. */
+    /** Circulates the token this many times without letting it be held. */
     private void turn() {
         multicast(1);
-        loop.advanceMillis(0); // the representative lets it go
+        loop.advanceMillis(0); // the representative releases the token
         for (int i = 0; i < 3 * MEMBERS; i++) {
             assertTrue(step());
         }

@@ -49,7 +49,7 @@ class TokenRulesTest {
         assertEquals(RingState.OPERATIONAL, members.first().totem.status().state());
     }
 
-    /** Has a member send with pauses, and counts the messages behind which the token still goes round after 18 ms. */
+    /** Sends messages with pauses, and counts those after which the token is still circulating 18 ms later. */
     private static int longRounds(TwoMembers members, TwoMembers.Member sender, int messages, int pauseMillis) {
         int count = 0;
         for (int i = 0; i < messages; i++) {
@@ -150,7 +150,7 @@ class TokenRulesTest {
         assertSendsAtTheNextVisit(members);
     }
 
-    /** The next member may have it, and others may have sent with it. */
+    /** The next member may already have the token, and others may have sent messages with it. */
     @Test
     void H4_retransmitsReleasedTokenUnchanged() {
         TwoMembers members = ring("seqnoUnchangedConst", 3);
@@ -190,7 +190,7 @@ class TokenRulesTest {
         assertEquals(members.first().delivered, members.second().delivered);
     }
 
-    /** While the token is held, memory is given back at every visit; what was found missing must not go with it. */
+    /** A held token releases memory at every visit. The miss counts must survive that. */
     @Test
     void T9_requestsMissingMessageOnIdleRing() {
         TwoMembers members = ring();
@@ -214,7 +214,7 @@ class TokenRulesTest {
         members.first().loses = MessageType.valueOf(lost);
         members.first().totem.start();
         members.second().totem.start();
-        members.runMillis(130); // a ring of one each, and the next joins
+        members.runMillis(130); // each has formed its own ring and is sending joins for the next
         assertEquals(
                 lost.equals("ORF_TOKEN") ? RingState.RECOVERY : RingState.COMMIT,
                 members.first().totem.status().state());
@@ -233,7 +233,7 @@ class TokenRulesTest {
         members.first().loses = MessageType.valueOf(lost);
         members.first().totem.start();
         members.second().totem.start();
-        members.runMillis(130); // a ring of one each, and the next joins
+        members.runMillis(130); // each has formed its own ring and is sending joins for the next
         long failed = members.first().totem.context().ringId.sequence();
         members.runMillis(1000);
         assertEquals(RingState.GATHER, members.second().totem.status().state());
@@ -274,7 +274,7 @@ class TokenRulesTest {
 
     @Test
     void F1_stopsSendingAtMemoryLimitWithoutAcknowledgements() {
-        TwoMembers members = ring("missCountConst", 120); // so long only new messages are sent
+        TwoMembers members = ring("missCountConst", 120); // until then only new messages are sent
         members.first().loses = MessageType.MCAST;
         int sent = 0;
         for (int i = 0; i < 100; i++) {
@@ -287,7 +287,7 @@ class TokenRulesTest {
         assertTrue(held >= TokenPassing.MAX_WINDOW_BYTES, "only " + held);
         assertTrue(held < TokenPassing.MAX_WINDOW_BYTES + (1 << 20), "as much as " + held);
         members.first().loses = null;
-        members.runMillis(40_000); // the token is held between its rounds while no new ones come
+        members.runMillis(40_000); // without new messages, the token is held between rotations
         assertEquals(sent, members.first().delivered);
         assertEquals(sent, members.second().delivered);
         assertEquals(0, members.first().totem.context().ringWindow.memoryBytes());

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Two members on loops whose time the test moves together, and a network that takes a millisecond. */
+/** Two members with manually advanced clocks, connected by a network with a delay of one millisecond. */
 public final class TwoMembers {
     private final List<Member> members = new ArrayList<>();
     private final int preferredDatagramBytes;
@@ -41,7 +41,7 @@ public final class TwoMembers {
         return members.get(1);
     }
 
-    /** Starts both, which form a ring. */
+    /** Starts both members and lets them form a ring. */
     public void formRing() {
         members.forEach(member -> member.totem.start());
         runMillis(2000);
@@ -56,7 +56,7 @@ public final class TwoMembers {
         }
     }
 
-    /** Lets time pass at all but one, which is not scheduled. */
+    /** Advances time while one member is not scheduled. */
     void pauseMillis(Member paused, long millis) {
         for (long i = 0; i < millis; i++) {
             for (Member member : members) {
@@ -70,16 +70,16 @@ public final class TwoMembers {
         }
     }
 
-    /** One of the two. */
+    /** One member with its loop, network and store. */
     public final class Member implements TotemListener, TotemNetwork, RingStore {
         final ManualLoop loop = new ManualLoop();
         final int nodeId;
         public final RingMember totem;
         final Map<MessageType, Integer> sent = new EnumMap<>(MessageType.class);
         private final List<byte[]> waiting = new ArrayList<>();
-        /** Whether what it sends gets lost. */
+        /** Whether all datagrams that this member sends are lost. */
         public boolean mute;
-        /** Type of datagram that gets lost, of those that it sends. */
+        /** A type of datagram that is lost when this member sends it. */
         @Nullable
         MessageType loses;
 
@@ -100,7 +100,7 @@ public final class TwoMembers {
             return sent.getOrDefault(type, 0);
         }
 
-        /** Reads what waits in the receive queue. */
+        /** Processes the receive queue. */
         void deliverArrived() {
             List<byte[]> arrived = List.copyOf(waiting);
             waiting.clear();

@@ -12,7 +12,7 @@ import carousel.totem.internal.wire.MessageType;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Settings change while the ring turns (config 4.1, column "reload"). */
+/** Tests changes of the settings at run time (config 4.1, column "reload"). */
 class UpdateTest {
     private static final TotemSettings SETTINGS = TotemSettings.defaults(1, 1000);
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
@@ -110,7 +110,7 @@ class UpdateTest {
         assertRejected("totem.consensus is 49, it must be at least 50", "consensusMillis", 49L);
     }
 
-    /** Nothing of a change that is refused is applied. */
+    /** No part of a rejected change is applied. */
     private void assertRejected(String sentence, String name, Object value) {
         TotemSettings next = ChangedSettings.of(SETTINGS, "tokenMillis", 30L, name, value);
         assertEquals(

@@ -52,7 +52,7 @@ public final class RealTimeSetup {
         if (processors == 1) {
             // The loop spins while a JIT compiler thread replaces the code that it calls. With real-time priority it
             // would starve that thread on the only CPU, and so stall the token.
-            LOG.info("With one processor the node runs at priority {}, not with SCHED_RR", MIN_NICE);
+            LOG.info("Using priority {} instead of SCHED_RR, because there is only one CPU", MIN_NICE);
             setNice(MIN_NICE);
             return;
         }

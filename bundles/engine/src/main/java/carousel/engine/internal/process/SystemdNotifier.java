@@ -47,7 +47,7 @@ public final class SystemdNotifier {
         LocalDatagrams service = datagrams.get();
         if (service == null) {
             LOG.warn(
-                    "The service manager at {} is not told {}: the bundle carousel.native is not there or does not run",
+                    "Cannot notify the service manager at {} of {}: the bundle carousel.native is not active",
                     address,
                     state);
             return;
@@ -55,7 +55,7 @@ public final class SystemdNotifier {
         try (LocalDatagramSocket socket = service.connect(address)) {
             socket.send(state.getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {
-            LOG.warn("The service manager at {} is not told {}: {}", address, state, e.getMessage());
+            LOG.warn("Cannot notify the service manager at {} of {}: {}", address, state, e.getMessage());
         }
     }
 }

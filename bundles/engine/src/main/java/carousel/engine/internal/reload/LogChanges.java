@@ -1,6 +1,7 @@
 package carousel.engine.internal.reload;
 
 import carousel.api.config.LoggingConfiguration;
+import carousel.text.log.Futures;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -28,7 +29,7 @@ public final class LogChanges implements RunningConfiguration.Log {
                     return settings;
                 });
         if (!applied.isDone()) {
-            var unused = applied.whenComplete((result, failure) -> {
+            Futures.whenDone(applied, LOG, "Reporting the log change", (result, failure) -> {
                 if (failure != null) {
                     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
                     LOG.error("{}. The log keeps its previous targets.", cause.getMessage());

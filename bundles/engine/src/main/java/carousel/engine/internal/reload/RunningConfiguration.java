@@ -161,7 +161,7 @@ public final class RunningConfiguration {
         CryptoSettings next = change.next().knet().crypto();
         CryptoChange ready = cryptoChange;
         if (ready != null && !Objects.equals(next, ready.next())) {
-            throw new IllegalArgumentException("The key before the running one is still in use, reload again later");
+            throw new IllegalArgumentException("The previous key change has not finished yet; reload again later");
         }
         if (ready == null) {
             if (!Objects.equals(next, change.running().knet().crypto())) {
@@ -193,7 +193,7 @@ public final class RunningConfiguration {
             prepareSlot(next);
             linkKey.prepare(ClusterSecret.of(next.key()));
         } catch (IllegalArgumentException e) {
-            LOG.debug("The change will be refused", e);
+            LOG.debug("Cannot prepare the new key, so the change will be rejected", e);
         }
     }
 

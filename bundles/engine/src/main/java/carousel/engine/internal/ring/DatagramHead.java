@@ -91,7 +91,7 @@ final class DatagramHead {
                 case COMMIT -> "commit " + ring(head, COMMIT_RING) + " hop " + number(head, COMMIT_HOP);
             };
         } catch (IndexOutOfBoundsException e) {
-            return kind.name().toLowerCase(Locale.ROOT) + ", cut short";
+            return kind.name().toLowerCase(Locale.ROOT) + ", truncated";
         }
     }
 

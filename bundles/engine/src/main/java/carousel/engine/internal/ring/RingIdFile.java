@@ -92,10 +92,13 @@ public final class RingIdFile implements RingStore, AutoCloseable {
         try {
             bytes = Files.readAllBytes(file);
         } catch (NoSuchFileException e) {
-            LOG.debug("{} is made, this is the node's first start", file);
+            LOG.debug("Creating {}, because this is the node's first start", file);
         } catch (IOException e) {
             // Corosync also restarts at 0
-            LOG.warn("The ring id in {} cannot be read, it begins anew: {}", file, FileErrors.reason(e));
+            LOG.warn(
+                    "Cannot read the ring id from {}, so the ring sequence restarts at 0: {}",
+                    file,
+                    FileErrors.reason(e));
         }
         if (bytes.length < LENGTH) {
             write(0);
@@ -121,7 +124,10 @@ public final class RingIdFile implements RingStore, AutoCloseable {
                 return null;
             });
         } catch (RejectedExecutionException e) {
-            LOG.debug("No ring follows that would need more than {}", Long.toUnsignedString(ringSequence), e);
+            LOG.debug(
+                    "Not reserving ring sequences after {}, because the node is stopping",
+                    Long.toUnsignedString(ringSequence),
+                    e);
             return;
         }
         if (Long.compareUnsigned(ringSequence, durable) > 0 && (overdue == null || overdue.isDone())) {
@@ -213,7 +219,7 @@ public final class RingIdFile implements RingStore, AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            LOG.warn("{}. The node will begin at a higher sequence", e.getMessage());
+            LOG.warn("{}. The next start will use a higher ring sequence", e.getMessage());
         }
     }
 }

@@ -78,7 +78,8 @@ public final class RingOverLinks implements KnetListener, TotemNetwork {
         }
         links.forEach(link -> knet.setLinkEnabled(link.hostId(), linkNumber, enabled));
         if (!enabled && linksToPeers(linkNumber).stream().anyMatch(LinkStatus::enabled)) {
-            throw new CorosyncException(CorosyncStatus.NOT_SUPPORTED, "Only links of knet can be switched off.");
+            throw new CorosyncException(
+                    CorosyncStatus.NOT_SUPPORTED, "Links can be disabled only with the knet transport.");
         }
     }
 

@@ -92,7 +92,7 @@ public final class ServiceTable {
         if (present != null) {
             waiting.add(service);
             LOG.error(
-                    "Service {} has the id {}, which service {} has already; it is not loaded before that one leaves",
+                    "Service {} has the id {}, which service {} already uses; it will be loaded when that service is unloaded",
                     service.name(),
                     service.id(),
                     present.name());
@@ -182,7 +182,7 @@ public final class ServiceTable {
             service.deliver(RequestHeader.function(id), senderNodeId, message);
         } catch (RuntimeException | LinkageError e) {
             LOG.error(
-                    "Service {} failed on message {} of node {}",
+                    "Service {} failed on message {} from node {}",
                     service.name(),
                     RequestHeader.function(id),
                     Integer.toUnsignedString(senderNodeId),
@@ -222,7 +222,7 @@ public final class ServiceTable {
     private void drop(int senderNodeId, ByteBuffer message) {
         if (dropped++ % DROPS_PER_LOG_LINE == 0) {
             LOG.warn(
-                    "Dropped a malformed message of {} bytes of node {} ({} so far)",
+                    "Dropped a malformed message of {} bytes from node {} ({} so far)",
                     message.remaining(),
                     Integer.toUnsignedString(senderNodeId),
                     dropped);

@@ -152,7 +152,8 @@ public final class Synchronisation {
     /** Handles a message of the group {@code sync}. */
     public void received(int senderNodeId, ByteBuffer message) {
         if (!SyncMessages.isWellFormed(message)) {
-            LOG.warn("Dropped a malformed synchronisation message of node {}", Integer.toUnsignedString(senderNodeId));
+            LOG.warn(
+                    "Dropped a malformed synchronisation message from node {}", Integer.toUnsignedString(senderNodeId));
             return;
         }
         if (phase == Phase.IDLE || !SyncMessages.ring(message).equals(ring) || !members.contains(senderNodeId)) {
@@ -216,7 +217,7 @@ public final class Synchronisation {
         try {
             return service.syncProcess();
         } catch (RuntimeException | LinkageError e) {
-            LOG.error("Service {} failed in the synchronisation; it takes no part in this round", service.name(), e);
+            LOG.error("Service {} failed during synchronisation and is skipped for this ring", service.name(), e);
             forget(service);
             ServiceTable.guarded(service, ClusterService::syncAbort);
             return true;

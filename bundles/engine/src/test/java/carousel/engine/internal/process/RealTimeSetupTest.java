@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What is asked for, in which order (corosync.conf(5), section system). */
+/** Checks the system calls and their order (corosync.conf(5), section system). */
 class RealTimeSetupTest {
     private static SystemCallException notPermitted() {
         return new SystemCallException("Operation not permitted", 1);
@@ -27,7 +27,7 @@ class RealTimeSetupTest {
 
     private int processors = 2;
 
-    /** Writes down what it is asked for. */
+    /** Records its calls. */
     private final class FakeProcess implements ProcessControl {
         @Override
         public void lockMemory() throws IOException {

@@ -35,7 +35,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Changes whose host names are known, or not yet. */
+/** Tests changes with resolved and unresolved host names. */
 class ConfigurationChangesTest implements ConfigurationChanges.Source, ConfigurationChanges.Node {
     private static final CryptoSettings OLD_KEY = key(1);
     private static final CryptoSettings NEW_KEY = key(2);
@@ -191,7 +191,7 @@ class ConfigurationChangesTest implements ConfigurationChanges.Source, Configura
         assertSame(after, live.get());
     }
 
-    /** What others send by the new key is understood before the names are known. */
+    /** Packets encrypted with the new key are accepted before the host names are resolved. */
     @Test
     void resolvesNamesOffTheLoop() throws ConfigurationException {
         CompletableFuture<ReloadPlan> result = changes.readAgain().apply();
@@ -219,7 +219,7 @@ class ConfigurationChangesTest implements ConfigurationChanges.Source, Configura
         assertSame(before, live.get());
     }
 
-    /** The others have gone on by it: who kept the old one would be alone. */
+    /** The other members already use the key, so a node that discarded it would be isolated. */
     @Test
     void keepsKeyThatRingHasActivated() throws ConfigurationException {
         PendingReload reload = changes.readAgain();
@@ -242,7 +242,7 @@ class ConfigurationChangesTest implements ConfigurationChanges.Source, Configura
         assertEquals(NEW_KEY, live.get().knet().crypto());
     }
 
-    /** Another machine may have the address of one that is gone. */
+    /** A new node may reuse the address of a node that has left. */
     @Test
     void rejectsNewIdForRunningMember() throws ConfigurationException {
         NodeConfiguration third = Configurations.node(3, 2);

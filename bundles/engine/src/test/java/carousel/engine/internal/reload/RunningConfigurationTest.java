@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** How a running node follows its file, between links and a ring that only write down what is asked of them. */
+/** Tests configuration changes against a link manager and a ring that only record their calls. */
 class RunningConfigurationTest {
     private static final NodeConfiguration[] THREE = {node(1, 2), node(2, 2), node(3, 2)};
 
@@ -145,7 +145,7 @@ class RunningConfigurationTest {
         ReloadPlan third =
                 Configurations.plan(after, withKnet(after, after.knet().withCrypto(key(3))));
         ConfigurationException error = assertThrows(ConfigurationException.class, () -> live.apply(third));
-        assertTrue(error.problems().get(0).text().contains("still in use"), error.toString());
+        assertTrue(error.problems().get(0).text().contains("previous key change has not finished"), error.toString());
         live.activateCrypto();
         live.cleanUpCrypto();
         live.apply(third);

@@ -75,6 +75,6 @@ class MembershipTraceTest {
             trace.received(2, join(ByteOrder.LITTLE_ENDIAN).limit(i % 49));
             trace.received(2, datagram(ByteOrder.LITTLE_ENDIAN, 3, 2, Integer.MAX_VALUE, -1));
         }
-        assertEquals(Collections.nCopies(MembershipTrace.MAX_KEPT, "join, cut short"), texts());
+        assertEquals(Collections.nCopies(MembershipTrace.MAX_KEPT, "join, truncated"), texts());
     }
 }

@@ -75,7 +75,7 @@ class RingIdFileTest {
         assertTrue(String.valueOf(e.getMessage()).contains("absent"), e.getMessage());
     }
 
-    /** However long the disk takes, it is waited for. */
+    /** Returns an instance that waits for the disk however long it takes. */
     private RingIdFile newFile() {
         return new RingIdFile(directory, 3, 60, 60_000, RingIdFile.newWriter());
     }
@@ -92,7 +92,7 @@ class RingIdFileTest {
         assertEquals(sequence, onDisk());
     }
 
-    /** The disk is asked beside the loop, for more than the ring needs, so that the next ring finds its sequence stored. */
+    /** A background thread reserves more sequences than the ring needs, so that the next ring does not wait. */
     @Test
     void fileIsAheadOfTheRingUntilTheNodeHasLeft() throws IOException, InterruptedException {
         RingIdFile file = newFile();

@@ -27,7 +27,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Rules S-1 to S-9 for one node; the others' messages are made here. */
+/** Tests rules S-1 to S-9 on one node. The test creates the other members' messages. */
 class SynchronisationTest {
     private static final RingId RING = new RingId(1, 8);
 
@@ -36,7 +36,7 @@ class SynchronisationTest {
     private final DirectLoop loop = new DirectLoop();
     private final Synchronisation synchronisation = new Synchronisation(totem, loop, () -> log.add("complete"));
 
-    /** Writes down what is sent. */
+    /** Records the sent messages. */
     private final class Sent implements Totem {
         boolean full;
         boolean stepsWanted;
@@ -106,7 +106,7 @@ class SynchronisationTest {
         public void close() {}
     }
 
-    /** A service that writes down what it is asked. */
+    /** A service that records its calls. */
     private final class Service implements ClusterService {
         private final int id;
         private int steps;

@@ -308,8 +308,7 @@ public final class Gathering {
     }
 
     /**
-     * Sends a join, immediately or after a delay (G-3). The delay uses a timer because the event loop must not sleep
-     * (totem-protocol 20).
+     * Sends a join, immediately or after a delay (G-3). The delay uses a timer because the event loop must not sleep.
      */
     private void sendJoin() {
         long maxDelayMillis = context.settings.sendJoinMillis();

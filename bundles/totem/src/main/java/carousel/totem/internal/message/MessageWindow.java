@@ -150,8 +150,8 @@ public final class MessageWindow {
     private void ensureCapacity(int seq) {
         int distance = seq - lastReleased;
         if (distance <= 0 || distance > MAX_MESSAGES) {
-            throw new IllegalStateException("number " + Integer.toUnsignedString(seq) + " is outside the window behind "
-                    + Integer.toUnsignedString(lastReleased));
+            throw new IllegalStateException("sequence number " + Integer.toUnsignedString(seq)
+                    + " is outside the window that starts after " + Integer.toUnsignedString(lastReleased));
         }
         if (distance <= frames.length) {
             return;

@@ -7,7 +7,7 @@ public enum ValidationResult {
     /** Shorter than the common header. */
     TOO_SHORT("is too short"),
     /** The sender uses a different byte order (totem-wire 13). */
-    SWAPPED_BYTE_ORDER("is from a node of another byte order"),
+    SWAPPED_BYTE_ORDER("is from a node with a different byte order"),
     /** Not a Corosync 3 datagram. */
     BAD_MAGIC("has bad magic number"),
     /** Another version of the protocol. */
@@ -21,17 +21,17 @@ public enum ValidationResult {
     /** A list is longer than allowed. */
     TOO_MANY_ENTRIES("has too many list entries"),
     /** Contains a value or list that no correct member would send. */
-    INCONSISTENT("contradicts itself"),
+    INCONSISTENT("has inconsistent fields"),
     /** Addressed to another node (N-2). */
     NOT_FOR_US("is for another node"),
     /** Received from a different node than the sender that it names (totem-checklist 64). */
-    WRONG_SENDER("is not from the node that it names"),
+    WRONG_SENDER("names a sender other than its source"),
     /** Carries this node's id, although this node did not send it (totem-checklist 7). */
-    OWN_ID("comes from this node's own id, which another node uses too"),
+    OWN_ID("comes from another node that uses this node's id"),
     /** The packing header does not match the packet's contents (totem-wire 10). */
-    BAD_PACKET("is no packet of messages"),
+    BAD_PACKET("has an invalid packing header"),
     /** A packed message names no group that this node knows (totem-wire 11). */
-    FOREIGN_GROUP("is for no group of this node");
+    FOREIGN_GROUP("is for an unknown message group");
 
     private final String text;
 

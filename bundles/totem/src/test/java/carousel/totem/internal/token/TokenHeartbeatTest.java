@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class TokenHeartbeatTest {
     private static final long TOKEN_MILLIS = 3000;
     private static final long RETRANSMIT_MILLIS = 714;
-    /** Two failures, and the network's delay. */
+    /** Two allowed failures plus the network delay. */
     private static final long HEARTBEAT_MILLIS = 2 * RETRANSMIT_MILLIS + 50;
 
     private static TotemSettings settings(int nodeId, int failuresAllowed) {
@@ -69,7 +69,7 @@ class TokenHeartbeatTest {
         members.runMillis(20_000);
         assertEquals(views, members.second().views);
         assertEquals(0, members.second().totem.status().tokenLosses());
-        // what the second sends is lost: the first hears nothing, the second hears the copies of the first
+        // The second member is mute: the first receives nothing, and the second receives only retransmissions.
         members.second().mute = true;
         int tokens = members.first().sent(MessageType.ORF_TOKEN);
         members.runMillis(HEARTBEAT_MILLIS - 200);

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
 
-/** The token rests at a member so that small messages share a frame, and only then. */
+/** A member delays the token only if that lets small messages share a frame. */
 class TokenPacingTest {
     private static final int MANY = TokenPacing.MIN_MESSAGES;
     private static final int LITTLE = TokenPacing.MAX_SENT_BYTES;
