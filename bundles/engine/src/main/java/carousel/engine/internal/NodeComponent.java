@@ -132,13 +132,15 @@ public final class NodeComponent implements Node {
 
     @Override
     public void delayStartUntil(CompletionStage<?> prerequisite) {
-        lifecycle.delayStartUntil(prerequisite); }
+        lifecycle.delayStartUntil(prerequisite);
+    }
 
     /** Serves bundles that were compiled against 0.2.0. */
-    @Override @SuppressWarnings("deprecation")
-    public void startsWith(CompletionStage<?> prerequisite) { delayStartUntil(prerequisite); }
-
-    
+    @Override
+    @SuppressWarnings("deprecation")
+    public void startsWith(CompletionStage<?> prerequisite) {
+        delayStartUntil(prerequisite);
+    }
 
     @Override
     public CompletableFuture<List<RingDatagram>> membershipDatagrams() {

@@ -155,7 +155,6 @@ class NodeComponentTest {
     }
 
     @Test
-    
     @SuppressWarnings("deprecation") // the released name must still work
     void ringWaitsForRegisteredStartupTasks() {
         CompletableFuture<Void> sockets = new CompletableFuture<>();

@@ -33,6 +33,16 @@ public final class RingMember implements Totem {
     private final DatagramIntake intake;
     private final LoopTimer leaveTimer;
     private boolean wantTokenSteps;
+
+    /** The installed ring at the previous token visit. */
+    private RingId visitedRing = RingId.NONE;
+
+    /** The last ring whose token has returned after the installation, which proves that all members installed it. */
+    private RingId confirmedRing = RingId.NONE;
+
+    /** The ring in which a requested gather is waiting for that confirmation. */
+    private RingId gatherRequestedIn = RingId.NONE;
+
     /** Runs when this member has left. */
     private Runnable whenLeft = () -> {};
 
@@ -159,8 +169,16 @@ public final class RingMember implements Totem {
 
     @Override
     public void gather() {
-        if (context.running && states.is(RingState.OPERATIONAL)) {
+        if (!context.running || !states.is(RingState.OPERATIONAL)) {
+            return;
+        }
+        if (confirmedRing.equals(context.installedRingId)) {
             states.gather(GatherReason.REQUESTED);
+        } else {
+            // A join would abort the recovery of members that have not installed this ring yet. They would then see
+            // this node leave and rejoin, and discard its partly received messages.
+            gatherRequestedIn = context.installedRingId;
+            hold.requestToken();
         }
     }
 
@@ -210,8 +228,8 @@ public final class RingMember implements Totem {
     }
 
     /**
-     * Runs after each token visit (T-16). Calls the listener's token step, completes a pending leave, and reports free
-     * space in the send queue.
+     * Runs after each token visit (T-16). Calls the listener's token step, completes a pending leave, reports free
+     * space in the send queue, and starts a deferred gather.
      */
     private void visitEnded() {
         if (context.running && wantTokenSteps && states.is(RingState.OPERATIONAL)) {
@@ -222,6 +240,13 @@ public final class RingMember implements Totem {
         }
         if (context.running && sendQueues.takeRetry()) {
             context.listener.sendQueueAvailable();
+        }
+        if (context.running && states.is(RingState.OPERATIONAL)) {
+            confirmedRing = visitedRing;
+            visitedRing = context.installedRingId;
+            if (confirmedRing.equals(visitedRing) && gatherRequestedIn.equals(visitedRing)) {
+                states.gather(GatherReason.REQUESTED);
+            }
         }
     }
 }

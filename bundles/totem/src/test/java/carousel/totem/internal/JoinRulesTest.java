@@ -155,4 +155,25 @@ class JoinRulesTest {
         members.runMillis(1000);
         assertEquals(11, member.sent(MessageType.JOIN) - joins, 1);
     }
+
+    @Test
+    void requestedGatherWaitsUntilAllMembersHaveInstalledTheRing() {
+        TwoMembers pair = new TwoMembers(TotemSettings.defaults(1, 1000), TotemSettings.defaults(2, 1000));
+        pair.formRing();
+        TwoMembers.Member first = pair.first();
+        TwoMembers.Member second = pair.second();
+        int views = second.views;
+        second.totem.gather();
+        for (int millis = 0; millis < 900 && second.views == views; millis++) {
+            pair.runMillis(1);
+        }
+        first.dropArrived(); // the token is lost, so a join would arrive before it
+        assertEquals(RingState.RECOVERY, first.totem.status().state());
+
+        second.totem.gather();
+        pair.runMillis(900);
+
+        assertEquals(views + 2, second.views);
+        assertEquals(0, first.departures + second.departures);
+    }
 }

@@ -88,6 +88,7 @@ public final class TwoMembers {
 
         boolean synchronises = true;
         public int views;
+        int departures;
         int delivered;
         int longestDatagramBytes;
 
@@ -98,6 +99,11 @@ public final class TwoMembers {
 
         public int sent(MessageType type) {
             return sent.getOrDefault(type, 0);
+        }
+
+        /** Discards the receive queue. */
+        void dropArrived() {
+            waiting.clear();
         }
 
         /** Processes the receive queue. */
@@ -149,6 +155,7 @@ public final class TwoMembers {
 
         @Override
         public void configurationChanged(ConfigurationChange change) {
+            departures += change.left().size();
             if (change.kind() == ConfigurationChange.Kind.REGULAR) {
                 views++;
                 if (synchronises) {
