@@ -50,14 +50,14 @@ public final class LoopCalls {
     public interface Call<T> {
         /**
          * Performs the operation. It must complete the result, now or later, with {@link LoopCalls#complete}, {@link
-         * LoopCalls#done} or {@link LoopCalls#fail}. If it throws, the result is not completed.
+         * LoopCalls#done} or {@link LoopCalls#fail}, unless it throws.
          */
         void run(ServiceContext node, CompletableFuture<T> result);
     }
 
     /**
      * Runs a call on the event loop, without blocking the caller. The future fails with LIBRARY if the service is
-     * detached or the loop has terminated.
+     * detached, the loop has terminated, or the call throws. An exception also propagates to the loop, which logs it.
      */
     public <T> CompletableFuture<T> call(Call<T> call) {
         CompletableFuture<T> result = new CompletableFuture<>();
@@ -72,8 +72,13 @@ public final class LoopCalls {
         ServiceContext node = context;
         if (node == null) {
             failAbsent(result);
-        } else {
+            return;
+        }
+        try {
             call.run(node, result);
+        } catch (RuntimeException | Error e) {
+            fail(result, CorosyncStatus.LIBRARY, "The call failed on the event loop: " + e);
+            throw e;
         }
     }
 
