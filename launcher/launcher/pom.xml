@@ -3,7 +3,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>carousel</groupId><artifactId>carousel</artifactId><version>0.3.0</version><relativePath>../..</relativePath></parent>
-  <!-- A plain jar: it stands on the class path, outside the framework that it starts. -->
+  <!-- A plain jar on the class path, outside the framework that it starts. -->
   <artifactId>carousel.launcher</artifactId>
   <name>Carousel Launcher</name>
   <dependencies>
@@ -14,6 +14,7 @@
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
