@@ -34,22 +34,23 @@ public final class CheckCommand {
 
     private static final String USAGE = """
             carousel check [--node NAME] [--transport NAME]... [FILE]
-            Checks corosync.conf and the settings files of this distribution, and names all problems. Nothing is started or written.
+            Checks corosync.conf and the settings files of this distribution, and reports all problems.
+            It does not start a node or write any file.
 
-              FILE          the corosync.conf; the default is /etc/corosync/corosync.conf
-              -c FILE       the same, as corosync takes it
-              --node NAME   look for the local node by this name instead of the host name
-              --transport NAME
-                            also accept this knet_transport, as if a bundle offered it
+              FILE                the corosync.conf to check (default: /etc/corosync/corosync.conf)
+              -c FILE             the same, in Corosync's syntax
+              --node NAME         check as the node with this name (default: the host name)
+              --transport NAME    also accept this knet_transport, as if a bundle provided it
               --etc DIRECTORY, --deploy DIRECTORY, --state DIRECTORY
-                            the directories of the node, as for carousel-node
-              --strict      exit with status 8 if there is a warning
+                                  the directories of the node, as for carousel-node
+              --strict            exit with status 8 if there is a warning
 
-            A mistake that "corosync -t" accepts is a warning: in the sections quorum, sam, satellites, maglev, nozzle and resources, in
-            system.priority, and in the settings files. A transport, crypto model or compression model that no bundle offers is an error.
-            With crypto the key file must exist, with logfile its directory. Whether the addresses are this machine's is not checked.
-
-            Exit status: 0 good, 1 usage error, 7 section logging, 8 everything else.
+            Mistakes that "corosync -t" accepts are reported as warnings. These are mistakes in the sections quorum, sam,
+            satellites, maglev, nozzle and resources, in system.priority, and in the settings files.
+            A transport, crypto model or compression model that no bundle offers is an error.
+            With encryption, the key file must exist. With logfile, its directory must exist.
+            The check does not verify that the node's addresses belong to this machine.
+            Exit status: 0 valid, 1 usage error, 7 invalid section logging, 8 any other error.
             """;
 
     private final CorosyncConfigurationReader reader;
@@ -78,7 +79,7 @@ public final class CheckCommand {
         try {
             options = CheckOptions.parse(home, arguments);
         } catch (IllegalArgumentException e) {
-            errors.println("carousel check: " + e.getMessage() + " (\"carousel check --help\" says how)");
+            errors.println("carousel check: " + e.getMessage() + " (see \"carousel check --help\")");
             return USAGE_ERROR;
         }
         if (options.isHelp()) {
@@ -155,7 +156,7 @@ public final class CheckCommand {
         failure.problems().stream()
                 .map(problem -> UNKNOWN_TRANSPORT.matcher(problem.text()))
                 .filter(Matcher::find)
-                .map(matcher -> "--transport " + matcher.group(1) + " checks as with a bundle that offers it")
+                .map(matcher -> "use --transport " + matcher.group(1) + " to check as if a bundle offered it")
                 .distinct()
                 .forEach(errors::println);
     }

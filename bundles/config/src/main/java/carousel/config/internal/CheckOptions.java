@@ -60,14 +60,14 @@ record CheckOptions(
                 case "--process-name" -> value(argument, rest);
                 default -> {
                     if (argument.startsWith("-")) {
-                        throw new IllegalArgumentException("there is no option " + argument);
+                        throw new IllegalArgumentException("unknown option " + argument);
                     }
                     files.add(path(argument));
                 }
             }
         }
         if (files.size() > 1) {
-            throw new IllegalArgumentException("one file at a time");
+            throw new IllegalArgumentException("only one file can be checked at a time");
         }
         return new CheckOptions(
                 files.isEmpty() ? DEFAULT_FILE : files.get(0),
@@ -85,7 +85,7 @@ record CheckOptions(
         return rest.pop();
     }
 
-    /** A misspelt directory would otherwise pass as one without mistakes. */
+    /** Requires an existing directory, because a misspelt name would otherwise pass the check. */
     private static Path directory(String option, Deque<String> rest) {
         Path directory = path(value(option, rest)).toAbsolutePath();
         if (!Files.isDirectory(directory)) {
@@ -97,7 +97,7 @@ record CheckOptions(
     private static Path path(String name) {
         Path path = FileNames.path(name);
         if (path == null) {
-            throw new IllegalArgumentException("\"" + name + "\" is no path of a file");
+            throw new IllegalArgumentException("\"" + name + "\" is not a valid path");
         }
         return path;
     }

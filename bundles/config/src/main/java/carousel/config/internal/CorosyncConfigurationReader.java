@@ -43,40 +43,43 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** Reads corosync.conf and the files in {@code uidgid.d} beside it. */
+/** Reads corosync.conf and the files in the directory {@code uidgid.d} next to it. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class CorosyncConfigurationReader implements ConfigurationReader {
-    private static final String NODE_OPTION_HINT = "starts another one";
+    private static final String NODE_OPTION_HINT = "starts the node under another name";
     private static final String KNET_BUNDLE = "carousel.knet";
     private static final Path DEFAULT_AUTHKEY = Path.of("/etc/corosync/authkey");
 
-    /** What Corosync takes for {@code knet_transport}, whether a bundle offers it or not. */
+    /** The values of {@code knet_transport} that Corosync accepts. They are valid even if no bundle offers them. */
     private static final Set<String> TRANSPORTS = Set.of("udp", "sctp");
 
     private final HostSystem host;
     private final Path authkey;
     private final NameLookup lookup = new NameLookup(this::hostNames, NameLookup.TIMEOUT_MILLIS);
 
-    /** The system's resolver; without one there is the JVM's. */
+    /** The C library's resolver. The JVM's is used while this is null. */
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable HostNames systemNames;
 
-    /** What bundles offer; a name as often as it is offered. */
+    /** The transports that bundles offer. A name occurs once for each provider. */
     private final List<String> offeredTransports = new CopyOnWriteArrayList<>();
 
     private final List<String> cryptoModels = new CopyOnWriteArrayList<>();
     private final List<String> compressionModels = new CopyOnWriteArrayList<>();
 
-    /** Whether the node has the link manager that uses the models. A satellite shares the ring's section totem, but needs none of them. */
+    /**
+     * Whether the node runs knet, which uses the crypto and compression models. A satellite has the same {@code totem}
+     * section as the ring but needs no models.
+     */
     private volatile boolean needsModels;
 
     /** Null in {@code carousel check}, which runs without a framework. */
     private volatile @Nullable BundleContext context;
 
-    /** Reads for this machine. */
+    /** Creates a reader for the local machine. */
     @Activate
     public CorosyncConfigurationReader() {
         this(new LocalHostSystem(), DEFAULT_AUTHKEY);
@@ -109,7 +112,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
         offeredTransports.remove(provider.name());
     }
 
-    /** Lets {@code knet_transport} have this name from now on. */
+    /** Accepts this name as a value of {@code knet_transport} from now on. */
     void offerTransport(String name) {
         offeredTransports.add(name);
     }
@@ -151,7 +154,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
     }
 
     void unbindLinkManager(ServiceReference<KnetFactory> factory) {
-        // The node stays the same kind of node while its link manager is being replaced.
+        // The node still needs the models while the knet bundle is being replaced.
     }
 
     /** Rejects a configuration from now on if no bundle offers its crypto or compression model. */
@@ -194,7 +197,10 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
         return transports;
     }
 
-    /** Adds the transports of links that are there: while their provider is away they wait for it, and nothing else has to. */
+    /**
+     * Returns the offered transports and those of existing links, so that a provider that is being replaced does not
+     * block a reload.
+     */
     private SortedSet<String> transports(ClusterConfiguration running) {
         SortedSet<String> transports = transports();
         running.interfaces().values().forEach(link -> transports.add(link.transport()));
@@ -208,7 +214,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
 
     @Override
     public ClusterConfiguration check(Path file, @Nullable String hostName) throws ConfigurationException {
-        return check(file, LocalName.of(hostName, host, "checks for another one"), false);
+        return check(file, LocalName.of(hostName, host, "checks the file for another node"), false);
     }
 
     private ClusterConfiguration check(Path file, LocalName localName, boolean start) throws ConfigurationException {

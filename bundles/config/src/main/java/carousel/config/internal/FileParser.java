@@ -20,9 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Brings the lines of corosync.conf, and of the files in {@code uidgid.d} beside it, into keys. */
+/** Parses corosync.conf and the files in {@code uidgid.d} into keys. */
 final class FileParser {
-    /** More than any real file, and less than what a device file would fill the memory with. */
+    /** Far larger than any real configuration. The limit keeps a device file from filling the memory. */
     static final int MAX_FILE_BYTES = 16 << 20;
 
     private final ConfigurationKeys keys = new ConfigurationKeys();
@@ -33,7 +33,7 @@ final class FileParser {
     }
 
     /**
-     * Reads a configuration; what is wrong with it is told when its problems are asked for.
+     * Parses a configuration. Errors are not thrown here but reported by {@link ParsedFile#problems}.
      *
      * @param authkey the key file when the configuration names none
      */
@@ -49,7 +49,7 @@ final class FileParser {
         return new ParsedFile(file, parser.keys, problems, structureIntact, authkey);
     }
 
-    /** Reads one file; false when its keys may have gone to the wrong section. */
+    /** Parses one file. Returns false if a syntax error may have put keys into the wrong section. */
     private boolean parse(Path file, Function<ConfigurationKeys, Section> top) {
         byte[] content;
         try (InputStream in = Files.newInputStream(file)) {
@@ -72,7 +72,7 @@ final class FileParser {
             Problems originalProblems = new Problems(name);
             new GrammarParser(name, originalProblems).parse(content, top.apply(new ConfigurationKeys()));
             if (!originalProblems.isEmpty()) {
-                // A daemon stops here. What else is wrong shows in what the file is meant to say.
+                // Corosync stops at this error. Convert the file and continue, to report its other errors too.
                 problems.addFirstOf(originalProblems);
                 content = form.normalise(content);
             }

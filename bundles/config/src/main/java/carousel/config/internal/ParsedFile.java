@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file as it was when it was read. It may be checked several times, until all of its host names are known: each time it has the same
- * keys, and seals packets by the same key.
+ * A snapshot of a parsed file. Validation repeats until all host names are resolved, and each pass must see the same
+ * configuration keys and the same cluster key.
  */
 final class ParsedFile {
     private final Path file;
@@ -23,9 +23,9 @@ final class ParsedFile {
     private final ClusterSecret key;
 
     /**
-     * @param problems what was found while its lines were read
-     * @param structureIntact false when keys may have gone to the wrong section
-     * @param authkey the key file when the configuration names none
+     * @param problems the problems that the parser found
+     * @param structureIntact false if a syntax error may have put keys into the wrong section
+     * @param authkey the key file to use if the configuration names none
      */
     ParsedFile(Path file, ConfigurationKeys keys, Problems problems, boolean structureIntact, Path authkey) {
         this.file = file;
@@ -46,15 +46,15 @@ final class ParsedFile {
         return file;
     }
 
-    /** Its keys, to be changed. */
+    /** Returns a copy of the keys, which the caller may modify. */
     ConfigurationKeys keys() {
         return keys.copy();
     }
 
     /**
-     * What is wrong with its lines, to be added to.
+     * Returns a copy of the parser's problems, to which the caller can add.
      *
-     * @throws ConfigurationException when checking the keys would find what is not there
+     * @throws ConfigurationException if the structure is broken, because validating the keys would report false errors
      */
     Problems problems() throws ConfigurationException {
         if (!structureIntact) {
@@ -65,13 +65,13 @@ final class ParsedFile {
         return copy;
     }
 
-    /** What packets are sealed with; null for clear traffic, and after a problem. */
+    /** Returns the crypto settings, or null if traffic is unencrypted or the settings are invalid. */
     @Nullable
     CryptoSettings crypto() {
         return crypto;
     }
 
-    /** Answers the same, and adds what is wrong with it. */
+    /** Returns the crypto settings like {@link #crypto()}, and adds their problems to the target. */
     @Nullable
     CryptoSettings crypto(Problems target) {
         target.addAll(cryptoProblems);

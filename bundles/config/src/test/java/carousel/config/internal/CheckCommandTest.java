@@ -19,29 +19,30 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code carousel check}: statuses and closing lines of {@code corosync -t}. */
 class CheckCommandTest {
     @TempDir
-    Path folder;
+    Path directory;
 
-    private ReaderFixture reading;
+    private ReaderFixture fixture;
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
 
     @BeforeEach
     void setUp() {
-        reading = new ReaderFixture(folder);
+        fixture = new ReaderFixture(directory);
     }
 
     private int check(String... arguments) {
-        return new CheckCommand(reading.reader(), folder, new PrintStream(output, true), new PrintStream(errors, true))
+        return new CheckCommand(
+                        fixture.reader(), directory, new PrintStream(output, true), new PrintStream(errors, true))
                 .run(arguments);
     }
 
     private String write(String text) throws IOException {
-        return Files.writeString(reading.file(), text.replace(Verdicts.HOST, "here"))
+        return Files.writeString(fixture.file(), text.replace(Verdicts.HOST, "here"))
                 .toString();
     }
 
     private String errors() {
-        return errors.toString(StandardCharsets.UTF_8).replace(folder + "/", "");
+        return errors.toString(StandardCharsets.UTF_8).replace(directory + "/", "");
     }
 
     @Test
@@ -57,7 +58,7 @@ class CheckCommandTest {
         assertEquals("", output.toString(StandardCharsets.UTF_8));
         assertEquals(0, check("--strict", "--transport", "udp", write(totem() + NODES)));
         assertTrue(output.toString(StandardCharsets.UTF_8).contains("releases after 3.1.10 encrypt"));
-        assertEquals(List.of(), reading.read(totem() + NODES).warnings(), "a node's log does not have the note");
+        assertEquals(List.of(), fixture.read(totem() + NODES).warnings(), "a node's log does not have the note");
     }
 
     @Test
@@ -88,7 +89,7 @@ class CheckCommandTest {
         assertEquals("""
                 Unrecognised knet_transport. expected 'udp', 'tcp' or 'sctp'
                 knet_transport of link 0 is 'quick', which no bundle of this node offers
-                --transport quick checks as with a bundle that offers it
+                use --transport quick to check as if a bundle offered it
                 Corosync Cluster Engine exiting with status 8 at corosync.conf.
                 """, errors());
     }
@@ -117,10 +118,10 @@ class CheckCommandTest {
 
     @Test
     void reportsUnreadableFile() {
-        assertEquals(8, check(reading.file().toString()));
-        assertEquals(8, check(folder.toString()));
+        assertEquals(8, check(fixture.file().toString()));
+        assertEquals(8, check(directory.toString()));
         assertTrue(errors().startsWith("Can't read file corosync.conf: No such file or directory\n"), errors());
-        assertTrue(errors().contains(folder + ": Is a directory\n"), errors());
+        assertTrue(errors().contains(directory + ": Is a directory\n"), errors());
     }
 
     @Test
@@ -134,7 +135,7 @@ class CheckCommandTest {
         assertEquals(1, check("-x"));
         assertEquals(1, check("--node"));
         assertEquals(1, check("a", "b"));
-        assertEquals(1, check("--etc", folder.resolve("none").toString()));
+        assertEquals(1, check("--etc", directory.resolve("none").toString()));
         assertEquals(1, check("a\0b"));
         assertEquals("", output.toString(StandardCharsets.UTF_8));
     }

@@ -29,32 +29,32 @@ class ClusterSecretTest {
     private static final String TLS = "interface {\nknet_transport: tls\n}";
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    private ReaderFixture reading;
+    private ReaderFixture fixture;
     private CorosyncConfigurationReader reader;
 
     @BeforeEach
     void setUp() {
-        reading = new ReaderFixture(folder);
-        reader = reading.reader();
+        fixture = new ReaderFixture(directory);
+        reader = fixture.reader();
         reader.offerTransport("tls");
     }
 
     private void write(String... totemLines) throws IOException {
-        Files.writeString(reading.file(), (totem(totemLines) + NODES).replace(HOST, "here"));
+        Files.writeString(fixture.file(), (totem(totemLines) + NODES).replace(HOST, "here"));
     }
 
     private ClusterConfiguration read(String... totemLines) throws Exception {
         write(totemLines);
-        return reader.read(reading.file(), null);
+        return reader.read(fixture.file(), null);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"secauth: on", "secauth: off"})
     void prefersKeyfileThenKeyThenAuthkey(String secauth) throws Exception {
-        Files.write(reading.authkey(), ReaderFixture.key(128));
-        Path file = Files.write(folder.resolve("other"), ReaderFixture.key(256));
+        Files.write(fixture.authkey(), ReaderFixture.key(128));
+        Path file = Files.write(directory.resolve("other"), ReaderFixture.key(256));
         assertArrayEquals(ReaderFixture.key(128), read(secauth).key().bytes());
         assertArrayEquals(
                 (TEXT + '\0').getBytes(StandardCharsets.US_ASCII),
@@ -83,7 +83,7 @@ class ClusterSecretTest {
 
     @Test
     void doesNotFallBackToAuthkeyWhenTotemKeyIsTooShort() throws Exception {
-        Files.write(reading.authkey(), ReaderFixture.key(128));
+        Files.write(fixture.authkey(), ReaderFixture.key(128));
         assertTrue(read("key: short").key().problem().startsWith("key is too short."));
     }
 
@@ -100,9 +100,9 @@ class ClusterSecretTest {
     /** Such a ring may contain daemons, which expect no crypto phases without crypto. */
     @Test
     void changesTheKeyWithoutPhasesIfNoLinkUsesIt() throws Exception {
-        Files.write(reading.authkey(), ReaderFixture.key(128));
+        Files.write(fixture.authkey(), ReaderFixture.key(128));
         ClusterConfiguration running = read();
-        Files.write(reading.authkey(), ReaderFixture.key(129));
+        Files.write(fixture.authkey(), ReaderFixture.key(129));
         ReloadPlan change = reader.reread(running, null);
         assertTrue(change.keyChanged());
         assertFalse(change.cryptoChanged());
@@ -111,11 +111,12 @@ class ClusterSecretTest {
 
     @Test
     void rejectsAReloadThatLeavesTlsLinksWithoutAKey() throws Exception {
-        Files.write(reading.authkey(), ReaderFixture.key(128));
+        Files.write(fixture.authkey(), ReaderFixture.key(128));
         ClusterConfiguration running = read(TLS);
-        Files.delete(reading.authkey());
-        ConfigurationException refusal = assertThrows(ConfigurationException.class, () -> reader.reread(running, null));
-        assertTrue(reading.sentences(refusal).get(0).contains("Links over tls need the cluster key: Could not open"));
+        Files.delete(fixture.authkey());
+        ConfigurationException rejection =
+                assertThrows(ConfigurationException.class, () -> reader.reread(running, null));
+        assertTrue(fixture.messages(rejection).get(0).contains("Links over tls need the cluster key: Could not open"));
     }
 
     @Test

@@ -15,18 +15,18 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The map beside what {@code corosync-cmapctl} of corosync 3.1.10 printed after a start with the same file. */
+/** Compares the map with the output of {@code corosync-cmapctl} for Corosync 3.1.10 started with the same file. */
 class ConfigurationMapTest {
     private static final Pattern LINE = Pattern.compile("(\\S+) \\((\\w+)\\) = (.*)");
 
-    /** Keys that services make while they run; they are not the file's. */
+    /** Keys that services create at run time, which do not come from the file. */
     private static final List<String> SERVICE_KEYS = List.of(
             "internal_configuration.",
             "resources.system.load_15min.",
             "resources.system.memory_used.current",
             "resources.system.memory_used.last_updated",
             "resources.system.memory_used.state",
-            // The service mon puts 3000 over whatever the file says.
+            // The mon service overwrites the configured value with 3000.
             "resources.system.memory_used.poll_period",
             "runtime.blackbox.",
             "runtime.force_gather",
@@ -35,14 +35,14 @@ class ConfigurationMapTest {
             "runtime.votequorum.");
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    private ReaderFixture reading;
+    private ReaderFixture fixture;
 
     @BeforeEach
     void setUp() throws Exception {
-        reading = new ReaderFixture(folder);
-        Files.write(reading.authkey(), ReaderFixture.key(256));
+        fixture = new ReaderFixture(directory);
+        Files.write(fixture.authkey(), ReaderFixture.key(256));
     }
 
     private static boolean isServiceKey(String key) {
@@ -54,7 +54,7 @@ class ConfigurationMapTest {
         ReaderFixture.resource("started-daemon.cmap").lines().forEach(line -> {
             Matcher matcher = LINE.matcher(line);
             if (matcher.matches() && !isServiceKey(matcher.group(1))) {
-                lines.put(matcher.group(1), matcher.group(2) + " " + reading.inFolder(matcher.group(3)));
+                lines.put(matcher.group(1), matcher.group(2) + " " + fixture.inDirectory(matcher.group(3)));
             }
         });
         return lines;
@@ -62,8 +62,8 @@ class ConfigurationMapTest {
 
     @Test
     void matchesMapOfRunningCorosync() throws Exception {
-        Files.writeString(reading.file(), reading.inFolder(ReaderFixture.resource("started-daemon.conf")));
-        ClusterConfiguration read = reading.reader().read(reading.file(), "node1");
+        Files.writeString(fixture.file(), fixture.inDirectory(ReaderFixture.resource("started-daemon.conf")));
+        ClusterConfiguration read = fixture.reader().read(fixture.file(), "node1");
         SortedMap<String, String> ours = new TreeMap<>();
         read.map().forEach((key, value) -> {
             if (!isServiceKey(key)) {
@@ -77,14 +77,14 @@ class ConfigurationMapTest {
     @Test
     void secretKeyIsNotInTheMap() throws Exception {
         String secret = "k".repeat(200);
-        ClusterConfiguration read = reading.read(Verdicts.totem("secauth: on", "key: " + secret) + Verdicts.NODES);
+        ClusterConfiguration read = fixture.read(Verdicts.totem("secauth: on", "key: " + secret) + Verdicts.NODES);
         assertEquals(null, read.map().get("totem.key"));
     }
 
     @Test
     void keysAreInByteOrder() throws Exception {
         ClusterConfiguration read =
-                reading.read("a {\nz: 1\nB: 2\n10: 3\n2: 4\n_: 5\n}\n" + Verdicts.totem() + Verdicts.NODES);
+                fixture.read("a {\nz: 1\nB: 2\n10: 3\n2: 4\n_: 5\n}\n" + Verdicts.totem() + Verdicts.NODES);
         assertEquals(
                 List.of("a.10", "a.2", "a.B", "a._", "a.z"),
                 List.copyOf(read.map().subMap("a.", "a/").keySet()));

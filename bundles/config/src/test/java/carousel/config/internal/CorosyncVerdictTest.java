@@ -23,15 +23,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The same verdict as corosync, in the same words. */
+/** The reader accepts and rejects the same files as Corosync, with the same messages. */
 class CorosyncVerdictTest {
-    /** Another release is tried by {@code -Dcorosync.program=...}. */
+    /** Set {@code -Dcorosync.program=...} to test another release. */
     private static final Path COROSYNC = Path.of(System.getProperty("corosync.program", "/usr/sbin/corosync"));
 
     private static final Pattern VERSION = Pattern.compile("version '([0-9.]+)'");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     static List<Verdict> all() {
         return Verdicts.all();
@@ -44,7 +44,7 @@ class CorosyncVerdictTest {
         assertEquals(expected(verdict, file), ourVerdict(file, verdict.exitStatus()));
     }
 
-    /** Where the real program is installed, the table itself is checked. */
+    /** Checks the expected results themselves against an installed Corosync. */
     @Test
     void installedCorosyncGivesExpectedResult() throws IOException, InterruptedException {
         assumeTrue(Files.isExecutable(COROSYNC), "corosync is not installed");
@@ -74,7 +74,7 @@ class CorosyncVerdictTest {
     }
 
     private Path write(Verdict verdict, String hostName) throws IOException {
-        Path file = folder.resolve("corosync.conf");
+        Path file = directory.resolve("corosync.conf");
         return Files.writeString(file, verdict.text().replace(Verdicts.HOST, hostName));
     }
 
@@ -92,7 +92,7 @@ class CorosyncVerdictTest {
         }
     }
 
-    /** What a run printed, and how it ended. */
+    /** The output and exit status of a run. */
     private record Outcome(String text, int exitStatus) {}
 
     private static Outcome corosyncVerdict(Path file) throws IOException, InterruptedException {

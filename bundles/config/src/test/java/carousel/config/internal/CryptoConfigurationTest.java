@@ -20,22 +20,22 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The keys of crypto and where the ring key comes from (config reference 4.1). */
+/** Tests the crypto settings and the source of the cluster key (config reference 4.1). */
 class CryptoConfigurationTest {
     private static final String KEY_TEXT = "k".repeat(200);
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    private ReaderFixture reading;
+    private ReaderFixture fixture;
 
     @BeforeEach
     void setUp() {
-        reading = new ReaderFixture(folder);
+        fixture = new ReaderFixture(directory);
     }
 
     private @Nullable CryptoSettings crypto(String... lines) throws Exception {
-        return reading.read(totem(lines) + NODES).knet().crypto();
+        return fixture.read(totem(lines) + NODES).knet().crypto();
     }
 
     private void assertCrypto(String expected, String... lines) throws Exception {
@@ -51,7 +51,7 @@ class CryptoConfigurationTest {
 
     @Test
     void secauthProvidesDefaultCipherAndHash() throws Exception {
-        Files.write(reading.authkey(), ReaderFixture.key(128));
+        Files.write(fixture.authkey(), ReaderFixture.key(128));
         assertCrypto("nss aes256/sha256", "secauth: on");
         assertCrypto("openssl aes128/sha256", "secauth: on", "crypto_cipher: aes128", "crypto_model: openssl");
         assertCrypto("nss aes256/md5", "secauth: on", "crypto_hash: md5");
@@ -62,8 +62,8 @@ class CryptoConfigurationTest {
 
     @Test
     void keyFileWinsOverKeyAndKeyOverAuthkey() throws Exception {
-        Files.write(reading.authkey(), ReaderFixture.key(128));
-        Path own = Files.write(folder.resolve("own"), ReaderFixture.key(300));
+        Files.write(fixture.authkey(), ReaderFixture.key(128));
+        Path own = Files.write(directory.resolve("own"), ReaderFixture.key(300));
         String both = "key: " + KEY_TEXT;
         assertArrayEquals(ReaderFixture.key(128), key("crypto_hash: sha1"));
         assertArrayEquals(ReaderFixture.key(300), key("crypto_hash: sha1", both, "keyfile: " + own));
@@ -79,38 +79,38 @@ class CryptoConfigurationTest {
 
     @Test
     void truncatesLongKeyFile() throws Exception {
-        Files.write(reading.authkey(), ReaderFixture.key(5000));
+        Files.write(fixture.authkey(), ReaderFixture.key(5000));
         assertArrayEquals(ReaderFixture.key(4096), key("crypto_hash: sha1"));
     }
 
     @Test
     void rejectsShortKeyFile() throws Exception {
-        Files.write(reading.authkey(), ReaderFixture.key(127));
+        Files.write(fixture.authkey(), ReaderFixture.key(127));
         assertEquals(
                 List.of("Could only read 1016 bits of minimum 1024 bits from authkey."),
-                reading.problems(totem("crypto_hash: sha1") + NODES));
+                fixture.problems(totem("crypto_hash: sha1") + NODES));
     }
 
     @Test
     void rejectsUnreadableKeyFile() {
         assertEquals(
                 List.of("Could not open authkey: No such file or directory"),
-                reading.problems(totem("crypto_hash: sha1") + NODES));
+                fixture.problems(totem("crypto_hash: sha1") + NODES));
         assertEquals(
                 List.of("Could not open : No such file or directory"),
-                reading.problems(totem("crypto_hash: sha1", "keyfile:") + NODES));
+                fixture.problems(totem("crypto_hash: sha1", "keyfile:") + NODES));
         assertEquals(
-                List.of("Could not read " + folder + ": Is a directory"),
-                reading.problems(totem("crypto_hash: sha1", "keyfile: " + folder) + NODES));
+                List.of("Could not read " + directory + ": Is a directory"),
+                fixture.problems(totem("crypto_hash: sha1", "keyfile: " + directory) + NODES));
     }
 
     @Test
     void keyStaysOutOfEveryOutput() throws Exception {
-        ClusterConfiguration read = reading.read(totem("crypto_hash: sha1", "key: " + KEY_TEXT) + NODES);
+        ClusterConfiguration read = fixture.read(totem("crypto_hash: sha1", "key: " + KEY_TEXT) + NODES);
         assertFalse(read.toString().contains(KEY_TEXT));
         assertFalse(read.keys().containsKey("totem.key"));
-        String refusal = reading.refusal(totem("crypto_hash: sha1", "key: secret", "token: 1") + NODES)
+        String rejection = fixture.rejection(totem("crypto_hash: sha1", "key: secret", "token: 1") + NODES)
                 .getMessage();
-        assertFalse(String.valueOf(refusal).contains("secret"), refusal);
+        assertFalse(String.valueOf(rejection).contains("secret"), rejection);
     }
 }

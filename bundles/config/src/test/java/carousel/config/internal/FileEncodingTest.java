@@ -28,23 +28,23 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Files as editors and tools leave them. */
+/** Tests the encodings, line endings and invisible characters that editors and tools produce. */
 class FileEncodingTest {
     private static final String GOOD = (totem("token: 4000") + NODES).replace(Verdicts.HOST, "here");
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    private ReaderFixture reading;
+    private ReaderFixture fixture;
 
     @BeforeEach
     void setUp() {
-        reading = new ReaderFixture(folder);
+        fixture = new ReaderFixture(directory);
     }
 
     @Test
     void secondNodelistOverwritesFirst() throws Exception {
-        ClusterConfiguration read = reading.read(totem()
+        ClusterConfiguration read = fixture.read(totem()
                 + nodelist(node("a", 1, "ring0_addr: 127.0.0.1", "tag: x"), node("here", 2, "ring0_addr: 127.0.0.2"))
                 + nodelist(node("c", 3, "ring0_addr: 127.0.0.3")));
         assertEquals(
@@ -57,24 +57,24 @@ class FileEncodingTest {
     void noBreakSpacesAreBlanks() throws Exception {
         String spaced =
                 GOOD.replace("token: ", "\u00a0\u00a0token\u00a0:\u00a0").replace("4000", "4000\u00a0");
-        assertEquals(4000, reading.read(spaced.getBytes(ISO_8859_1)).totem().tokenMillis());
-        assertEquals(4000, reading.read(spaced.getBytes(UTF_8)).totem().tokenMillis());
+        assertEquals(4000, fixture.read(spaced.getBytes(ISO_8859_1)).totem().tokenMillis());
+        assertEquals(4000, fixture.read(spaced.getBytes(UTF_8)).totem().tokenMillis());
     }
 
     @Test
     void keepsCharactersThatEndInByteA0() throws Exception {
         String named = GOOD.replace("token: 4000", "cluster_name: Canadà");
-        assertEquals("Canadà", reading.read(named.getBytes(UTF_8)).clusterName());
+        assertEquals("Canadà", fixture.read(named.getBytes(UTF_8)).clusterName());
     }
 
     @Test
     void decodesWindows1252Names() throws Exception {
         byte[] named = GOOD.replace("token: 4000", "cluster_name: M\u00fcnchen").getBytes(ISO_8859_1);
-        assertEquals("München", reading.read(named).clusterName());
+        assertEquals("München", fixture.read(named).clusterName());
         // An indentation by an old editor before a name in UTF-8.
         byte[] mixed = GOOD.replace("token: 4000", "\u00a0cluster_name: M\u00c3\u00bcnchen")
                 .getBytes(ISO_8859_1);
-        assertEquals("München", reading.read(mixed).clusterName());
+        assertEquals("München", fixture.read(mixed).clusterName());
     }
 
     @Test
@@ -85,7 +85,7 @@ class FileEncodingTest {
         }
         String line = "crypto_hash: sha256\n key: " + new String(key, ISO_8859_1);
         ClusterConfiguration read =
-                reading.read(GOOD.replace("token: 4000", line).getBytes(ISO_8859_1));
+                fixture.read(GOOD.replace("token: 4000", line).getBytes(ISO_8859_1));
         CryptoSettings crypto = Objects.requireNonNull(read.knet().crypto());
         assertArrayEquals(Arrays.copyOf(key, 201), crypto.key());
     }
@@ -100,7 +100,7 @@ class FileEncodingTest {
     void rejectsOtherUnicodeEncodingsWithAdvice(String charset, boolean isMarked, String fault) {
         String text = (isMarked ? "\ufeff" : "") + GOOD.replace("token: 4000", "token: 3");
         List<String> problems = problems(text.getBytes(Charset.forName(charset)));
-        // Corosync's own sentence, what else is wrong with the file, and the remedy.
+        // Expects Corosync's message, the file's other errors, and the advice.
         assertEquals(3, problems.size(), problems::toString);
         assertTrue(problems.get(0).startsWith("parser error: corosync.conf:"), problems::toString);
         assertEquals(
@@ -125,12 +125,12 @@ class FileEncodingTest {
         assertEquals(
                 List.of(
                         "parser error: corosync.conf:3: Line too long",
-                        "corosync.conf:3: the line has a zero byte; type it anew"),
+                        "corosync.conf:3: the line contains a zero byte; retype the line"),
                 problems(damaged));
     }
 
     private List<String> problems(byte[] content) {
-        return reading.sentences(assertThrows(ConfigurationException.class, () -> reading.read(content)));
+        return fixture.messages(assertThrows(ConfigurationException.class, () -> fixture.read(content)));
     }
 
     @Test
@@ -155,27 +155,28 @@ class FileEncodingTest {
                         "parse error in config: No interfaces defined",
                         "parse error in config: This totem parser can only parse version 2 configurations.",
                         "corosync.conf: the file is empty",
-                        "a node with an address is missing: nodelist { node { ring0_addr: ... } }"),
+                        "the file needs at least one node with an address: nodelist { node { ring0_addr: ... } }"),
                 problems(new byte[0]));
     }
 
     @Test
     void reportsInvisibleCharacters() throws Exception {
         assertEquals(
-                "corosync.conf:3: the line has the character ZERO WIDTH SPACE (U+200B); type it anew",
-                reading.problems(GOOD.replace("4000", "4000\u200b")).get(1));
+                "corosync.conf:3: the line contains the character ZERO WIDTH SPACE (U+200B); retype the line",
+                fixture.problems(GOOD.replace("4000", "4000\u200b")).get(1));
         assertEquals(
-                "corosync.conf:3: the line has the character FULLWIDTH COLON (U+FF1A); type it anew",
-                reading.problems(GOOD.replace("token:", "token\uff1a")).get(1));
-        ClusterConfiguration read = reading.read(GOOD.replace("token: 4000", "cluster_name: a\rtoken: 4000\n# \u200b"));
+                "corosync.conf:3: the line contains the character FULLWIDTH COLON (U+FF1A); retype the line",
+                fixture.problems(GOOD.replace("token:", "token\uff1a")).get(1));
+        ClusterConfiguration read = fixture.read(GOOD.replace("token: 4000", "cluster_name: a\rtoken: 4000\n# \u200b"));
         assertEquals(
-                List.of(reading.file() + ":3: the line has the character CARRIAGE RETURN (CR) (U+000D); type it anew"),
+                List.of(fixture.file()
+                        + ":3: the line contains the character CARRIAGE RETURN (CR) (U+000D); retype the line"),
                 read.warnings());
     }
 
     @Test
     void checksEncodingOfUidGidFiles() throws Exception {
-        Path file = Files.createDirectory(folder.resolve("uidgid.d")).resolve("hacluster");
+        Path file = Files.createDirectory(directory.resolve("uidgid.d")).resolve("hacluster");
         Files.writeString(file, "\ufeffuidgid {\n\u00a0uid: root\n}\n");
         assertEquals(
                 List.of(
@@ -183,23 +184,23 @@ class FileEncodingTest {
                         "uidgid.d/hacluster: the file begins with a byte-order mark; save it as UTF-8 without one"),
                 problems(GOOD.getBytes(UTF_8)));
         Files.write(file, "uidgid {\r\n\u00a0uid: root\r\n}".getBytes(ISO_8859_1));
-        assertTrue(reading.read(GOOD).access().userIds().contains(0L));
+        assertTrue(fixture.read(GOOD).access().userIds().contains(0L));
     }
 
     @Test
     void reportsHostNameMissingFromNodelist() throws Exception {
-        String file = Files.writeString(reading.file(), GOOD.replace("here", "elsewhere"))
+        String file = Files.writeString(fixture.file(), GOOD.replace("here", "elsewhere"))
                 .toString();
         ConfigurationException checked = assertThrows(
-                ConfigurationException.class, () -> reading.reader().check(Path.of(file), null));
+                ConfigurationException.class, () -> fixture.reader().check(Path.of(file), null));
         assertEquals(
                 List.of(
                         "parse error in config: No valid name found for local host",
-                        "this machine is called here; --node NAME checks for another one"),
-                reading.sentences(checked));
+                        "this machine's host name is here; --node NAME checks the file for another node"),
+                fixture.messages(checked));
         ConfigurationException named = assertThrows(
-                ConfigurationException.class, () -> reading.reader().check(Path.of(file), "vm2"));
+                ConfigurationException.class, () -> fixture.reader().check(Path.of(file), "vm2"));
         assertEquals(
-                "no node of the list is called vm2", reading.sentences(named).get(1));
+                "the nodelist has no node named vm2", fixture.messages(named).get(1));
     }
 }

@@ -91,14 +91,14 @@ class InstallationCheckTest {
     }
 
     private int check(String configuration, String... options) throws IOException {
-        ReaderFixture reading = new ReaderFixture(home);
-        Files.write(reading.authkey(), ReaderFixture.key(256));
+        ReaderFixture fixture = new ReaderFixture(home);
+        Files.write(fixture.authkey(), ReaderFixture.key(256));
         List<String> arguments = new ArrayList<>(List.of(options));
         arguments.add(
                 write("corosync.conf", configuration.replace(HOST, "here")).toString());
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         int status = new CheckCommand(
-                        reading.reader(),
+                        fixture.reader(),
                         home,
                         new PrintStream(OutputStream.nullOutputStream()),
                         new PrintStream(printed, true, StandardCharsets.UTF_8))

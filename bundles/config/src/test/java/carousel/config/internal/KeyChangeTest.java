@@ -26,26 +26,26 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a running node makes of one key of its map. */
+/** Tests changes of a single cmap key on a running node. */
 class KeyChangeTest {
     private static final String NODES = nodelist(
             node(HOST, 1, "ring0_addr: 10.0.0.1", "ring1_addr: 10.0.1.1"),
             node("b", 2, "ring0_addr: 10.0.0.2", "ring1_addr: 10.0.1.2"));
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    private ReaderFixture reading;
+    private ReaderFixture fixture;
     private ClusterConfiguration running;
 
     @BeforeEach
     void setUp() throws Exception {
-        reading = new ReaderFixture(folder);
-        running = reading.read(totem("token: 2000", "x.y: z") + NODES);
+        fixture = new ReaderFixture(directory);
+        running = fixture.read(totem("token: 2000", "x.y: z") + NODES);
     }
 
     private ReloadPlan change(String key, @Nullable CmapValue value) throws ConfigurationException {
-        return reading.reader().change(running, null, key, value);
+        return fixture.reader().change(running, null, key, value);
     }
 
     private String errorOf(String key, CmapValue value) {
@@ -95,7 +95,7 @@ class KeyChangeTest {
                         + " \"300\" was given",
                 errorOf("totem.interface.1.knet_link_priority", CmapValue.unsigned32(300)));
         assertEquals(
-                "Value of key \"totem.foo\" is binary, expected a text or a number",
+                "Value of key \"totem.foo\" is binary, expected a string or a number",
                 errorOf("totem.foo", new CmapValue.BinaryValue(new byte[1])));
         assertFalse(errorOf("logging.debug", CmapValue.of("perhaps")).isEmpty());
         assertEquals(
@@ -131,12 +131,12 @@ class KeyChangeTest {
         assertNull(change.next().map().get("totem.token"));
     }
 
-    /** The file may say anything meanwhile, and the key of the running node is not in the map. */
+    /** The file may have changed in the meantime, and the cluster key is not available from the map. */
     @Test
     void doesNotRereadFileOrKey() throws Exception {
         running =
-                reading.read(totem("crypto_cipher: aes256", "crypto_hash: sha256", "key: " + "k".repeat(200)) + NODES);
-        Files.writeString(reading.file(), "nonsense");
+                fixture.read(totem("crypto_cipher: aes256", "crypto_hash: sha256", "key: " + "k".repeat(200)) + NODES);
+        Files.writeString(fixture.file(), "nonsense");
         ReloadPlan change = change("totem.token", CmapValue.unsigned32(5000));
         assertFalse(change.cryptoChanged());
         assertNotNull(change.next().knet().crypto());
@@ -145,7 +145,7 @@ class KeyChangeTest {
     @Test
     void reloadRestoresValuesOfFile() throws Exception {
         ReloadPlan set = change("totem.window_size", CmapValue.unsigned32(77));
-        ReloadPlan reloaded = reading.reader().reread(set.next(), null);
+        ReloadPlan reloaded = fixture.reader().reread(set.next(), null);
         assertEquals(50, reloaded.next().totem().windowSize());
         assertNull(reloaded.next().map().get("totem.window_size"));
     }

@@ -9,7 +9,7 @@ import carousel.config.internal.Verdicts.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What corosync 3.1.7 says of the section {@code logging}, recorded with {@code corosync -t}; these end with status 7. */
+/** The results of {@code corosync -t} (3.1.7) for the section {@code logging}. These errors exit with status 7. */
 final class LoggingVerdicts {
     private static final String PARSE_ERROR = "parse error in config: ";
     private static final String NO_FILE = "Can't open logfile '/nope/x' for reason: No such file or directory (2).";

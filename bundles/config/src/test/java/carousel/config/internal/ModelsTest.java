@@ -35,17 +35,17 @@ class ModelsTest {
     private static final String ZSTD = "knet_compression_model: zstd";
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    private ReaderFixture reading;
+    private ReaderFixture fixture;
     private CorosyncConfigurationReader reader;
 
     @BeforeEach
     void setUp() throws IOException {
-        reading = new ReaderFixture(folder);
-        reader = reading.reader();
+        fixture = new ReaderFixture(directory);
+        reader = fixture.reader();
         reader.requireModels();
-        Files.write(reading.authkey(), ReaderFixture.key(256));
+        Files.write(fixture.authkey(), ReaderFixture.key(256));
     }
 
     /** Returns the same answer from every method; the reader calls only one. */
@@ -69,14 +69,14 @@ class ModelsTest {
     }
 
     private Path write(String... totemLines) throws IOException {
-        return Files.writeString(reading.file(), (totem(totemLines) + NODES).replace(HOST, "here"));
+        return Files.writeString(fixture.file(), (totem(totemLines) + NODES).replace(HOST, "here"));
     }
 
     private static void assertAwaitsProvider(String expected, Executable reading) {
-        ConfigurationException refusal = assertThrows(ConfigurationException.class, reading);
-        assertTrue(refusal.isAwaitingProvider());
-        assertEquals(8, refusal.exitStatus());
-        assertTrue(refusal.problems().get(0).text().contains(expected), refusal::toString);
+        ConfigurationException rejection = assertThrows(ConfigurationException.class, reading);
+        assertTrue(rejection.isAwaitingProvider());
+        assertEquals(8, rejection.exitStatus());
+        assertTrue(rejection.problems().get(0).text().contains(expected), rejection::toString);
     }
 
     @Test
@@ -123,6 +123,6 @@ class ModelsTest {
     void nodeWithoutTheLinkManagerNeedsNoModels() throws Exception {
         assertEquals(
                 2,
-                reading.reader().read(write("secauth: on", ZSTD), null).nodes().size());
+                fixture.reader().read(write("secauth: on", ZSTD), null).nodes().size());
     }
 }

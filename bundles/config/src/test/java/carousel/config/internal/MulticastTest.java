@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The group that the configuration map shows for {@code transport: udp}. */
 class MulticastTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @ParameterizedTest
     @CsvSource({
@@ -28,7 +28,7 @@ class MulticastTest {
     void followsTheNodesAddressFamilyAndTheFile(String prefix, String ipVersion, String lines, String group)
             throws Exception {
         String section = "interface {\n" + lines.replace(';', '\n') + "\n}";
-        ClusterConfiguration read = new ReaderFixture(folder)
+        ClusterConfiguration read = new ReaderFixture(directory)
                 .read(totem("cluster_name: a", "transport: udp", "ip_version: " + ipVersion, section)
                         + NODES.replace("127.0.0.", prefix));
         assertEquals(CmapValue.of(group), read.map().get("totem.interface.0.mcastaddr"));

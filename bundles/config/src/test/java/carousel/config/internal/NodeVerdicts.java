@@ -10,7 +10,7 @@ import carousel.config.internal.Verdicts.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What corosync 3.1.7 says of a nodelist, recorded with {@code corosync -t}. */
+/** The results of {@code corosync -t} (3.1.7) for nodelists. */
 final class NodeVerdicts {
     private static final String PARSE_ERROR = "parse error in config: ";
 

@@ -22,16 +22,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a start refuses in the section {@code quorum}: reasons that corosync 3.1.7 logged before it ended with status 20. */
+/**
+ * Tests the errors in the section {@code quorum} that Corosync 3.1.7 logs at startup before it exits with status 20.
+ */
 class QuorumVerdictTest {
     @TempDir
-    Path folder;
+    Path directory;
 
-    private ReaderFixture reading;
+    private ReaderFixture fixture;
 
     @BeforeEach
     void setUp() {
-        reading = new ReaderFixture(folder);
+        fixture = new ReaderFixture(directory);
     }
 
     private static String file(int nodes, int firstVotes, String lines) {
@@ -47,7 +49,7 @@ class QuorumVerdictTest {
 
     private String verdict(String text) throws Exception {
         try {
-            reading.read(text);
+            fixture.read(text);
             return "good";
         } catch (ConfigurationException e) {
             assertEquals(20, e.exitStatus());
@@ -92,7 +94,7 @@ class QuorumVerdictTest {
         assertEquals(expected, verdict(file(nodes, firstVotes, lines)));
     }
 
-    /** A daemon reads numbers up to the first text that is none. */
+    /** Corosync reads numbers up to the first non-number. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             1,2,3      | 1
@@ -104,7 +106,7 @@ class QuorumVerdictTest {
             4294967296 | ''
             """)
     void tieBreakerNodesAreTheLeadingNumbers(String text, String nodeIds) throws Exception {
-        TieBreakerNode node = reading.read(file(2, 1, "auto_tie_breaker: 1; auto_tie_breaker_node: " + text))
+        TieBreakerNode node = fixture.read(file(2, 1, "auto_tie_breaker: 1; auto_tie_breaker_node: " + text))
                 .quorum()
                 .tieBreakerNode();
         assertEquals(TieBreakerNode.Choice.LIST, node.choice());
@@ -114,7 +116,7 @@ class QuorumVerdictTest {
 
     @Test
     void ignoresZeroExpectedVotesAndDeviceWithoutModel() throws Exception {
-        QuorumConfiguration quorum = reading.read(file(2, 1, "two_node: 1; expected_votes: 0; device(votes: 1)")
+        QuorumConfiguration quorum = fixture.read(file(2, 1, "two_node: 1; expected_votes: 0; device(votes: 1)")
                         .replace("model: net", "model:"))
                 .quorum();
         assertEquals(null, quorum.expectedVotes());
@@ -125,20 +127,20 @@ class QuorumVerdictTest {
     @Test
     void checkIgnoresQuorumSection() throws Exception {
         Files.writeString(
-                reading.file(),
+                fixture.file(),
                 file(2, 1, "provider: foo; two_node: 1; device()").replace(HOST, "here"));
-        assertEquals(2, reading.reader().check(reading.file(), null).nodes().size());
+        assertEquals(2, fixture.reader().check(fixture.file(), null).nodes().size());
     }
 
     @Test
     void sectionHasItsTypesAndDefaults() throws Exception {
-        QuorumConfiguration standard = reading.read(totem() + Verdicts.NODES).quorum();
+        QuorumConfiguration standard = fixture.read(totem() + Verdicts.NODES).quorum();
         assertEquals(QuorumConfiguration.Provider.NONE, standard.provider());
         assertEquals(null, standard.expectedVotes());
         assertEquals(null, standard.waitForAll());
         assertEquals(10_000, standard.lastManStandingWindowMillis());
         assertEquals(Map.of(1, 1L, 2, 1L), standard.nodeVotes());
-        QuorumConfiguration set = reading.read(file(
+        QuorumConfiguration set = fixture.read(file(
                         3,
                         5,
                         "expected_votes: 4294967295; wait_for_all: 0; last_man_standing_window: 7; auto_tie_breaker: 1;"
@@ -151,7 +153,7 @@ class QuorumVerdictTest {
         assertEquals(new TieBreakerNode(TieBreakerNode.Choice.LIST, List.of(3, 1)), set.tieBreakerNode());
         assertEquals(5L, set.nodeVotes().get(1));
         QuorumConfiguration.Device device =
-                Objects.requireNonNull(reading.read(file(3, 1, "device(sync_timeout: 5; master_wins: 1)"))
+                Objects.requireNonNull(fixture.read(file(3, 1, "device(sync_timeout: 5; master_wins: 1)"))
                         .quorum()
                         .device());
         assertEquals(new QuorumConfiguration.Device("net", null, 10_000, 5, true), device);

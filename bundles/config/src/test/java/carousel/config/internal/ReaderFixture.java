@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 
-/** Writes and reads configurations in a folder of the test. */
+/** Writes and reads configurations in a test's temporary directory. */
 public final class ReaderFixture {
     private final Path directory;
     public final FakeHost host = new FakeHost("here");
@@ -36,12 +36,12 @@ public final class ReaderFixture {
         return reader(host);
     }
 
-    /** Reads on another machine. */
+    /** Returns a reader for another machine. */
     public CorosyncConfigurationReader reader(HostSystem other) {
         return new CorosyncConfigurationReader(other, authkey());
     }
 
-    /** Reads a text, where the name of the local node stands for {@code @HOST@}. */
+    /** Reads a configuration, after replacing {@code @HOST@} with the name of the local node. */
     public ClusterConfiguration read(String text) throws IOException, ConfigurationException {
         Files.writeString(file(), text.replace(Verdicts.HOST, "here"));
         return reader().read(file(), null);
@@ -53,24 +53,24 @@ public final class ReaderFixture {
         return reader().read(file(), null);
     }
 
-    public ConfigurationException refusal(String text) {
+    public ConfigurationException rejection(String text) {
         return assertThrows(ConfigurationException.class, () -> read(text));
     }
 
     public List<String> problems(String text) {
-        return sentences(refusal(text));
+        return messages(rejection(text));
     }
 
-    /** What was said, with files named as from the folder of the test. */
-    public List<String> sentences(ConfigurationException refusal) {
-        return refusal.problems().stream()
+    /** Returns the error messages, with file names relative to the test's directory. */
+    public List<String> messages(ConfigurationException rejection) {
+        return rejection.problems().stream()
                 .map(ConfigurationProblem::toString)
                 .map(problem -> problem.replace(directory + "/", ""))
                 .toList();
     }
 
-    /** A file of Corosync's documents or machines, with its log in the folder of the test: that has to be there, and writable. */
-    public String inFolder(String text) {
+    /** Moves the log file of a real-world configuration into the test's directory, which exists and is writable. */
+    public String inDirectory(String text) {
         return text.replace("/var/log/corosync", directory.toString())
                 .replace("/var/log/cluster", directory.toString());
     }

@@ -17,16 +17,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** {@code totem.corosync_release}: whose rules hold where releases differ. */
+/** Tests {@code totem.corosync_release}, which selects the rules to apply where releases differ. */
 class ReleaseTest {
     @TempDir
-    Path folder;
+    Path directory;
 
-    private ReaderFixture reading;
+    private ReaderFixture fixture;
 
     @BeforeEach
     void setUp() {
-        reading = new ReaderFixture(folder);
+        fixture = new ReaderFixture(directory);
     }
 
     static List<Verdict> later() {
@@ -41,25 +41,25 @@ class ReleaseTest {
     @MethodSource("later")
     void newRuleRejectsFileThatSelectsItsRelease(Verdict verdict) {
         String expected = verdict.expected().replace(Verdicts.FILE, "corosync.conf");
-        assertEquals(expected, reading.problems(of("3.1.10", verdict)).get(0));
-        assertEquals(expected, reading.problems(of("3.2", verdict)).get(0));
+        assertEquals(expected, fixture.problems(of("3.1.10", verdict)).get(0));
+        assertEquals(expected, fixture.problems(of("3.2", verdict)).get(0));
     }
 
     @ParameterizedTest
     @MethodSource("later")
     void newRuleDoesNotApplyToOlderRelease(Verdict verdict) throws Exception {
-        assertEquals(List.of(), reading.read(of("3.1.9", verdict)).warnings());
+        assertEquals(List.of(), fixture.read(of("3.1.9", verdict)).warnings());
     }
 
     @ParameterizedTest
     @MethodSource("later")
     void newRuleWarnsIfNoReleaseIsSelected(Verdict verdict) throws Exception {
-        List<String> warnings = reading.read(verdict.text()).warnings();
+        List<String> warnings = fixture.read(verdict.text()).warnings();
         String[] place = verdict.expected()
-                .replace("parser error: " + Verdicts.FILE, reading.file().toString())
+                .replace("parser error: " + Verdicts.FILE, fixture.file().toString())
                 .split(": ", 2);
-        String warning = place[0] + ": Corosync refuses this since 3.1.10: " + place[1];
-        assertEquals(warning, warnings.get(0).replaceFirst("; taken as [0-9]+$", ""));
+        String warning = place[0] + ": Corosync rejects this since 3.1.10: " + place[1];
+        assertEquals(warning, warnings.get(0).replaceFirst("; using [0-9]+$", ""));
         assertEquals(1, warnings.size());
     }
 
@@ -72,44 +72,45 @@ class ReleaseTest {
                         "parser error: corosync.conf:3: Subsections are not allowed within uidgid section",
                         "parser error: corosync.conf:5: uidgid: Only uid and gid are allowed items",
                         "parser error: corosync.conf:10: Key name can't be empty"),
-                reading.problems(file));
+                fixture.problems(file));
     }
 
-    /** Corosync 3.1.10 ends its start with status 8 at 199 ms and at a token of 399 ms, and starts at 200 and 400. */
+    /**
+     * Corosync 3.1.10 exits with status 8 for a ping timeout of 199 ms or a token of 399 ms. It accepts 200 and 400.
+     */
     @ParameterizedTest
     @CsvSource({"token: 399, '199 ms, token / knet_pong_count'", "'interface {;knet_ping_timeout: 199;}', 199 ms"})
     void reportsPingTimeoutBelowLibknetResolution(String lines, String timeout) throws Exception {
         String line = lines.replace(';', '\n');
         String text = "The ping timeout of link 0 (" + timeout + ") may not be less than (200 ms).";
         assertEquals(
-                List.of("Corosync refuses this since 3.1.8: " + text),
-                reading.read(totem(line) + NODES).warnings());
+                List.of("Corosync rejects this since 3.1.8: " + text),
+                fixture.read(totem(line) + NODES).warnings());
         assertEquals(
                 List.of("parse error in config: " + text),
-                reading.problems(totem(line, "corosync_release: 3.1.8") + NODES));
+                fixture.problems(totem(line, "corosync_release: 3.1.8") + NODES));
         assertEquals(
                 List.of(),
-                reading.read(totem(line, "corosync_release: 3.1.7") + NODES).warnings());
+                fixture.read(totem(line, "corosync_release: 3.1.7") + NODES).warnings());
         String enough = line.replace("399", "400").replace("199", "200");
-        assertEquals(List.of(), reading.read(totem(enough) + NODES).warnings());
+        assertEquals(List.of(), fixture.read(totem(enough) + NODES).warnings());
     }
 
     @Test
     void releaseAfterNewestRequiresEncryption() throws Exception {
-        Files.write(reading.authkey(), ReaderFixture.key(128));
-        assertNull(reading.read(totem() + NODES).knet().crypto());
+        Files.write(fixture.authkey(), ReaderFixture.key(128));
+        assertNull(fixture.read(totem() + NODES).knet().crypto());
         assertNull(
-                reading.read(totem("corosync_release: 3.1.10") + NODES).knet().crypto());
+                fixture.read(totem("corosync_release: 3.1.10") + NODES).knet().crypto());
         var crypto =
-                reading.read(totem("corosync_release: 3.1.11") + NODES).knet().crypto();
+                fixture.read(totem("corosync_release: 3.1.11") + NODES).knet().crypto();
         assertNotNull(crypto);
         assertEquals("nss aes256/sha256", crypto.model() + " " + crypto.cipher() + "/" + crypto.hash());
         assertEquals(
                 List.of(
                         "corosync is compiled to require enabled encryption",
-                        "Corosync encrypts always since the release after 3.1.10, unless \"corosync -v\" has the feature"
-                                + " \"unencrypted\": then write totem.corosync_release: 3.1.10"),
-                reading.problems(
+                        "Corosync releases after 3.1.10 require encryption. If \"corosync -v\" lists the feature \"unencrypted\", set totem.corosync_release: 3.1.10"),
+                fixture.problems(
                         totem("corosync_release: 3.2.0", "crypto_cipher: none", "crypto_hash: sha256") + NODES));
     }
 
@@ -118,8 +119,7 @@ class ReleaseTest {
     void rejectsMalformedRelease(String release) {
         assertEquals(
                 List.of(
-                        "parser error: corosync.conf:3: Invalid corosync_release. Should be a number as \"corosync -v\" prints"
-                                + " it, for instance 3.1.10"),
-                reading.problems(totem("corosync_release: " + release) + NODES));
+                        "parser error: corosync.conf:3: Invalid corosync_release. Should be a version as printed by \"corosync -v\", for example 3.1.10"),
+                fixture.problems(totem("corosync_release: " + release) + NODES));
     }
 }

@@ -7,7 +7,7 @@ import carousel.config.internal.Verdicts.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What corosync 3.1.10 refuses with {@code corosync -t}, and 3.1.7 takes. */
+/** The files that {@code corosync -t} rejects in 3.1.10 and accepts in 3.1.7. */
 final class ReleaseVerdicts {
     /** A line of each file that may name a release. */
     static final String RELEASE = "# release";

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a running node makes of a changed file (config reference 9; the texts are those of corosync 3.1.7). */
+/** Tests reloads of a changed file (config reference 9). The messages are those of Corosync 3.1.7. */
 class ReloadTest {
     private static final String CANNOT =
             "Cannot configure new interface definitions: To reconfigure an interface it must be"
@@ -45,25 +45,25 @@ class ReloadTest {
             node("b", 2, "ring0_addr: 10.0.0.2", "ring1_addr: 10.0.1.2"));
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    private ReaderFixture reading;
+    private ReaderFixture fixture;
 
     @BeforeEach
     void setUp() {
-        reading = new ReaderFixture(folder);
+        fixture = new ReaderFixture(directory);
     }
 
     private ReloadPlan change(String before, String after) throws Exception {
-        ClusterConfiguration running = reading.read(before);
-        Files.writeString(reading.file(), after.replace(HOST, "here"));
-        return reading.reader().reread(running, null);
+        ClusterConfiguration running = fixture.read(before);
+        Files.writeString(fixture.file(), after.replace(HOST, "here"));
+        return fixture.reader().reread(running, null);
     }
 
     private List<String> errors(String before, String after) {
         return assertThrows(ConfigurationException.class, () -> change(before, after)).problems().stream()
                 .map(ConfigurationProblem::toString)
-                .map(problem -> problem.replace(folder + "/", ""))
+                .map(problem -> problem.replace(directory + "/", ""))
                 .toList();
     }
 
@@ -160,7 +160,7 @@ class ReloadTest {
                         "ADDED node 3 link 0",
                         "ADDED node 3 link 1"),
                 links(change));
-        // The coefficient makes the ring's times longer, and the ping timers follow.
+        // The token coefficient lengthens the token timeout, from which the ping timers are derived.
         assertEquals(
                 new TreeSet<>(List.of("totem.consensus", "totem.hold", "totem.token", "totem.token_retransmit")),
                 change.totemKeys());
@@ -185,7 +185,7 @@ class ReloadTest {
         assertEquals(List.of("ADDED node 1 link 0", "ADDED node 2 link 0"), links(added));
     }
 
-    /** A whole network moves in two reloads, as the knet introduction has it. */
+    /** Moves the cluster to another network in two reloads, as the knet introduction describes. */
     @Test
     void allLinksMoveInTwoSteps() throws Exception {
         String first = TWO_LINKS.replaceAll("ring0_addr: 10.0.0", "ring2_addr: 10.9.0");
@@ -203,7 +203,7 @@ class ReloadTest {
     void rejectsReplacingAllLinks() {
         String others = TWO_LINKS.replace("ring0", "ring2").replace("ring1", "ring3");
         assertEquals(
-                List.of("No link of the running configuration is left in the new one.", CANNOT),
+                List.of("The new configuration removes all existing links; keep at least one.", CANNOT),
                 errors(totem() + TWO_LINKS, totem() + others));
     }
 
@@ -226,13 +226,13 @@ class ReloadTest {
 
     private static final String OVER_TCP = totem("interface {", "linknumber: 1", "knet_transport: tcp", "}");
 
-    /** A bundle may offer any transport: its name is good while it does, and where it is in use. */
+    /** A transport name is valid while a bundle offers it or a link uses it. */
     @Test
     void acceptsTransportThatIsOfferedOrInUse() throws Exception {
         String oneLink = TWO_LINKS.replaceAll("ring1_addr: .*\n", "");
-        ClusterConfiguration running = reading.read(totem() + oneLink);
-        Files.writeString(reading.file(), (OVER_TCP + TWO_LINKS).replace(HOST, "here"));
-        CorosyncConfigurationReader reader = reading.reader();
+        ClusterConfiguration running = fixture.read(totem() + oneLink);
+        Files.writeString(fixture.file(), (OVER_TCP + TWO_LINKS).replace(HOST, "here"));
+        CorosyncConfigurationReader reader = fixture.reader();
         ConfigurationException refused = assertThrows(ConfigurationException.class, () -> reader.reread(running, null));
         assertTrue(refused.isAwaitingProvider());
         assertEquals(
@@ -246,17 +246,17 @@ class ReloadTest {
                 "tcp", Objects.requireNonNull(plan.next().interfaces().get(1)).transport());
         reader.unbindTransport(tcp);
         assertTrue(reader.reread(plan.next(), null).isEmpty(), "the link waits for its provider");
-        assertThrows(ConfigurationException.class, () -> reader.read(reading.file(), null));
+        assertThrows(ConfigurationException.class, () -> reader.read(fixture.file(), null));
     }
 
     @Test
     void otherProblemsDoNotAwaitProvider() {
-        assertFalse(reading.refusal(totem("interface {", "knet_transport: tcp", "ttl: 2", "}") + TWO_LINKS)
+        assertFalse(fixture.rejection(totem("interface {", "knet_transport: tcp", "ttl: 2", "}") + TWO_LINKS)
                 .isAwaitingProvider());
-        assertFalse(reading.refusal(totem("token: 1") + TWO_LINKS).isAwaitingProvider());
+        assertFalse(fixture.rejection(totem("token: 1") + TWO_LINKS).isAwaitingProvider());
     }
 
-    /** Nothing but its name is asked for. */
+    /** The reader calls only {@code name()}. */
     private record NamedTransport(String name) implements TransportProvider {
         @Override
         public int overheadBytes() {
@@ -277,7 +277,7 @@ class ReloadTest {
                 errors(totem() + TWO_LINKS, totem() + TWO_LINKS.replace("nodeid: 1", "nodeid: 9")));
     }
 
-    /** The texts that corosync logs behind its own "Unable to reload" and "Configuration is not valid". */
+    /** Corosync logs these messages after "Unable to reload" and "Configuration is not valid". */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             token: x           | parser error: corosync.conf:3: Value of key "totem.token" is expected to be integer in range (0..4294967295), but "x" was given
@@ -299,7 +299,7 @@ class ReloadTest {
                 Set.of("totem.interface.1.knet_link_priority"), change.keys().keySet());
     }
 
-    /** The address is the same, as for a daemon, which does not look at the interface. */
+    /** The address counts as unchanged, because Corosync ignores the interface too. */
     @Test
     void interfaceOfALinkLocalAddressMayBeRenamed() throws Exception {
         String nodes = nodelist(node(HOST, 1, "ring0_addr: fe80::1%if0"), node("b", 2, "ring0_addr: fe80::2%if0"));
@@ -316,7 +316,7 @@ class ReloadTest {
         assertEquals(
                 List.of(
                         "Link 1 stays on port 5406: mcastport 6000 takes effect when the link is removed and added again.",
-                        "totem.link_mode takes effect when the node starts again."),
+                        "totem.link_mode takes effect when the node restarts."),
                 change.next().warnings());
         assertEquals(List.of(), links(change));
         assertEquals(change.running().knet(), change.next().knet());
@@ -326,7 +326,7 @@ class ReloadTest {
                 "the open port, as at a daemon");
     }
 
-    /** As at a daemon, where votequorum switches off what does not go together: the rest of the file is followed by all nodes. */
+    /** Corosync's votequorum disables conflicting options at a reload, and all nodes apply the rest of the file. */
     @Test
     void acceptsQuorumSettingsThatStartupRejects() throws Exception {
         ReloadPlan change = change(
@@ -339,7 +339,7 @@ class ReloadTest {
 
     @Test
     void reportsOtherChangedSections() throws Exception {
-        Files.write(reading.authkey(), ReaderFixture.key(200));
+        Files.write(fixture.authkey(), ReaderFixture.key(200));
         ReloadPlan change = change(
                 totem() + TWO_LINKS,
                 totem("secauth: on", "knet_compression_model: zlib")
@@ -353,22 +353,22 @@ class ReloadTest {
         assertFalse(change.isEmpty());
     }
 
-    /** When the ring's daemons are replaced by those that encrypt always. */
+    /** This is needed when the ring's daemons are upgraded to a release that always encrypts. */
     @Test
     void selectingLaterReleaseEnablesEncryption() throws Exception {
-        Files.write(reading.authkey(), ReaderFixture.key(200));
+        Files.write(fixture.authkey(), ReaderFixture.key(200));
         ReloadPlan change = change(totem() + TWO_LINKS, totem("corosync_release: 3.1.11") + TWO_LINKS);
         assertTrue(change.cryptoChanged());
         assertEquals(List.of(), change.notices());
     }
 
-    /** The key is a secret and so in no map, and still its change is seen. */
+    /** The cluster key is not in the map, but a change must still be detected. */
     @Test
     void detectsChangedKeyFile() throws Exception {
-        Files.write(reading.authkey(), ReaderFixture.key(200));
-        ClusterConfiguration running = reading.read(totem("secauth: on") + TWO_LINKS);
-        Files.write(reading.authkey(), ReaderFixture.key(201));
-        ReloadPlan change = reading.reader().reread(running, null);
+        Files.write(fixture.authkey(), ReaderFixture.key(200));
+        ClusterConfiguration running = fixture.read(totem("secauth: on") + TWO_LINKS);
+        Files.write(fixture.authkey(), ReaderFixture.key(201));
+        ReloadPlan change = fixture.reader().reread(running, null);
         assertTrue(change.cryptoChanged());
         assertTrue(change.keys().isEmpty());
         assertFalse(change.isEmpty());

@@ -37,13 +37,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Types, defaults and derived values (config reference 4.1 to 4.3). */
 class SettingsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
-    private ReaderFixture reading;
+    private ReaderFixture fixture;
 
     @BeforeEach
     void setUp() {
-        reading = new ReaderFixture(folder);
+        fixture = new ReaderFixture(directory);
     }
 
     private static String fourNodes() {
@@ -60,7 +60,7 @@ class SettingsTest {
 
     @Test
     void twoNodesHaveCorosyncsDefaults() throws Exception {
-        ClusterConfiguration read = reading.read(totem() + NODES);
+        ClusterConfiguration read = fixture.read(totem() + NODES);
         assertEquals(
                 new TotemSettings(
                         1, 3000, 75, 714, 561, 50, 0, 3600, 200, 2500, 30, 0, 50, 50, 17, 5, false, 65_536, 1),
@@ -74,7 +74,7 @@ class SettingsTest {
 
     @Test
     void fourNodesAddTheCoefficientTwice() throws Exception {
-        ClusterConfiguration read = reading.read(totem() + fourNodes());
+        ClusterConfiguration read = fixture.read(totem() + fourNodes());
         assertEquals(4300, read.totem().tokenMillis());
         assertEquals(1023, read.totem().tokenRetransmitMillis());
         assertEquals(808, read.totem().holdMillis());
@@ -87,19 +87,19 @@ class SettingsTest {
     void zeroDisablesTokenCoefficient() throws Exception {
         assertEquals(
                 3000,
-                reading.read(totem("token_coefficient: 0") + fourNodes())
+                fixture.read(totem("token_coefficient: 0") + fourNodes())
                         .totem()
                         .tokenMillis());
     }
 
     @Test
     void consensusIsRoundedAsCorosyncRoundsIt() throws Exception {
-        assertEquals(5166, reading.read(totem("token: 4305") + NODES).totem().consensusMillis());
+        assertEquals(5166, fixture.read(totem("token: 4305") + NODES).totem().consensusMillis());
     }
 
     @Test
     void explicitValuesWin() throws Exception {
-        TotemSettings totem = reading.read(totem(
+        TotemSettings totem = fixture.read(totem(
                                 "token: 10000",
                                 "token_warning: 0",
                                 "token_retransmit: 1001",
@@ -128,7 +128,7 @@ class SettingsTest {
 
     @Test
     void warnsAboutKeysWithoutEffect() throws Exception {
-        ClusterConfiguration read = reading.read(totem() + NODES + "pload {\ncount: 5\n}\n");
+        ClusterConfiguration read = fixture.read(totem() + NODES + "pload {\ncount: 5\n}\n");
         assertEquals(
                 List.of("pload.count 5 has no effect in this version: there is no load generator."), read.warnings());
     }
@@ -137,12 +137,12 @@ class SettingsTest {
     void capsNumbersAtMaxInt() throws Exception {
         assertEquals(
                 Integer.MAX_VALUE,
-                reading.read(totem("window_size: 4294967295") + NODES).totem().windowSize());
+                fixture.read(totem("window_size: 4294967295") + NODES).totem().windowSize());
     }
 
     @Test
     void replacesUnusableMtuWithWarning() throws Exception {
-        ClusterConfiguration read = reading.read(totem("netmtu: 1", "knet_mtu: 70000") + NODES);
+        ClusterConfiguration read = fixture.read(totem("netmtu: 1", "knet_mtu: 70000") + NODES);
         assertEquals(65_536, read.totem().netMtuBytes());
         assertEquals(0, read.knet().manualMtuBytes());
         assertEquals(2, read.warnings().size(), read.warnings().toString());
@@ -150,7 +150,7 @@ class SettingsTest {
 
     @Test
     void readsKnetSettings() throws Exception {
-        KnetSettings knet = reading.read(totem(
+        KnetSettings knet = fixture.read(totem(
                                 "link_mode: active",
                                 "knet_pmtud_interval: 60",
                                 "knet_mtu: 1400",
@@ -182,47 +182,47 @@ class SettingsTest {
             {"0X3f", "63"}
         }) {
             KnetSettings knet =
-                    reading.read(totem("ip_dscp: " + pair[0]) + NODES).knet();
+                    fixture.read(totem("ip_dscp: " + pair[0]) + NODES).knet();
             assertEquals(Integer.parseInt(pair[1]), knet.ipDscp(), pair[0]);
         }
         for (String bad : new String[] {"64", "af14", "low", "cs8", "-1"}) {
             assertEquals(
-                    0, reading.read(totem("ip_dscp: " + bad) + NODES).knet().ipDscp(), bad);
+                    0, fixture.read(totem("ip_dscp: " + bad) + NODES).knet().ipDscp(), bad);
         }
     }
 
     @Test
     void blockUnlistedIpsSwitchesAccessListsOff() throws Exception {
-        assertTrue(reading.read(totem("block_unlisted_ips: yes") + NODES).knet().accessLists());
-        assertFalse(reading.read(totem("block_unlisted_ips: no") + NODES).knet().accessLists());
+        assertTrue(fixture.read(totem("block_unlisted_ips: yes") + NODES).knet().accessLists());
+        assertFalse(fixture.read(totem("block_unlisted_ips: no") + NODES).knet().accessLists());
     }
 
     /** {@code corosync -t} does not look at it. */
     @Test
     void rejectsInvalidPriorityAtStartup() throws Exception {
         for (String good : List.of("max", "min", "10", "-1")) {
-            reading.read("system {\npriority: " + good + "\n}\n" + totem() + NODES);
+            fixture.read("system {\npriority: " + good + "\n}\n" + totem() + NODES);
         }
-        ConfigurationException refusal = assertThrows(
-                ConfigurationException.class, () -> reading.read("system {\npriority: foo\n}\n" + totem() + NODES));
+        ConfigurationException rejection = assertThrows(
+                ConfigurationException.class, () -> fixture.read("system {\npriority: foo\n}\n" + totem() + NODES));
         assertEquals(
                 List.of("Priority value foo is invalid"),
-                refusal.problems().stream().map(Object::toString).toList());
+                rejection.problems().stream().map(Object::toString).toList());
     }
 
     @Test
     void pathMtuIntervalHasLimits() throws Exception {
         assertEquals(
                 30_000,
-                reading.read(totem("knet_pmtud_interval: 0") + NODES).knet().pmtudIntervalMillis());
-        ClusterConfiguration read = reading.read(totem("knet_pmtud_interval: 100000") + NODES);
+                fixture.read(totem("knet_pmtud_interval: 0") + NODES).knet().pmtudIntervalMillis());
+        ClusterConfiguration read = fixture.read(totem("knet_pmtud_interval: 100000") + NODES);
         assertEquals(86_400_000, read.knet().pmtudIntervalMillis());
         assertEquals(1, read.warnings().size());
     }
 
     @Test
     void acceptsLinkNumberAnywhereInSection() throws Exception {
-        ClusterConfiguration read = reading.read(totem(
+        ClusterConfiguration read = fixture.read(totem(
                         "interface {",
                         "mcastport: 6000",
                         "knet_link_priority: 9",
@@ -255,7 +255,7 @@ class SettingsTest {
 
     @Test
     void zeroSelectsLinkDefault() throws Exception {
-        ClusterConfiguration read = reading.read(totem(
+        ClusterConfiguration read = fixture.read(totem(
                         "interface {",
                         "mcastport: 0",
                         "knet_link_priority: 0",
@@ -270,7 +270,7 @@ class SettingsTest {
 
     @Test
     void defaultPortFollowsTheLinkNumber() throws Exception {
-        ClusterConfiguration read = reading.read(totem()
+        ClusterConfiguration read = fixture.read(totem()
                 + nodelist(
                         node(HOST, 1, "ring3_addr: 127.0.0.1", "ring7_addr: 127.0.1.1"),
                         node("b", 2, "ring3_addr: 127.0.0.2", "ring7_addr: 127.0.1.2")));
@@ -281,7 +281,7 @@ class SettingsTest {
 
     @Test
     void nodesKeepTheOrderOfTheFile() throws Exception {
-        ClusterConfiguration read = reading.read(totem()
+        ClusterConfiguration read = fixture.read(totem()
                 + nodelist(
                         node("b", 2, "ring0_addr: 127.0.0.2"), node(HOST, 1, "ring0_addr: 127.0.0.1", "color: red")));
         assertEquals(
@@ -296,8 +296,8 @@ class SettingsTest {
 
     @Test
     void namesUnnamedNodeByFirstAddress() throws Exception {
-        reading.host.name("b.example", "127.0.0.2");
-        ClusterConfiguration read = reading.read(totem()
+        fixture.host.name("b.example", "127.0.0.2");
+        ClusterConfiguration read = fixture.read(totem()
                 + nodelist(node(HOST, 1, "ring0_addr: 127.0.0.1"), " node {\nnodeid: 2\nring0_addr: b.example\n}\n"));
         assertEquals("b.example", read.nodes().get(1).name());
         assertEquals(
@@ -307,7 +307,7 @@ class SettingsTest {
     @Test
     void ignoresNodeWithoutAddress() throws Exception {
         ClusterConfiguration read =
-                reading.read(totem() + nodelist(node("b", 2, "tag: x"), node(HOST, 1, "ring0_addr: 127.0.0.1")));
+                fixture.read(totem() + nodelist(node("b", 2, "tag: x"), node(HOST, 1, "ring0_addr: 127.0.0.1")));
         assertEquals(1, read.nodes().size());
         assertEquals(1, read.local().nodeId());
         assertEquals(List.of("nodelist.node.0 has no address and is not used."), read.warnings());
@@ -316,18 +316,18 @@ class SettingsTest {
 
     @Test
     void ipVersionChoosesAmongTheAddressesOfAName() throws Exception {
-        reading.host.name("both", "127.0.0.2", "fd00::2");
+        fixture.host.name("both", "127.0.0.2", "fd00::2");
         Map<String, String> expected =
                 Map.of("ipv4", "127.0.0.2", "ipv6", "fd00::2", "ipv4-6", "127.0.0.2", "ipv6-4", "fd00::2");
         for (Map.Entry<String, String> entry : expected.entrySet()) {
             ClusterConfiguration read =
-                    reading.read(totem("ip_version: " + entry.getKey()) + nodelist(node(HOST, 1, "ring0_addr: both")));
+                    fixture.read(totem("ip_version: " + entry.getKey()) + nodelist(node(HOST, 1, "ring0_addr: both")));
             assertEquals(
                     FakeHost.literal(entry.getValue()), read.local().addresses().get(0), entry.getKey());
         }
         assertEquals(
                 FakeHost.literal("fd00::2"),
-                reading.read(totem() + nodelist(node(HOST, 1, "ring0_addr: both")))
+                fixture.read(totem() + nodelist(node(HOST, 1, "ring0_addr: both")))
                         .local()
                         .addresses()
                         .get(0));
@@ -336,14 +336,14 @@ class SettingsTest {
     @Test
     void typedKeysAreStoredAsNumbers() throws Exception {
         ClusterConfiguration read =
-                reading.read(totem("token: +03000", "config_version: 18446744073709551615") + NODES);
+                fixture.read(totem("token: +03000", "config_version: 18446744073709551615") + NODES);
         assertEquals("3000", read.keys().get("totem.token"));
         assertEquals("18446744073709551615", read.keys().get("totem.config_version"));
     }
 
     @Test
     void keepsUnknownSections() throws Exception {
-        ClusterConfiguration read = reading.read(totem() + NODES
+        ClusterConfiguration read = fixture.read(totem() + NODES
                 + "uidgid {\nuid: root\ngid: 7\n}\n"
                 + "logging {\ndebug: off\nlogger_subsys {\nsubsys: TOTEM\ndebug: on\n}\n"
                 + "logging_daemon {\nname: pacemakerd\nsubsys: S\ndebug: on\n}\n"
@@ -364,14 +364,14 @@ class SettingsTest {
 
     @Test
     void sectionsWithinANodeOrInterfaceKeepTheirName() throws Exception {
-        ClusterConfiguration read = reading.read(totem("interface {", "member {", "memberaddr: 127.0.0.9", "}", "}")
+        ClusterConfiguration read = fixture.read(totem("interface {", "member {", "memberaddr: 127.0.0.9", "}", "}")
                 + nodelist(node(HOST, 1, "tags {", "nodeid: x", "}", "ring0_addr: 127.0.0.1")));
         assertEquals("x", read.keys().get("nodelist.node.0.tags.nodeid"));
         assertEquals("127.0.0.9", read.keys().get("totem.interface.0.member.0"));
         assertEquals(1, read.nodes().size());
     }
 
-    /** As the sockets of 3.1.7 and 3.1.10 with the same sections. */
+    /** The expected ports are those that Corosync 3.1.7 and 3.1.10 bind with the same sections. */
     @ParameterizedTest
     @CsvSource({
         "0 yes, 5405 5407 5409",
@@ -384,7 +384,7 @@ class SettingsTest {
     void broadcastShiftsPortsOfThisAndLaterLinks(String broadcasts, String ports) throws Exception {
         String sections = broadcasts.replaceAll("(\\d) (\\w+) ?", "interface {\nlinknumber: $1\nbroadcast: $2\n}\n");
         String[] own = {"ring0_addr: 10.0.0.1", "ring1_addr: 10.0.1.1", "ring2_addr: 10.0.2.1"};
-        ClusterConfiguration read = reading.read(totem(sections) + nodelist(node(HOST, 1, own)));
+        ClusterConfiguration read = fixture.read(totem(sections) + nodelist(node(HOST, 1, own)));
         assertEquals(
                 ports,
                 read.interfaces().values().stream()
@@ -398,7 +398,7 @@ class SettingsTest {
                 List.of(
                         "parser error: corosync.conf:3: Value of key \"totem.config_version\" is expected to be unsigned"
                                 + " integer, but \"-1\" was given"),
-                reading.problems(totem("config_version: -1") + NODES));
+                fixture.problems(totem("config_version: -1") + NODES));
     }
 
     @Test
@@ -407,12 +407,12 @@ class SettingsTest {
                 List.of(
                         "parser error: corosync.conf:2: The '4294967295' group is not found in /etc/group, please read the"
                                 + " documentation."),
-                reading.problems("uidgid {\ngid: 4294967295\n}\n" + totem() + NODES));
+                fixture.problems("uidgid {\ngid: 4294967295\n}\n" + totem() + NODES));
     }
 
     @Test
     void oldKeysAreWarnedAbout() throws Exception {
-        List<String> warnings = reading.read(totem("nodeid: 7", "interface {", "bindnetaddr: 127.0.0.0", "}") + NODES)
+        List<String> warnings = fixture.read(totem("nodeid: 7", "interface {", "bindnetaddr: 127.0.0.0", "}") + NODES)
                 .warnings();
         assertEquals(
                 List.of(
@@ -425,9 +425,9 @@ class SettingsTest {
 
     @Test
     void readsKnetIntroductionExample() throws Exception {
-        Files.write(reading.authkey(), ReaderFixture.key(128));
-        Files.writeString(reading.file(), reading.inFolder(ReaderFixture.resource("knet-introduction.conf")));
-        ClusterConfiguration read = reading.reader().read(reading.file(), "mynode3");
+        Files.write(fixture.authkey(), ReaderFixture.key(128));
+        Files.writeString(fixture.file(), fixture.inDirectory(ReaderFixture.resource("knet-introduction.conf")));
+        ClusterConfiguration read = fixture.reader().read(fixture.file(), "mynode3");
         assertEquals("capybara", read.clusterName());
         assertEquals(3, read.local().nodeId());
         assertEquals(4, read.nodes().size());
@@ -441,9 +441,9 @@ class SettingsTest {
 
     @Test
     void readsPeerClusterFile() throws Exception {
-        Files.write(reading.authkey(), ReaderFixture.key(256));
-        Files.writeString(reading.file(), reading.inFolder(ReaderFixture.resource("peer-cluster.conf")));
-        ClusterConfiguration read = reading.reader().read(reading.file(), "node3");
+        Files.write(fixture.authkey(), ReaderFixture.key(256));
+        Files.writeString(fixture.file(), fixture.inDirectory(ReaderFixture.resource("peer-cluster.conf")));
+        ClusterConfiguration read = fixture.reader().read(fixture.file(), "node3");
         assertEquals("cc", read.clusterName());
         assertEquals(1000, read.totem().tokenMillis());
         assertEquals(LinkPolicy.RR, read.knet().policy());
@@ -461,7 +461,7 @@ class SettingsTest {
         assertNull(read.keys().get("totem.interface.1.linknumber"));
     }
 
-    /** Ids and the address as 3.1.7 makes them. */
+    /** The expected ids and address are those that Corosync 3.1.7 generates. */
     @ParameterizedTest
     @CsvSource({
         "udpu, no, 2130706433",
@@ -469,7 +469,7 @@ class SettingsTest {
     })
     void derivesNodeIdFromAddressWithoutKnet(String transport, String clears, int id) throws Exception {
         ClusterConfiguration read =
-                reading.read(totem("cluster_name: test", "transport: " + transport, "clear_node_high_bit: " + clears)
+                fixture.read(totem("cluster_name: test", "transport: " + transport, "clear_node_high_bit: " + clears)
                         + "nodelist {\nnode {\nname: " + HOST
                         + "\nring0_addr: 127.0.0.1\n}\nnode {\nname: b\nring0_addr: 224.0.0.2\n}\n}\n");
         assertEquals(id, read.local().nodeId());
@@ -481,11 +481,11 @@ class SettingsTest {
         assertTrue(
                 read.warnings()
                         .contains("totem.transport " + transport
-                                + " has one link, without encryption; knet is the better choice for all nodes."),
+                                + " supports only one link and no encryption; consider moving all nodes to knet."),
                 read.warnings().toString());
     }
 
-    /** Read off a daemon's map. */
+    /** The expected values come from the cmap of a Corosync daemon. */
     @ParameterizedTest
     @CsvSource({
         "a, 239.192.0.97",
@@ -495,13 +495,13 @@ class SettingsTest {
         "averylongclustername_ofmany, 239.192.235.173",
     })
     void derivesMulticastAddressFromClusterName(String name, String address) throws Exception {
-        ClusterConfiguration read = reading.read(totem("cluster_name: " + name, "transport: udp") + NODES);
+        ClusterConfiguration read = fixture.read(totem("cluster_name: " + name, "transport: udp") + NODES);
         assertEquals(CmapValue.of(address), read.map().get("totem.interface.0.mcastaddr"));
     }
 
     @Test
     void applicationsAreNumberedInTheirOrder() throws Exception {
-        ClusterConfiguration read = reading.read(totem() + NODES + """
+        ClusterConfiguration read = fixture.read(totem() + NODES + """
                 sam {
                 	application {
                 		name: one

@@ -23,16 +23,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One reading reports everything that is wrong, and nothing that is not. */
+/** One pass reports all errors, and no false ones. */
 class SeveralProblemsTest {
     @TempDir
     Path folder;
 
-    private ReaderFixture reading;
+    private ReaderFixture fixture;
 
     @BeforeEach
     void setUp() {
-        reading = new ReaderFixture(folder);
+        fixture = new ReaderFixture(folder);
     }
 
     @Test
@@ -47,7 +47,7 @@ class SeveralProblemsTest {
                         "parser error: corosync.conf:10: Can't store key \"x\" into icmap, returned error is"
                                 + " CS_ERR_NAME_TOO_LONG",
                         "parser error: corosync.conf:11: Missing closing brace"),
-                reading.problems("totem {\nword\nip_version: 5\nversion: 2\n} x\n}\n{\na: 1\n}\nx: 1\nlogging {\n"));
+                fixture.problems("totem {\nword\nip_version: 5\nversion: 2\n} x\n}\n{\na: 1\n}\nx: 1\nlogging {\n"));
     }
 
     @Test
@@ -62,7 +62,7 @@ class SeveralProblemsTest {
                         "parse error in config: The join timeout parameter (1 ms) may not be less than (30 ms).",
                         "parse error in config: The Knet link mode \"turbo\" specified is invalid.  It must be active,"
                                 + " passive or rr."),
-                reading.problems(totem("crypto_model: gnutls", "join: 1", "link_mode: turbo}")
+                fixture.problems(totem("crypto_model: gnutls", "join: 1", "link_mode: turbo}")
                                 .replace("turbo}", "turbo")
                         + "uidgid {\nfoo: 1\n}\n"
                         + totem("interface {", "knet_transport: tcp", "}")
@@ -71,32 +71,33 @@ class SeveralProblemsTest {
 
     @Test
     void reportsEachInvalidTimeoutOnce() {
-        List<String> problems = reading.problems(
+        List<String> problems = fixture.problems(
                 totem("token: 29", "join: 5", "merge: 6", "downcheck: 7", "max_network_delay: 8") + NODES);
         assertEquals(5, problems.size(), problems.toString());
     }
 
     @Test
     void rejectedValueIsNotAlsoReportedAsMissing() {
-        assertEquals(1, reading.problems("totem {\nversion: two\n}\n" + NODES).size());
+        assertEquals(1, fixture.problems("totem {\nversion: two\n}\n" + NODES).size());
         assertEquals(
                 1,
-                reading.problems(totem() + "nodelist {\nnode {\nname: " + HOST
+                fixture.problems(totem() + "nodelist {\nnode {\nname: " + HOST
                                 + "\nnodeid: x\nring0_addr: 127.0.0.1\n}\n}\n")
                         .size());
         assertEquals(
                 1,
-                reading.problems(totem("crypto_cipher: aes256", "crypto_hash: shal") + NODES)
+                fixture.problems(totem("crypto_cipher: aes256", "crypto_hash: shal") + NODES)
                         .size());
     }
 
     @Test
     void reportsMissingFileWithCorosyncMessage() {
-        ConfigurationException refusal = assertThrows(
-                ConfigurationException.class, () -> reading.reader().read(folder.resolve("none.conf"), null));
+        ConfigurationException rejection = assertThrows(
+                ConfigurationException.class, () -> fixture.reader().read(folder.resolve("none.conf"), null));
         assertEquals(
-                "Can't read file " + folder.resolve("none.conf") + ": No such file or directory", refusal.getMessage());
-        assertEquals(8, refusal.exitStatus());
+                "Can't read file " + folder.resolve("none.conf") + ": No such file or directory",
+                rejection.getMessage());
+        assertEquals(8, rejection.exitStatus());
     }
 
     @Test
@@ -104,7 +105,7 @@ class SeveralProblemsTest {
         Path directory = Files.createDirectory(folder.resolve("uidgid.d"));
         Files.createDirectory(directory.resolve("folder"));
         Files.writeString(directory.resolve("pacemaker"), "uidgid {\n\tuid: root\n\tgid: daemon\n}\n");
-        assertEquals("1", reading.read(totem() + NODES).keys().get("uidgid.config.gid.1"));
+        assertEquals("1", fixture.read(totem() + NODES).keys().get("uidgid.config.gid.1"));
         Files.writeString(directory.resolve("a"), "totem {\nversion: 2\n}\n");
         Files.writeString(directory.resolve("b"), "uidgid {\nfoo: 1\nuid: nobody?\nsub {\n}\n");
         Files.writeString(directory.resolve("c"), "uid: 1\n");
@@ -117,7 +118,7 @@ class SeveralProblemsTest {
                         "parser error: uidgid.d/b:4: uidgid: Can't add subsection different than uidgid",
                         "parser error: uidgid.d/b:5: Missing closing brace",
                         "parser error: uidgid.d/c:1: uidgid: Only uid and gid are allowed items"),
-                reading.problems(totem() + NODES));
+                fixture.problems(totem() + NODES));
     }
 
     @Test
@@ -183,15 +184,15 @@ class SeveralProblemsTest {
             assertEquals(
                     List.of("parser error: corosync.conf:" + (place + 1)
                             + ": Line is not opening or closing section or key value"),
-                    reading.problems(String.join(end, lines) + last));
+                    fixture.problems(String.join(end, lines) + last));
         }
     }
 
     private boolean read(byte[] content) throws IOException {
-        Files.write(reading.file(), content);
+        Files.write(fixture.file(), content);
         return assertDoesNotThrow(() -> {
             try {
-                reading.reader().read(reading.file(), null);
+                fixture.reader().read(fixture.file(), null);
                 return true;
             } catch (ConfigurationException e) {
                 return false;

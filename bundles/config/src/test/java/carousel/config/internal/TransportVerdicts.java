@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What corosync 3.1.7 says of files for the transports of old, recorded with {@code corosync -t}. */
+/** The results of {@code corosync -t} (3.1.7) for the transports udp and udpu. */
 final class TransportVerdicts {
     private static final String PARSE_ERROR = "parse error in config: ";
     private static final String CLUSTER = "cluster_name: x";

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What corosync 3.1.7 and 3.1.10 say of single files with {@code corosync -t}: every row of the tables of the config reference, and the
- * borders between them.
+ * The results of {@code corosync -t} (3.1.7 and 3.1.10) for every row in the tables of the config reference, and for
+ * their boundary values.
  */
 public final class Verdicts {
     /** Stands for the name of the machine that the file is read on. */

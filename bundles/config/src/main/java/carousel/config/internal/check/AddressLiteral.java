@@ -41,7 +41,7 @@ final class AddressLiteral {
         try {
             return text.indexOf(':') >= 0 ? ipv6(text) : ipv4(text);
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("An address of another length", e);
+            throw new IllegalStateException("The address has neither 4 nor 16 bytes", e);
         }
     }
 

@@ -31,27 +31,27 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the keys of a parsed file in Corosync's order and gives them their types. */
+/** Validates the keys of a parsed file in Corosync's order and converts them to typed settings. */
 public final class ConfigurationCheck {
     private static final int MAX_LINK_MODE_BYTES = 63;
     private static final int MAX_PMTUD_INTERVAL_SECONDS = 86_400;
 
-    /** The longest IPv4 packet without IP and UDP headers; libknet takes no more. */
+    /** The maximum IPv4 packet size minus the IP and UDP headers, which is libknet's limit. */
     private static final int MAX_MANUAL_MTU_BYTES = 65_535 - 28;
 
     private final ConfigurationKeys keys;
     private final HostSystem host;
     private final NameTable names;
 
-    /** What {@code knet_transport} may be. */
+    /** The valid values of {@code knet_transport}. */
     private final Set<String> transports;
 
-    /** How packets are sealed; problems are reported to the same place. */
+    /** Supplies the crypto settings and adds their errors to {@link #problems}. */
     private final Supplier<@Nullable CryptoSettings> cryptoSettings;
 
     private final Problems problems;
 
-    /** What only a start finds. */
+    /** Receives the errors that Corosync detects at startup but not with {@code corosync -t}. */
     private final Problems startProblems;
 
     private final List<String> warnings = new ArrayList<>();
@@ -187,7 +187,7 @@ public final class ConfigurationCheck {
             problems.invalid("crypto_cipher & crypto_hash are only valid for the Knet transport.");
         }
         warnings.add("totem.transport " + transport.name().toLowerCase(Locale.ROOT)
-                + " has one link, without encryption; knet is the better choice for all nodes.");
+                + " supports only one link and no encryption; consider moving all nodes to knet.");
     }
 
     private LinkPolicy linkPolicy(String linkMode) {
@@ -223,7 +223,7 @@ public final class ConfigurationCheck {
         int configured = keys.intOrDefault("totem.knet_mtu", 0);
         if (configured > MAX_MANUAL_MTU_BYTES) {
             warnings.add("totem.knet_mtu " + configured + " is more than " + MAX_MANUAL_MTU_BYTES
-                    + " bytes, the path MTU is searched instead.");
+                    + " bytes, using path MTU discovery instead.");
             return 0;
         }
         return configured;
@@ -246,7 +246,7 @@ public final class ConfigurationCheck {
         return directory;
     }
 
-    /** Keys that a nodelist made void (Corosync's words). */
+    /** Warns, in Corosync's wording, about legacy keys that the nodelist overrides. */
     private void warnAboutOldKeys() {
         int before = warnings.size();
         if (keys.text("totem.nodeid") != null) {

@@ -14,7 +14,10 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The configuration map as a daemon shows it after its start: the file's keys and those that it derives (services reference 5.4). */
+/**
+ * Builds the cmap contents that Corosync has after startup: the keys of the file and the derived keys (services
+ * reference 5.4).
+ */
 public final class ConfigurationMap {
     private static final String RUNTIME = "runtime.config.totem.";
 
@@ -24,7 +27,7 @@ public final class ConfigurationMap {
         map = keys.typed();
     }
 
-    /** The local node's place and addresses, as the file has them. */
+    /** Adds the local node's position in the nodelist and its addresses, as written in the file. */
     ConfigurationMap withLocalNode(NodeEntry local) {
         number("nodelist.local_node_pos", local.position());
         local.addresses()
@@ -32,13 +35,13 @@ public final class ConfigurationMap {
         return this;
     }
 
-    /** Ids that the file leaves to the nodes' addresses. */
+    /** Adds the node ids, including those derived from addresses. */
     ConfigurationMap withNodeIds(List<NodeEntry> nodes) {
         nodes.forEach(node -> number("nodelist.node." + node.position() + ".nodeid", node.nodeId()));
         return this;
     }
 
-    /** Where links by multicast send to. */
+    /** Adds the group address and port of each multicast link. */
     ConfigurationMap withMulticastAddresses(
             SortedMap<Integer, String> addresses, SortedMap<Integer, InterfaceConfiguration> links) {
         addresses.forEach((link, text) -> {
@@ -48,7 +51,7 @@ public final class ConfigurationMap {
         return this;
     }
 
-    /** The settings in use, defaults included. */
+    /** Adds the effective settings, including defaults. */
     ConfigurationMap withSettings(TotemTimers timers, TotemSettings totem, KnetSettings knet) {
         runtime("block_unlisted_ips", knet.accessLists() ? 1 : 0);
         runtime("cancel_token_hold_on_retransmit", totem.cancelTokenHoldOnRetransmit() ? 1 : 0);
@@ -80,7 +83,7 @@ public final class ConfigurationMap {
         return this;
     }
 
-    /** The ports and ping timers of the links in use. */
+    /** Adds the ports and ping timers of the links in use. */
     ConfigurationMap withLinks(SortedMap<Integer, InterfaceConfiguration> links) {
         links.forEach((number, link) -> {
             map.put(portKey(number), port(link));
@@ -90,7 +93,7 @@ public final class ConfigurationMap {
         return this;
     }
 
-    /** Copies a map with the ports of other links, which stay open whatever the file says now. */
+    /** Returns a copy of a map with the ports of the given links. An open link keeps its port across a reload. */
     public static NavigableMap<String, CmapValue> withPorts(
             NavigableMap<String, CmapValue> map, SortedMap<Integer, InterfaceConfiguration> links) {
         NavigableMap<String, CmapValue> copy = new TreeMap<>(map);
@@ -114,7 +117,7 @@ public final class ConfigurationMap {
         number(RUNTIME + name, number);
     }
 
-    /** Corosync counts in 32 bits, and what goes beyond begins at 0 again. */
+    /** Stores a number modulo 2^32, as Corosync's 32-bit arithmetic does. */
     private void number(String key, long number) {
         map.put(key, CmapValue.unsigned32(number & 0xffff_ffffL));
     }

@@ -16,17 +16,20 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** {@code crypto_model}, {@code crypto_cipher}, {@code crypto_hash}, {@code secauth}, {@code keyfile} and {@code key}. */
+/**
+ * Reads the keys {@code crypto_model}, {@code crypto_cipher}, {@code crypto_hash}, {@code secauth}, {@code keyfile} and
+ * {@code key}.
+ */
 public final class CryptoConfiguration {
     private static final String NONE = "none";
 
     private CryptoConfiguration() {}
 
     /**
-     * What packets are sealed with.
+     * Reads the crypto settings and the cluster key.
      *
-     * @param authkey the key file when the configuration names none
-     * @return null for clear traffic, or after a problem
+     * @param authkey the key file to use if the configuration names none
+     * @return null if traffic is unencrypted or a problem was reported
      */
     public static @Nullable CryptoSettings read(ConfigurationKeys keys, Path authkey, Problems problems) {
         boolean requiresEncryption = Release.of(keys).requiresEncryption();
@@ -35,9 +38,9 @@ public final class CryptoConfiguration {
         String hash = keys.text("totem.crypto_hash", isEncrypted ? "sha256" : NONE);
         if (requiresEncryption && (cipher.equals(NONE) || hash.equals(NONE))) {
             problems.plain("corosync is compiled to require enabled encryption");
-            problems.note(
-                    "Corosync encrypts always since the release after " + Release.NEWEST + ", unless \"corosync -v\""
-                            + " has the feature \"unencrypted\": then write " + Release.KEY + ": " + Release.NEWEST);
+            problems.note("Corosync releases after " + Release.NEWEST
+                    + " require encryption. If \"corosync -v\" lists the feature \"unencrypted\", set " + Release.KEY
+                    + ": " + Release.NEWEST);
             return null;
         }
         if (!cipher.equals(NONE) && hash.equals(NONE)) {
@@ -87,7 +90,7 @@ public final class CryptoConfiguration {
             }
             return keyFromFile(file, problems);
         }
-        // The zero byte that ends the text in C belongs to the key.
+        // Corosync includes the terminating NUL of the C string in the key.
         byte[] text = keyText.getBytes(StandardCharsets.ISO_8859_1);
         byte[] key = Arrays.copyOf(text, text.length + 1);
         if (key.length < CryptoSettings.MIN_KEY_BYTES) {

@@ -20,9 +20,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** {@code totem.interface}: what each link is like (config reference 4.2). */
+/** Validates the {@code totem.interface} sections and derives the settings of each link (config reference 4.2). */
 public final class LinkSections {
-    /** What is said of a transport that is unknown. */
+    /** The end of the error message for an unknown transport. */
     public static final String NO_PROVIDER = "which no bundle of this node offers";
 
     /** Highest link number. */
@@ -37,15 +37,13 @@ public final class LinkSections {
     private final ConfigurationKeys keys;
     private final Set<String> transports;
 
-    /**
-     * @param transports what {@code knet_transport} may be
-     */
+    /** @param transports the valid values of {@code knet_transport} */
     LinkSections(ConfigurationKeys keys, Set<String> transports) {
         this.keys = keys;
         this.transports = transports;
     }
 
-    /** Links that some key is about. */
+    /** Returns the numbers of the links that have at least one key. */
     SortedSet<Integer> configured() {
         SortedSet<Integer> numbers = new TreeSet<>();
         for (String key : keys.withPrefix("totem.interface.").keySet()) {
@@ -57,12 +55,12 @@ public final class LinkSections {
         return numbers;
     }
 
-    /** What Corosync finds while it reads the sections. */
+    /** Runs the checks that Corosync makes while it reads the sections. */
     void validateStrings(
             TotemTransport transport, Set<Integer> addressed, AddressResolver resolver, Problems problems) {
         for (int link : configured()) {
             if (transport == TotemTransport.UDP && !addressed.contains(link)) {
-                continue; // Corosync does not read such a section
+                continue; // Corosync skips the section of a link that has no address.
             }
             String multicast = keys.text(key(link, "mcastaddr"));
             if (multicast != null && resolver.resolve(multicast) == null) {
@@ -76,7 +74,7 @@ public final class LinkSections {
         }
     }
 
-    /** Lists the transports, in Corosync's order where nothing was added to its own. */
+    /** Formats the transports for an error message. Reverse order gives Corosync's text, "'udp' or 'sctp'". */
     private String formatTransports() {
         List<String> names = transports.stream()
                 .sorted(Comparator.reverseOrder())
@@ -85,7 +83,7 @@ public final class LinkSections {
         return String.join(", ", names.subList(0, names.size() - 1)) + " or " + names.get(names.size() - 1);
     }
 
-    /** What Corosync finds when all is read. */
+    /** Runs the checks that Corosync makes after it has read the whole file. */
     void validateNumbers(TotemTransport transport, SortedSet<Integer> addressed, Problems problems) {
         SortedSet<Integer> all = new TreeSet<>(addressed);
         if (transport != TotemTransport.UDP) {
@@ -134,7 +132,10 @@ public final class LinkSections {
         return "yes".equals(keys.text(key(link, "broadcast")));
     }
 
-    /** What Corosync finds when it starts; a token that is too short by itself was reported already. */
+    /**
+     * Checks the ping timeouts, as Corosync does at startup. Skips one that is derived from an invalid token timeout,
+     * which has already been reported.
+     */
     void validatePingTimeouts(Set<Integer> linkNumbers, long tokenMillis, Problems problems) {
         for (int link : linkNumbers) {
             String key = key(link, "knet_ping_timeout");
@@ -153,14 +154,20 @@ public final class LinkSections {
         return Math.min(keys.intOrDefault(key(link, "knet_pong_count"), DEFAULT_PONG_COUNT), MAX_PONG_COUNT);
     }
 
-    /** Port at which peers expect packets: with broadcast, which knet has no use for, from that link on every second number. */
+    /**
+     * Returns the port of a link. From the first link with {@code broadcast: yes} onwards, the default ports advance by
+     * two per link. Corosync does this even with knet, which does not use broadcast.
+     */
     private int port(int link) {
         boolean usesAlternatePorts =
                 IntStream.rangeClosed(0, link).anyMatch(before -> "yes".equals(keys.text(key(before, "broadcast"))));
         return keys.intOrDefault(key(link, "mcastport"), BASE_PORT + (usesAlternatePorts ? 2 * link : link));
     }
 
-    /** Of each link by multicast: the file's, or one made of the cluster's name (config reference 4.2). */
+    /**
+     * Returns the group address of each multicast link: {@code mcastaddr}, or else an address derived from the cluster
+     * name (config reference 4.2).
+     */
     SortedMap<Integer, String> multicastAddresses(Map<Integer, InetAddress> localAddresses) {
         SortedMap<Integer, String> addresses = new TreeMap<>();
         localAddresses.forEach((link, local) -> {
@@ -179,7 +186,7 @@ public final class LinkSections {
         return isIpv6 ? "ff15::" + Integer.toHexString(id) : "239.192." + (id >>> Byte.SIZE) + "." + id % 0xff;
     }
 
-    /** The links that are in use, with the defaults filled in. */
+    /** Returns the settings of the links in use, including defaults. */
     SortedMap<Integer, InterfaceConfiguration> settings(
             Set<Integer> linkNumbers, long tokenMillis, List<String> warnings) {
         SortedMap<Integer, InterfaceConfiguration> links = new TreeMap<>();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public record LocalName(String text, String explanation) {
     /** Returns an explicitly specified name. */
     public static LocalName of(String given) {
-        return new LocalName(given, "no node of the list is called " + given);
+        return new LocalName(given, "the nodelist has no node named " + given);
     }
 
     /**
@@ -25,6 +25,6 @@ public record LocalName(String text, String explanation) {
             return of(given);
         }
         String machine = host.hostName();
-        return new LocalName(machine, "this machine is called " + machine + "; --node NAME " + effect);
+        return new LocalName(machine, "this machine's host name is " + machine + "; --node NAME " + effect);
     }
 }

@@ -21,20 +21,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The nodelist with resolved addresses and its rules (config reference 4.1, 4.3, 5). */
+/** Resolves and validates the nodelist (config reference 4.1, 4.3, 5). */
 final class NodeList {
     private static final long MAX_NODE_ID = 65_535;
 
     private final List<NodeEntry> entries;
     private final @Nullable NodeEntry local;
 
-    /** Addresses by position of the node and number of the link; one that did not resolve is missing. */
+    /** The resolved addresses, by node position and link number. Unresolved addresses are omitted. */
     private final Map<Integer, SortedMap<Integer, InetAddress>> resolved = new HashMap<>();
 
-    /** What of an address makes an id ({@code totem.clear_node_high_bit}). */
+    /** The bits of an IPv4 address that form a generated node id ({@code totem.clear_node_high_bit}). */
     private final long idMask;
 
-    /** Nodes without any address are no members of the ring and are left out, as Corosync does. */
+    /** Ignores nodes that have no address, as Corosync does. */
     NodeList(List<NodeEntry> entries, @Nullable NodeEntry local, boolean clearsHighBit, List<String> warnings) {
         idMask = clearsHighBit ? 0x7fff_ffffL : 0xffff_ffffL;
         List<NodeEntry> addressed = new ArrayList<>();
@@ -49,7 +49,7 @@ final class NodeList {
         this.local = local;
     }
 
-    /** Every link number that some node has. */
+    /** Returns the link numbers that at least one node uses. */
     SortedSet<Integer> linkNumbers() {
         SortedSet<Integer> numbers = new TreeSet<>();
         entries.forEach(entry -> numbers.addAll(entry.addresses().keySet()));
@@ -60,7 +60,7 @@ final class NodeList {
         return local != null && local.position() == entry.position();
     }
 
-    /** Resolves all addresses; the local ones first, as Corosync binds before it looks at the others. */
+    /** Resolves all addresses. The local node comes first, so that errors appear in Corosync's order. */
     void resolve(AddressResolver resolver, Problems problems) {
         if (local != null) {
             resolve(local, resolver, "bindnet", problems);
@@ -79,7 +79,7 @@ final class NodeList {
             if (address == null) {
                 problems.plain("failed to parse " + kind + " address '" + text + "'");
                 if (resolver.isUnanswered(text)) {
-                    problems.note("/etc/hosts does not have '" + text + "', and no name server answers");
+                    problems.note("'" + text + "' is not in /etc/hosts, and no name server responds");
                 }
             } else {
                 addresses.put(link, address);
@@ -88,7 +88,7 @@ final class NodeList {
         resolved.put(entry.position(), addresses);
     }
 
-    /** Node ids: there, small enough, each once. */
+    /** Checks that the node ids are present, in range and unique. */
     void validateIds(TotemTransport transport, Problems problems) {
         if (transport.isKnet()) {
             validateExplicitIds(problems);
@@ -118,7 +118,7 @@ final class NodeList {
         }
     }
 
-    /** Without knet an address of IPv4 is an id, too. */
+    /** Checks the ids for udp and udpu, where only IPv6 nodes need an explicit id. */
     private void validateGivenIds(Problems problems) {
         if (local != null && hasNoId(local)) {
             problems.plain("An IPV6 network requires that a node ID be specified");
@@ -137,25 +137,25 @@ final class NodeList {
                 && addressesOf(entry).values().stream().findFirst().orElse(null) instanceof Inet6Address;
     }
 
-    /** The address as a number: 10.55.0.1 is 171376641; 0 when there is none of IPv4. */
+    /** Returns the node's IPv4 address as a number (10.55.0.1 is 171376641), or 0 if it has none. */
     private long generatedId(NodeEntry entry) {
         return addressesOf(entry).values().stream().findFirst().orElse(null) instanceof Inet4Address address
                 ? ByteBuffer.wrap(address.getAddress()).getInt() & idMask
                 : 0;
     }
 
-    /** Once nothing is wrong: the nodes, those without an id with the one that their address is. */
+    /** Returns the nodes, with missing ids generated from their addresses. Call this after validation. */
     List<NodeEntry> withGeneratedIds() {
         return entries.stream()
                 .map(entry -> entry.nodeId() == 0 ? entry.withNodeId(generatedId(entry)) : entry)
                 .toList();
     }
 
-    /** What must hold before anything else: some link, a local node, and its address on every link. */
+    /** Checks that there is a link, and that the local node is listed and has an address on every link. */
     void validateLocal(LocalName name, Problems problems) {
         if (entries.isEmpty()) {
             problems.invalid("No interfaces defined");
-            problems.note("a node with an address is missing: nodelist { node { ring0_addr: ... } }");
+            problems.note("the file needs at least one node with an address: nodelist { node { ring0_addr: ... } }");
         } else if (local == null) {
             problems.invalid("No valid name found for local host");
             problems.note(name.explanation());
@@ -169,9 +169,9 @@ final class NodeList {
     }
 
     /**
-     * What must hold among all nodes.
+     * Checks that all nodes have the same links, and that each link uses one address family.
      *
-     * @param configured links with a setting of their own; one without an address counts as a link that no node has
+     * @param configured the links that have an interface section, even if no node has an address on them
      */
     void validateLinks(SortedSet<Integer> configured, Problems problems) {
         SortedSet<Integer> links = linkNumbers();
@@ -211,8 +211,9 @@ final class NodeList {
     }
 
     /**
-     * Names a loopback address among others, which leads nowhere but to this machine: mostly that of the machine's own name, for which
-     * some systems write 127.0.1.1 into {@code /etc/hosts}. A cluster on one machine has no others.
+     * Warns about a loopback address on a link that also has network addresses. The usual cause is that {@code
+     * /etc/hosts} maps the machine's own name to 127.0.1.1. A link with only loopback addresses is a valid
+     * single-machine cluster.
      */
     void noteLoopbackAddresses(Problems problems) {
         for (int link : linkNumbers()) {
@@ -232,12 +233,12 @@ final class NodeList {
         String text = String.valueOf(entry.addresses().get(link));
         String key = "ring" + link + "_addr of node " + entry.nodeId();
         return AddressLiteral.isHostName(text)
-                ? key + ", " + text + ", is " + address + " on this machine, where no other node gets to: give " + text
-                        + " its network address in /etc/hosts"
-                : key + " is " + text + ", where no other node gets to: write its network address";
+                ? key + ", " + text + ", is " + address + " on this machine, which other nodes cannot reach: map "
+                        + text + " to its network address in /etc/hosts"
+                : key + " is " + text + ", which other nodes cannot reach: use the node's network address";
     }
 
-    /** The checked nodes in the order of the file. */
+    /** Returns the validated nodes in file order. */
     List<NodeConfiguration> configurations() {
         return withGeneratedIds().stream()
                 .map(entry -> new NodeConfiguration(
@@ -247,7 +248,7 @@ final class NodeList {
                 .toList();
     }
 
-    /** The local node, once {@link #validateLocal} has found nothing wrong. */
+    /** Returns the local node. Call this only after {@link #validateLocal} has succeeded. */
     NodeEntry local() {
         return Objects.requireNonNull(local);
     }
@@ -257,7 +258,7 @@ final class NodeList {
         return local == null ? new TreeMap<>() : addressesOf(local);
     }
 
-    /** Index of the local node in {@link #configurations}. */
+    /** Returns the index of the local node in {@link #configurations}. */
     int localIndex() {
         return entries.indexOf(local);
     }

@@ -9,14 +9,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The grammar of corosync.conf (config reference 2): cuts bytes into lines, lines into sections and keys. Goes on behind a bad
- * line, so that one reading finds every problem.
+ * Parses the lines of corosync.conf into sections and keys (config reference 2). It continues after an invalid line, so
+ * that one pass finds every problem.
  */
 public final class GrammarParser {
-    /** Longest line in bytes without its newline; a carriage return counts. */
+    /** The maximum line length in bytes, including a carriage return but not the line feed. */
     static final int MAX_LINE_BYTES = 510;
 
-    /** Longest dotted path of a key in bytes. */
+    /** The maximum length of a key's dotted path in bytes. */
     static final int MAX_PATH_BYTES = 254;
 
     private final String file;
@@ -26,7 +26,7 @@ public final class GrammarParser {
     private boolean structureIntact = true;
     private boolean lineHasError;
 
-    /** Characters that were named already: a file may have one in every line. */
+    /** The unusual characters that have been reported. Each is reported once, as it may occur in every line. */
     private final Set<String> reportedCharacters = new HashSet<>();
 
     public GrammarParser(String file, Problems problems) {
@@ -35,9 +35,9 @@ public final class GrammarParser {
     }
 
     /**
-     * Feeds a whole file into a section.
+     * Parses a file and passes its contents to the top-level section.
      *
-     * @return whether every section and line was understood, so that only values can be wrong
+     * @return true if the syntax is valid; values may still be invalid
      */
     public boolean parse(byte[] content, Section top) {
         open.push(top);
@@ -62,12 +62,12 @@ public final class GrammarParser {
         while (zero < end && content[zero] != 0) {
             zero++;
         }
-        // Corosync reads lines as C strings: a zero byte ends them, and what then lacks its newline counts as too long.
+        // Corosync reads lines as C strings. A zero byte hides the newline, so it reports the line as too long.
         boolean isTruncated = zero < end && zero > start && !lastLine;
         if (end - start > MAX_LINE_BYTES || isTruncated) {
             reportStructureError("Line too long");
             if (isTruncated) {
-                problems.noteAtLine(file, lineNumber, "the line has a zero byte; type it anew");
+                problems.noteAtLine(file, lineNumber, "the line contains a zero byte; retype the line");
             }
             return;
         }
@@ -81,7 +81,8 @@ public final class GrammarParser {
         read(line, () -> LineText.bytes(content, start, textEnd));
         String unusualCharacter = lineHasError ? LineText.unusualCharacter(line) : LineText.invisibleCharacter(line);
         if (unusualCharacter != null && reportedCharacters.add(unusualCharacter)) {
-            problems.noteAtLine(file, lineNumber, "the line has the character " + unusualCharacter + "; type it anew");
+            problems.noteAtLine(
+                    file, lineNumber, "the line contains the character " + unusualCharacter + "; retype the line");
         }
     }
 
@@ -97,7 +98,7 @@ public final class GrammarParser {
             String value = LineText.trim(whole.substring(whole.indexOf(':') + 1));
             ReleaseRule rule = ReleaseRule.ofItem(join(open.element().path(), key), value, line);
             problems.deferAtLine(file, lineNumber, rule);
-            // Corosync takes the colon for the name where there is none.
+            // If the key is empty, Corosync uses the colon as the key.
             item(key.isEmpty() ? ":" : key, value, rule == null);
         } else if (line.indexOf('}') >= 0) {
             closeSection(line);
@@ -116,7 +117,7 @@ public final class GrammarParser {
         }
         if (!after.isEmpty()) {
             reportStructureError("Extra characters after opening bracket '{'");
-            // A brace within a value opens nothing, one before a comment does.
+            // Track the section if only a comment follows the brace, but not if the brace is part of a value.
             if (name.indexOf(':') < 0 && after.indexOf('}') < 0) {
                 open.push(new IgnoredSection(parent.path()));
             }
@@ -197,12 +198,12 @@ public final class GrammarParser {
         return path.getBytes(StandardCharsets.UTF_8).length > MAX_PATH_BYTES;
     }
 
-    /** Puts a name below a path. */
+    /** Appends a name to a dotted path. */
     static String join(String path, String name) {
         return path.isEmpty() ? name : path + "." + name;
     }
 
-    /** Drops blanks, and the colon behind a name; a colon in place of one stays, as in Corosync. */
+    /** Removes blanks and trailing colons from a section name. A lone colon stays, as in Corosync. */
     private static String trimName(String text) {
         String name = LineText.trim(text);
         int end = name.length();

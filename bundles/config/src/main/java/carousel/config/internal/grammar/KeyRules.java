@@ -10,9 +10,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Types and allowed words of the keys that the parser itself checks (config reference 2 and 4), by section. */
+/** The types and allowed values of the keys that the parser validates, by section (config reference 2 and 4). */
 public final class KeyRules {
-    /** A key's allowed words and the text for any other. */
+    /** The allowed values of a key, and the error message for any other value. */
     private record AllowedValues(List<String> allowed, String errorMessage) {}
 
     private static final Map<String, Map<String, NumberType>> TYPES = new HashMap<>();
@@ -70,7 +70,7 @@ public final class KeyRules {
         allowedValues("system", "allow_knet_handle_fallback", "Invalid system.allow_knet_handle_fallback", "yes no");
     }
 
-    /** The number of a link or a node, which no rule asks for. */
+    /** Matches the link or node number at the end of a section path. Rules do not depend on it. */
     private static final Pattern NUMBER = Pattern.compile("\\.[0-9]+$");
 
     private KeyRules() {}
@@ -87,7 +87,7 @@ public final class KeyRules {
                 .put(key, new AllowedValues(List.of(allowed.split(" ", -1)), errorMessage));
     }
 
-    /** The keys that have rules, by section. */
+    /** Returns the keys that have rules, by section. */
     static Map<String, Set<String>> names() {
         Map<String, Set<String>> names = new HashMap<>();
         TYPES.forEach((section, keys) ->
@@ -97,17 +97,17 @@ public final class KeyRules {
         return names;
     }
 
-    /** The integer type of a key, null for text. */
+    /** Returns the integer type of a key, or null if the key is a string. */
     static @Nullable NumberType numberType(String section, String key) {
         return TYPES.getOrDefault(section, Map.of()).get(key);
     }
 
     /**
-     * Checks a line and stores it.
+     * Validates a value and stores it.
      *
-     * @param section whose rules hold
+     * @param section the section whose rules apply
      * @param key the key within the section
-     * @param path where the value is stored
+     * @param path the full cmap key under which the value is stored
      */
     static void store(ConfigurationKeys keys, String section, String key, String path, String value)
             throws InvalidLineException {
@@ -137,9 +137,9 @@ public final class KeyRules {
     }
 
     /**
-     * Checks the new value of one key of the map and stores it, or takes the key away.
+     * Validates and stores a value that a client has written to cmap. A null value removes the key.
      *
-     * @param path the whole key
+     * @param path the full cmap key
      */
     public static void set(ConfigurationKeys keys, String path, @Nullable CmapValue value) throws InvalidLineException {
         if (value == null) {
@@ -152,7 +152,7 @@ public final class KeyRules {
         if (value instanceof CmapValue.IntegerValue number && numberType(section, key) == null) {
             keys.putNumber(path, number);
         } else if (value instanceof CmapValue.BinaryValue) {
-            throw new InvalidLineException("Value of key \"" + path + "\" is binary, expected a text or a number");
+            throw new InvalidLineException("Value of key \"" + path + "\" is binary, expected a string or a number");
         } else {
             store(keys, section, key, path, value.toString());
         }

@@ -21,10 +21,10 @@ final class KnownKeys {
     /** The load balancer's parser reports the unknown keys and sections below this one. */
     private static final String MAGLEV = "maglev";
 
-    /** Sections with commands, which have a notation of their own, or with values that may be secrets. */
+    /** Sections whose values may be commands or secrets. They are not checked for quotes and comments. */
     private static final Set<String> COMMANDS = Set.of(HEURISTICS, APPLICATION, ENVIRONMENT, MAGLEV);
 
-    /** Sections whose keys are the user's own, beside those that mean something. */
+    /** Sections in which users may add keys of their own. */
     private static final Set<String> OPEN = Set.of("nodelist.node", HEURISTICS, ENVIRONMENT, MAGLEV);
 
     /** Sections of Corosync 1 and 2 that distributions still ship, and the one in which libsam keeps its keys. */
@@ -100,42 +100,42 @@ final class KnownKeys {
         return NAMED_SATELLITE.matcher(path).matches() ? SATELLITE : path;
     }
 
-    /** Whether the section is known; the top of the file counts as one. */
+    /** Returns whether the section is known. The empty path, for the top level, is known. */
     static boolean isSection(String path) {
         return KEYS.containsKey(withPlaceholder(path));
     }
 
-    /** Whether the section is neither a mistake nor checked. */
+    /** Returns whether the section is accepted without checking its keys. */
     static boolean isIgnored(String path) {
         return IGNORED.contains(path) || path.startsWith(MAGLEV + ".");
     }
 
-    /** Whether people may put keys of their own into the section. */
+    /** Returns whether users may add keys of their own to the section. */
     static boolean isOpen(String path) {
         return OPEN.contains(path);
     }
 
-    /** Whether quotes and hashes may mean something in the section's values. */
+    /** Returns whether quotes and {@code #} can be intentional in the section's values. */
     static boolean hasCommands(String path) {
         return COMMANDS.contains(path);
     }
 
-    /** The keys of a section of Corosync. */
+    /** Returns the known keys of a section. */
     static Set<String> keys(String path) {
         return KEYS.getOrDefault(withPlaceholder(path), Set.of());
     }
 
-    /** Whether the key means something in the section. */
+    /** Returns whether the key is known in the section. */
     static boolean isKey(String path, String key) {
         return keys(path).contains(NUMBERED_ADDRESS.matcher(key).matches() ? "ringX_addr" : key);
     }
 
-    /** The sections in which the key means something. */
+    /** Returns the sections in which the key is known. */
     static List<String> sectionsWith(String key) {
         return KEYS.keySet().stream().filter(path -> isKey(path, key)).toList();
     }
 
-    /** All sections below the top, by their paths. */
+    /** Returns the paths of all known sections, except the top level. */
     static List<String> sections() {
         return KEYS.keySet().stream().filter(path -> !path.isEmpty()).toList();
     }

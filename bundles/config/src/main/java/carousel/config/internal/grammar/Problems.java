@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers what is wrong, so that one reading reports everything. */
+/** Collects the errors and notes of a configuration, so that all of them are reported together. */
 public final class Problems {
-    /** More than anybody reads; a file of another kind altogether does not fill the memory. */
+    /** Limits the memory that is used when the file is not a configuration at all. */
     static final int MAX_PROBLEMS = 1000;
 
     private static final String PARSE_ERROR = "parse error in config: ";
@@ -20,33 +20,33 @@ public final class Problems {
     private final String file;
     private final List<ConfigurationProblem> problems = new ArrayList<>();
 
-    /** Problems that depend on the release of Corosync, which may be named later than their lines. */
+    /** Problems that depend on the Corosync release, which the file may specify on a later line. */
     private final List<Deferred> deferred = new ArrayList<>();
 
     private record Deferred(int position, ReleaseRule rule, ConfigurationProblem problem) {}
 
-    /** What a reader of the file should know: behind the problems if there are any, else warnings. */
+    /** Additional hints. They are printed after the errors, or as warnings if there are no errors. */
     private final List<String> notes = new ArrayList<>();
 
     /** The section that each note about an unknown section names. */
     private final Map<String, String> sectionsByNote = new HashMap<>();
 
-    /** How many would not be, if a bundle came that offers what is asked for. */
+    /** The number of problems that deploying a missing provider would solve. */
     private int awaitingProviderCount;
 
-    /** Exit status of the first problem, as a daemon ends with it. */
+    /** The exit status that Corosync uses for the first problem. */
     private int exitStatus = ExitStatus.CONFIGURATION;
 
     public Problems(String file) {
         this.file = file;
     }
 
-    /** A problem of one line. */
+    /** Adds an error for one line. */
     void atLine(String lineFile, int line, String text) {
         add(ExitStatus.CONFIGURATION, new ConfigurationProblem(lineFile, line, text, ""));
     }
 
-    /** A problem of one line for some releases; null for none. */
+    /** Adds a release-dependent problem for one line, unless the rule is null. */
     void deferAtLine(String lineFile, int line, @Nullable ReleaseRule rule) {
         if (rule != null) {
             deferred.add(new Deferred(
@@ -54,7 +54,7 @@ public final class Problems {
         }
     }
 
-    /** A problem of the whole file for some releases; null for none. */
+    /** Adds a release-dependent problem for the whole file, unless the rule is null. */
     public void defer(@Nullable ReleaseRule rule) {
         if (rule != null) {
             deferred.add(new Deferred(
@@ -62,7 +62,7 @@ public final class Problems {
         }
     }
 
-    /** Decides what the release refuses, and what is a warning. */
+    /** Turns each deferred problem into an error or a warning, or drops it, depending on the release. */
     public void applyRelease(Release release) {
         int inserted = 0;
         for (Deferred entry : deferred) {
@@ -83,29 +83,29 @@ public final class Problems {
         deferred.clear();
     }
 
-    /** A problem that Corosync prints with {@code parse error in config:} before it. */
+    /** Adds an error that Corosync prints with the prefix {@code parse error in config:}. */
     public void invalid(String text) {
         add(ExitStatus.CONFIGURATION, new ConfigurationProblem(file, 0, text, PARSE_ERROR));
     }
 
-    /** A problem that Corosync prints as it is. */
+    /** Adds an error that Corosync prints without a prefix. */
     public void plain(String text) {
         add(ExitStatus.CONFIGURATION, new ConfigurationProblem(file, 0, text, ""));
     }
 
-    /** Adds a {@link #plain} problem that a bundle which is not there would solve. */
+    /** Adds a {@link #plain} error that deploying a provider would solve. */
     public void awaitingProvider(String text) {
         int before = problems.size();
         plain(text);
         awaitingProviderCount += problems.size() - before;
     }
 
-    /** A problem of the section {@code logging}. */
+    /** Adds an error in the section {@code logging}, which has its own exit status. */
     public void logging(String text) {
         add(ExitStatus.LOGGING, new ConfigurationProblem(file, 0, text, PARSE_ERROR));
     }
 
-    /** A problem that the quorum service finds when it starts; {@code provider} is whom it wanted to start. */
+    /** Adds the two lines that Corosync logs when a quorum provider fails to start. */
     public void quorum(String provider, String reason) {
         service(Speaker.QUORUM, "Quorum provider: " + provider + " failed to initialize.");
         service(Speaker.SERV, "Service engine 'corosync_quorum' failed to load for reason '" + reason + "'");
@@ -131,7 +131,7 @@ public final class Problems {
         }
     }
 
-    /** A sentence that is no reason to refuse the file, but may explain one. */
+    /** Adds a note, which does not reject the file but may explain an error. */
     public void note(String message) {
         if (notes.size() < MAX_PROBLEMS && !notes.contains(message)) {
             notes.add(message);
@@ -165,7 +165,7 @@ public final class Problems {
         return notes;
     }
 
-    /** Takes over the first problem of another reading, if it has one. */
+    /** Adds the first problem of another pass, if there is one. */
     public void addFirstOf(Problems others) {
         if (!others.problems.isEmpty()) {
             add(others.exitStatus, others.problems.get(0));

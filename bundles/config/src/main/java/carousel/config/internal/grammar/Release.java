@@ -24,7 +24,7 @@ public record Release(Version version, boolean isNamed) {
     static void check(String name) throws InvalidLineException {
         if (!name.matches("[0-9]{1,9}(\\.[0-9]{1,9}){0,3}")) {
             throw new InvalidLineException(
-                    "Invalid corosync_release. Should be a number as \"corosync -v\" prints it, for instance "
+                    "Invalid corosync_release. Should be a version as printed by \"corosync -v\", for" + " example "
                             + NEWEST);
         }
     }

@@ -39,7 +39,7 @@ public record ReleaseRule(Version first, String errorMessage, String remark) {
                         "Value of key \"" + path
                                 + "\" is expected to be number (0..63) or symbolical dscp value, but \"" + value
                                 + "\" was given",
-                        "taken as " + Dscp.of(value))
+                        "using " + Dscp.of(value))
                 : null;
     }
 
@@ -57,6 +57,6 @@ public record ReleaseRule(Version first, String errorMessage, String remark) {
 
     /** Returns the warning for a violation that is tolerated. */
     String warning() {
-        return "Corosync refuses this since " + first + ": " + errorMessage + (remark.isEmpty() ? "" : "; " + remark);
+        return "Corosync rejects this since " + first + ": " + errorMessage + (remark.isEmpty() ? "" : "; " + remark);
     }
 }

@@ -19,7 +19,7 @@ final class SpellingCheck {
 
     private SpellingCheck() {}
 
-    /** What is wrong with a key, null when nothing is. */
+    /** Returns a warning for an unknown or misplaced key, or null if the key is acceptable. */
     static @Nullable String ofKey(String section, String key) {
         if (!KnownKeys.isSection(section) || KnownKeys.isKey(section, key)) {
             return null;
@@ -43,30 +43,30 @@ final class SpellingCheck {
         return path + " is unknown to Corosync" + (place == null ? " and has no effect" : "; " + place);
     }
 
-    /** Says where a key belongs; null when that is nowhere, or could be anywhere. */
+    /** Returns a hint that names the key's section, or null if no section or more than two have the key. */
     private static @Nullable String placementHint(String key) {
         List<String> owners = KnownKeys.sectionsWith(key);
         return owners.isEmpty() || owners.size() > 2 ? null : belongsInMessage(key, owners);
     }
 
     private static String belongsInMessage(String key, List<String> owners) {
-        return key + " belongs into the section " + String.join(" or ", owners);
+        return key + " belongs in the section " + String.join(" or ", owners);
     }
 
-    /** What people take for notation and Corosync for a part of the value, null when there is nothing of the kind. */
+    /** Returns a warning for quotes or a trailing comment, which Corosync reads as part of the value, or null. */
     static @Nullable String ofValue(String section, String value) {
         if (!KnownKeys.isSection(section) || KnownKeys.hasCommands(section)) {
             return null;
         }
         if (value.contains(" #")) {
-            return "a comment needs a line of its own; here it belongs to the value \"" + value + "\"";
+            return "a comment must be on its own line; here it is part of the value \"" + value + "\"";
         }
         return value.matches("\"[^\"]*\"|'[^']*'")
-                ? "values stand without quotes; here they belong to the value " + value
+                ? "do not quote values; here the quotes are part of the value " + value
                 : null;
     }
 
-    /** What is wrong with the name of a section, null when nothing is. */
+    /** Returns a warning for an unknown or misplaced section, or null if the section is acceptable. */
     static @Nullable String ofSection(String parent, String path) {
         if (KnownKeys.isSection(path) || KnownKeys.isIgnored(path) || !KnownKeys.isSection(parent)) {
             return null;
@@ -76,7 +76,7 @@ final class SpellingCheck {
                 .filter(known -> lastName(known).equals(name))
                 .toList();
         if (!owners.isEmpty()) {
-            return "the section " + name + " is unknown to Corosync in this place; it belongs into " + parents(owners);
+            return "the section " + name + " is misplaced; it belongs in " + parents(owners);
         }
         List<String> siblings = KnownKeys.sections().stream()
                 .filter(known -> known.equals(GrammarParser.join(parent, lastName(known))))
@@ -101,7 +101,7 @@ final class SpellingCheck {
                 " or ",
                 paths.stream()
                         .map(path -> path.indexOf('.') < 0
-                                ? "the top of the file"
+                                ? "the top level of the file"
                                 : path.substring(0, path.lastIndexOf('.')))
                         .toList());
     }
@@ -110,7 +110,10 @@ final class SpellingCheck {
         return path.substring(path.lastIndexOf('.') + 1);
     }
 
-    /** The word that was probably meant: a third of its letters may be wrong, or its beginning be missing. */
+    /**
+     * Returns the known name that was probably meant, or null. Up to a third of its letters may differ, or a prefix
+     * such as {@code knet_} may be missing.
+     */
     private static @Nullable String nearest(String name, Collection<String> known) {
         String nearest = null;
         int smallest = Integer.MAX_VALUE;
@@ -127,7 +130,7 @@ final class SpellingCheck {
         return nearest == null && longer.size() == 1 ? longer.get(0) : nearest;
     }
 
-    /** How many letters have to be added, left out, replaced or swapped with the next to make one word of the other. */
+    /** Returns the edit distance, counting insertions, deletions, substitutions and adjacent transpositions. */
     static int distance(String one, String other) {
         int[][] steps = new int[one.length() + 1][other.length() + 1];
         for (int i = 0; i <= one.length(); i++) {

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a bundle declares about itself. None of its code runs to find that out.
+ * The metadata of a bundle, read without running any of its code.
  *
  * @param capabilities the header {@code Provide-Capability}
  * @param pids the configurations that its components read
@@ -28,7 +28,7 @@ record BundleJar(Path file, String symbolicName, String capabilities, Set<String
     private static final int MAX_DESCRIPTION_BYTES = 1 << 20;
     private static final Pattern COMPONENT = Pattern.compile("<(?:\\w+:)?component\\s[^>]*>");
 
-    /** Returns null for a file that a node does not take for a bundle either. */
+    /** Reads a jar. Returns null if it is unreadable or not a bundle. */
     static @Nullable BundleJar read(Path file) {
         try (JarFile jar = new JarFile(file.toFile(), false)) {
             Manifest manifest = jar.getManifest();

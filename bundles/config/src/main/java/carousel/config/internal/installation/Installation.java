@@ -44,7 +44,7 @@ public final class Installation {
         settingsFiles.removeIf(Installation::isJar);
     }
 
-    /** An update leaves the jars of the older version behind; the file LIST names those that count. */
+    /** Returns the jars that the file LIST names. An upgrade leaves the jars of the older version in the directory. */
     private static List<Path> listed(Path directory, Consumer<String> warnings) {
         Path list = directory.resolve("LIST");
         if (Files.exists(list)) {

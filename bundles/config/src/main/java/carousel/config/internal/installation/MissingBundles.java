@@ -65,7 +65,7 @@ public final class MissingBundles {
     }
 
     /**
-     * Returns what a node would start without.
+     * Returns a warning for each configured feature that a node would start without.
      *
      * @param transports the names of the link transports that are offered
      */

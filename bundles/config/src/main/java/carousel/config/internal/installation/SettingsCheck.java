@@ -31,7 +31,7 @@ public final class SettingsCheck {
     private final Directories directories;
     private final Validators validators;
 
-    /** What a reference in a value can name. */
+    /** The properties that a {@code ${...}} reference in a value can use. */
     private final Map<String, String> properties = new HashMap<>();
 
     private final List<String> messages = new ArrayList<>();

@@ -23,7 +23,10 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** What is different between a running configuration and the one its file has now, and whether that may be changed (config reference 9). */
+/**
+ * Compares the running configuration with a new one and checks that the changes are allowed at run time (config
+ * reference 9).
+ */
 public final class ConfigurationComparison {
     private static final String RUNTIME_TOTEM = "runtime.config.totem.";
 
@@ -39,7 +42,7 @@ public final class ConfigurationComparison {
         this.after = byId(next);
     }
 
-    /** What an open socket and a working link manager keep until the link or the node starts again. */
+    /** Returns the new configuration with the running link ports and link mode, which a reload cannot change. */
     private static ClusterConfiguration withKeptSettings(ClusterConfiguration running, ClusterConfiguration read) {
         SortedMap<Integer, InterfaceConfiguration> interfaces = new TreeMap<>(read.interfaces());
         List<String> warnings = new ArrayList<>(read.warnings());
@@ -53,7 +56,7 @@ public final class ConfigurationComparison {
             return link.withPort(open.port());
         });
         if (running.knet().policy() != read.knet().policy()) {
-            warnings.add("totem.link_mode takes effect when the node starts again.");
+            warnings.add("totem.link_mode takes effect when the node restarts.");
         }
         return new ClusterConfiguration(
                 read.file(),
@@ -80,7 +83,7 @@ public final class ConfigurationComparison {
                         NodeConfiguration::nodeId, Function.identity(), (first, second) -> first, TreeMap::new));
     }
 
-    /** Refuses what a running node cannot do. */
+    /** Rejects the changes that a running node cannot apply. */
     public void validate(Problems problems) throws ConfigurationException {
         int runningId = running.local().nodeId();
         if (next.local().nodeId() != runningId) {
@@ -115,7 +118,7 @@ public final class ConfigurationComparison {
         boolean noLinkRemains = Collections.disjoint(
                 running.interfaces().keySet(), next.interfaces().keySet());
         if (noLinkRemains) {
-            problems.plain("No link of the running configuration is left in the new one.");
+            problems.plain("The new configuration removes all existing links; keep at least one.");
         }
         if (interfaceChanged || noLinkRemains) {
             problems.plain(
@@ -183,13 +186,16 @@ public final class ConfigurationComparison {
         return List.copyOf(changes);
     }
 
-    /** What the interface of a link-local address is called, which is no part of the address. */
+    /** Returns the interface name of a link-local address, which address comparison ignores. */
     private static String interfaceOf(ClusterConfiguration configuration, int link) {
         InetAddress own = configuration.local().addresses().get(link);
         return own == null ? "" : AddressText.interfaceOf(own);
     }
 
-    /** Finds changed settings by the values in use, so that a changed formula counts and a key set to its default does not. */
+    /**
+     * Returns the totem keys whose effective values differ. This includes derived values, and excludes a key that was
+     * only set to its default.
+     */
     private SortedSet<String> totemKeys() {
         SortedSet<String> changed = new TreeSet<>();
         for (String key : keys().subMap(RUNTIME_TOTEM, RUNTIME_TOTEM + Character.MAX_VALUE)

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Texts that getaddrinfo(3) of glibc 2.36 takes for addresses, with its results. */
+/** The strings that getaddrinfo(3) of glibc 2.36 accepts as addresses, with its results. */
 class AddressLiteralTest {
     @ParameterizedTest
     @CsvSource({
@@ -101,7 +101,7 @@ class AddressLiteralTest {
         assertFalse(AddressLiteral.isHostName(text));
     }
 
-    /** The interface may come later, so it is kept as a text. */
+    /** The interface may not exist yet, so its name is kept as a string. */
     @Test
     void linkLocalAddressKeepsItsInterface() {
         Inet6Address address = assertInstanceOf(Inet6Address.class, AddressLiteral.parse("fe80::1%if0"));

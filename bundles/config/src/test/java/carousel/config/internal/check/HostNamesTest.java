@@ -41,19 +41,19 @@ class HostNamesTest {
             totem() + nodelist(node(HOST, 1, "ring0_addr: 10.0.0.1"), node("b", 2, "ring0_addr: two"));
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    private ReaderFixture reading;
+    private ReaderFixture fixture;
 
     @BeforeEach
     void setUp() {
-        reading = new ReaderFixture(folder);
+        fixture = new ReaderFixture(directory);
     }
 
-    /** What a running node makes of another file, in the steps of its loop. */
+    /** Plans a reload in the same steps as the node's event loop. */
     private ConfigurationDraft draft(ClusterConfiguration running, String text) throws IOException {
-        Files.writeString(reading.file(), text.replace(HOST, "here"));
-        return reading.reader().draft(running, null);
+        Files.writeString(fixture.file(), text.replace(HOST, "here"));
+        return fixture.reader().draft(running, null);
     }
 
     private static String addressOfTwo(ReloadPlan plan) {
@@ -63,8 +63,8 @@ class HostNamesTest {
 
     @Test
     void resolvesNamesSeparatelyFromPlanning() throws Exception {
-        ClusterConfiguration running = reading.read(ALONE);
-        reading.host.name("two", "10.0.0.2");
+        ClusterConfiguration running = fixture.read(ALONE);
+        fixture.host.name("two", "10.0.0.2");
         ConfigurationDraft draft = draft(running, WITH_TWO);
         assertEquals(Optional.empty(), draft.plan(running));
         draft.lookUpNames().join();
@@ -73,26 +73,26 @@ class HostNamesTest {
 
     @Test
     void resolvesNamesAgainAtEachRead() throws Exception {
-        ClusterConfiguration running = reading.read(ALONE);
-        Files.writeString(reading.file(), WITH_TWO.replace(HOST, "here"));
-        CorosyncConfigurationReader reader = reading.reader();
+        ClusterConfiguration running = fixture.read(ALONE);
+        Files.writeString(fixture.file(), WITH_TWO.replace(HOST, "here"));
+        CorosyncConfigurationReader reader = fixture.reader();
         assertThrows(ConfigurationException.class, () -> reader.reread(running, null));
-        reading.host.name("two", "10.0.0.2");
+        fixture.host.name("two", "10.0.0.2");
         assertEquals("10.0.0.2", addressOfTwo(reader.reread(running, null)));
-        reading.host.name("two", "10.0.0.3");
+        fixture.host.name("two", "10.0.0.3");
         assertEquals("10.0.0.3", addressOfTwo(reader.reread(running, null)));
     }
 
-    /** Whatever becomes of it while names are looked up. */
+    /** The file may change while names are being resolved. */
     @Test
     void draftKeepsContentAsRead() throws Exception {
-        ClusterConfiguration running = reading.read(ALONE);
-        reading.host.name("two", "10.0.0.2");
-        Files.write(reading.authkey(), ReaderFixture.key(200));
+        ClusterConfiguration running = fixture.read(ALONE);
+        fixture.host.name("two", "10.0.0.2");
+        Files.write(fixture.authkey(), ReaderFixture.key(200));
         ConfigurationDraft draft = draft(running, WITH_TWO.replace("version: 2", "version: 2\ncrypto_hash: sha1"));
         assertTrue(draft.plan(running).isEmpty());
-        Files.writeString(reading.file(), "");
-        Files.write(reading.authkey(), ReaderFixture.key(201));
+        Files.writeString(fixture.file(), "");
+        Files.write(fixture.authkey(), ReaderFixture.key(201));
         draft.lookUpNames().join();
         ReloadPlan plan = draft.plan(running).orElseThrow();
         assertEquals(2, plan.next().nodes().size());
@@ -101,23 +101,23 @@ class HostNamesTest {
                 Objects.requireNonNull(plan.next().knet().crypto()).key());
     }
 
-    /** The host name is nobody's, so the local addresses are held against the list. */
+    /** No node has the host name, so the local addresses are compared with the nodelist. */
     @Test
     void doesNotResolveAddressLiterals() throws Exception {
-        reading.host.local("127.0.0.1").local("10.0.0.2");
+        fixture.host.local("127.0.0.1").local("10.0.0.2");
         String text = totem()
                 + nodelist(
                         " node {\n nodeid: 1\n ring0_addr: 10.0.0.1\n }\n node {\n nodeid: 2\n ring0_addr: 10.0.0.2\n }\n");
-        Files.writeString(reading.file(), text);
-        CorosyncConfigurationReader reader = reading.reader(reading.host.with(new Nobody()));
-        assertEquals(2, reader.read(reading.file(), null).local().nodeId());
+        Files.writeString(fixture.file(), text);
+        CorosyncConfigurationReader reader = fixture.reader(fixture.host.with(new Nobody()));
+        assertEquals(2, reader.read(fixture.file(), null).local().nodeId());
     }
 
     @Test
     void keyChangeKeepsResolvedAddresses() throws Exception {
-        reading.host.name("two", "10.0.0.2");
-        ClusterConfiguration running = reading.read(WITH_TWO);
-        CorosyncConfigurationReader reader = reading.reader(reading.host.with(new Nobody()));
+        fixture.host.name("two", "10.0.0.2");
+        ClusterConfiguration running = fixture.read(WITH_TWO);
+        CorosyncConfigurationReader reader = fixture.reader(fixture.host.with(new Nobody()));
         ReloadPlan plan = reader.draft(running, null, "totem.token", CmapValue.unsigned32(2000))
                 .plan(running)
                 .orElseThrow();
@@ -140,10 +140,10 @@ class HostNamesTest {
 
     @Test
     void distinguishesResolverFailureFromUnknownName() throws Exception {
-        ClusterConfiguration running = reading.read(ALONE);
-        Files.writeString(reading.file(), WITH_TWO.replace(HOST, "here"));
+        ClusterConfiguration running = fixture.read(ALONE);
+        Files.writeString(fixture.file(), WITH_TWO.replace(HOST, "here"));
         String unknown = "failed to parse node address 'two'";
-        assertEquals(List.of(unknown), problems(reading.host, running));
+        assertEquals(List.of(unknown), problems(fixture.host, running));
         HostNames failing = new HostNames() {
             @Override
             public List<InetAddress> addresses(String name) throws IOException {
@@ -156,12 +156,12 @@ class HostNamesTest {
             }
         };
         assertEquals(
-                List.of(unknown, "/etc/hosts does not have 'two', and no name server answers"),
-                problems(reading.host.with(failing), running));
+                List.of(unknown, "'two' is not in /etc/hosts, and no name server responds"),
+                problems(fixture.host.with(failing), running));
     }
 
     private List<String> problems(HostSystem host, ClusterConfiguration running) {
-        CorosyncConfigurationReader reader = reading.reader(host);
+        CorosyncConfigurationReader reader = fixture.reader(host);
         return assertThrows(ConfigurationException.class, () -> reader.reread(running, null)).problems().stream()
                 .map(ConfigurationProblem::text)
                 .toList();
@@ -170,14 +170,14 @@ class HostNamesTest {
     /** Debian and Ubuntu write 127.0.1.1 for a machine's own name into /etc/hosts. */
     @Test
     void warnsAboutLoopbackAmongNetworkAddresses() throws Exception {
-        reading.host.name("here", "127.0.1.1").name("there", "10.0.0.2").name("also-here", "127.0.0.1");
+        fixture.host.name("here", "127.0.1.1").name("there", "10.0.0.2").name("also-here", "127.0.0.1");
         assertEquals(
                 List.of(
-                        "ring0_addr of node 1, here, is 127.0.1.1 on this machine, where no other node gets to: give here its"
-                                + " network address in /etc/hosts"),
+                        "ring0_addr of node 1, here, is 127.0.1.1 on this machine, which other nodes cannot reach: map here to its network address in /etc/hosts"),
                 warnings("here", "there"));
         assertEquals(
-                List.of("ring0_addr of node 1 is 127.0.0.1, where no other node gets to: write its network address"),
+                List.of(
+                        "ring0_addr of node 1 is 127.0.0.1, which other nodes cannot reach: use the node's network address"),
                 warnings("127.0.0.1", "there"));
         assertEquals(List.of(), warnings("here", "also-here"), "a cluster on one machine");
         assertEquals(List.of(), warnings("10.0.0.1", "there"));
@@ -185,7 +185,7 @@ class HostNamesTest {
 
     private List<String> warnings(String own, String other) throws Exception {
         String nodes = nodelist(node(HOST, 1, "ring0_addr: " + own), node("b", 2, "ring0_addr: " + other));
-        return reading.read(totem() + nodes).warnings();
+        return fixture.read(totem() + nodes).warnings();
     }
 
     @Test

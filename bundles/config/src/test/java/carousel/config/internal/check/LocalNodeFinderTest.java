@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Which node am I (config reference 6). */
+/** Tests how a node finds itself in the nodelist (config reference 6). */
 class LocalNodeFinderTest {
     private final List<NodeEntry> nodes = new ArrayList<>();
     private final FakeHost host = new FakeHost("unused");
@@ -27,7 +27,7 @@ class LocalNodeFinderTest {
         return this;
     }
 
-    /** As a reading does, which goes on until nothing is missing. */
+    /** Repeats the search until all names are resolved, as the reader does. */
     private @Nullable NodeEntry find(String hostName) {
         NameTable names = new NameTable();
         NameLookup lookup = new NameLookup(() -> host, NameLookup.TIMEOUT_MILLIS);

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Mistyped and misplaced keys are named, and nothing else. */
 class SpellingCheckTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @ParameterizedTest
     @CsvSource({
@@ -47,13 +47,13 @@ class SpellingCheckTest {
 
     @Test
     void suggestsSectionForMisplacedKey() {
-        assertEquals("token belongs into the section totem", SpellingCheck.ofKey("", "token"));
-        assertEquals("token belongs into the section totem", SpellingCheck.ofKey("", "totem.token"));
+        assertEquals("token belongs in the section totem", SpellingCheck.ofKey("", "token"));
+        assertEquals("token belongs in the section totem", SpellingCheck.ofKey("", "totem.token"));
         assertEquals(
-                "totem.two_node is unknown to Corosync; two_node belongs into the section quorum",
+                "totem.two_node is unknown to Corosync; two_node belongs in the section quorum",
                 SpellingCheck.ofKey("totem", "two_node"));
         assertEquals(
-                "nodelist.ring1_addr is unknown to Corosync; ring1_addr belongs into the section nodelist.node",
+                "nodelist.ring1_addr is unknown to Corosync; ring1_addr belongs in the section nodelist.node",
                 SpellingCheck.ofKey("nodelist", "ring1_addr"));
         assertEquals("totem.foo is unknown to Corosync and has no effect", SpellingCheck.ofKey("totem", "foo"));
     }
@@ -114,7 +114,7 @@ class SpellingCheckTest {
                         "}")
                 + NODES
                 + "logging {\nfunction_name: on\ntimestamp: on\nlogger_subsys {\nsubsys: QUORUM\ndebug: off\n}\n}\n";
-        assertEquals(List.of(), new ReaderFixture(folder).read(file).warnings());
+        assertEquals(List.of(), new ReaderFixture(directory).read(file).warnings());
     }
 
     @Test
@@ -122,7 +122,7 @@ class SpellingCheckTest {
         String secret = "hush #" + "k".repeat(128);
         String file =
                 totem("key: " + secret) + NODES + "sam {\napplication {\nenvironment {\nA: " + secret + "\n}\n}\n}\n";
-        assertEquals(List.of(), new ReaderFixture(folder).read(file).warnings());
+        assertEquals(List.of(), new ReaderFixture(directory).read(file).warnings());
     }
 
     @Test
@@ -133,11 +133,9 @@ class SpellingCheckTest {
         assertEquals(
                 "the section totem.interfaces is unknown to Corosync; did you mean interface?",
                 SpellingCheck.ofSection("totem", "totem.interfaces"));
+        assertEquals("the section node is misplaced; it belongs in nodelist", SpellingCheck.ofSection("", "node"));
         assertEquals(
-                "the section node is unknown to Corosync in this place; it belongs into nodelist",
-                SpellingCheck.ofSection("", "node"));
-        assertEquals(
-                "the section quorum is unknown to Corosync in this place; it belongs into the top of the file",
+                "the section quorum is misplaced; it belongs in the top level of the file",
                 SpellingCheck.ofSection("totem", "totem.quorum"));
         assertNull(SpellingCheck.ofSection("foo", "foo.node"));
     }
@@ -154,10 +152,10 @@ class SpellingCheckTest {
     @Test
     void warnsAboutQuotesAndTrailingComments() {
         assertEquals(
-                "a comment needs a line of its own; here it belongs to the value \"node1 # first\"",
+                "a comment must be on its own line; here it is part of the value \"node1 # first\"",
                 SpellingCheck.ofValue("nodelist.node", "node1 # first"));
         assertEquals(
-                "values stand without quotes; here they belong to the value \"node1\"",
+                "do not quote values; here the quotes are part of the value \"node1\"",
                 SpellingCheck.ofValue("nodelist.node", "\"node1\""));
         assertNotNull(SpellingCheck.ofValue("totem", "''"));
         for (String value : List.of("", "\"", "a\"b\"", "#1", "\"a\" \"b\"")) {
@@ -167,18 +165,18 @@ class SpellingCheckTest {
 
     @Test
     void warningsNameTheLine() throws Exception {
-        ReaderFixture reading = new ReaderFixture(folder);
+        ReaderFixture fixture = new ReaderFixture(directory);
         assertEquals(
-                List.of(reading.file() + ":3: totem.tokken is unknown to Corosync; did you mean token?"),
-                reading.read(totem("tokken: 1000", "extra_sections: db, pacemaker") + NODES
+                List.of(fixture.file() + ":3: totem.tokken is unknown to Corosync; did you mean token?"),
+                fixture.read(totem("tokken: 1000", "extra_sections: db, pacemaker") + NODES
                                 + "pacemaker {\ntokken: 1\n}\n")
                         .warnings());
         assertEquals(
                 List.of(
                         "parse error in config: No interfaces defined",
                         "corosync.conf:4: the section notelist is unknown to Corosync; did you mean nodelist?",
-                        "a node with an address is missing: nodelist { node { ring0_addr: ... } }"),
-                reading.problems(totem()
+                        "the file needs at least one node with an address: nodelist { node { ring0_addr: ... } }"),
+                fixture.problems(totem()
                         + nodelist(node(HOST, 1, "ring0_addr: 127.0.0.1")).replace("nodelist", "notelist")));
     }
 }

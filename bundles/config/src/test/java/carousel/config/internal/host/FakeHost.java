@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/** A machine made of tables. */
+/** A host whose names and addresses the test defines. */
 public final class FakeHost implements HostSystem, HostNames {
     final Map<String, List<InetAddress>> names = new HashMap<>();
     final Map<InetAddress, String> reverseNames = new HashMap<>();
@@ -36,7 +36,7 @@ public final class FakeHost implements HostSystem, HostNames {
         return this;
     }
 
-    /** Another resolver from now on. */
+    /** Replaces the resolver. */
     public FakeHost with(HostNames other) {
         resolver = other;
         return this;
