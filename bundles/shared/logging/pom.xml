@@ -3,7 +3,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>carousel</groupId><artifactId>carousel.cnf</artifactId><version>0.3.0</version><relativePath>../../../cnf</relativePath></parent>
-  <!-- The node's SLF4J provider. It stands on the class path, outside the framework, so that it outlives every bundle; its manifest is for bnd's borders. -->
+  <!-- The node's SLF4J provider. It is on the class path so that it outlives every bundle. The manifest only serves bnd's import check. -->
   <artifactId>carousel.logging</artifactId>
   <name>Carousel Logging</name>
 </project>

@@ -38,12 +38,24 @@ class PacketBatchesTest {
         put("a", 1, 4);
         put("b", 2, MAX_PACKET_BYTES);
         loop.run();
-        assertEquals(List.of(), received, "nobody has handed them over");
+        assertEquals(List.of(), received, "the batch has not been submitted");
         batches.submit();
         put("a", 3, 1_000);
         batches.submit();
         loop.run();
         assertEquals(List.of("a 1 4", "b 2 65536", "a 3 1000"), received);
+    }
+
+    @Test
+    @SuppressWarnings("deprecation")
+    void releasedNamesStillDeliverPackets() throws InterruptedException {
+        ByteBuffer buffer = batches.room();
+        assertNotNull(buffer);
+        buffer.putInt(7);
+        batches.add("a");
+        batches.handOver();
+        loop.run();
+        assertEquals(List.of("a 7 4"), received);
     }
 
     @Test
@@ -68,7 +80,7 @@ class PacketBatchesTest {
         assertEquals(List.of("a 1 4", "bad 2 4", "a 3 4"), received);
     }
 
-    /** While the loop has them all. */
+    /** The reader blocks while the loop holds all batches. */
     @Test
     void closeReleasesBlockedReader() throws InterruptedException {
         for (int i = 0; i < 16; i++) {

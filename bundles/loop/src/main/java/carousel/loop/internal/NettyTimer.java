@@ -79,8 +79,8 @@ final class NettyTimer implements LoopTimer, Runnable {
 
     private void checkThread() {
         if (!loop.inEventLoop()) {
-            throw new IllegalStateException("A timer of the event loop was used on thread "
-                    + Thread.currentThread().getName() + ", expected the loop's own.");
+            throw new IllegalStateException("An event loop timer was used on thread "
+                    + Thread.currentThread().getName() + "; use it only on the event loop.");
         }
     }
 }

@@ -94,7 +94,8 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
             LOGGER.info("The event loop runs on epoll.");
         } else {
             LOGGER.info(
-                    "The event loop runs on NIO, because epoll cannot be had: {}", reason(Epoll.unavailabilityCause()));
+                    "The event loop runs on NIO, because epoll is unavailable: {}",
+                    reason(Epoll.unavailabilityCause()));
         }
     }
 
@@ -138,7 +139,8 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
         while (!netty.inEventLoop() && !terminated.awaitUninterruptibly(1, TimeUnit.SECONDS)) {
             if (loadAwareNanos.getAsLong() - beginNanos >= TimeUnit.SECONDS.toNanos(STOP_TIMEOUT_SECONDS)) {
                 LOGGER.warn(
-                        "The event loop still runs a task and could not be ended within {} s.", STOP_TIMEOUT_SECONDS);
+                        "The event loop did not stop within {} s because a task is still running.",
+                        STOP_TIMEOUT_SECONDS);
                 return;
             }
         }

@@ -54,7 +54,7 @@ class NodeEventLoopTest {
         }
     }
 
-    /** Netty keeps what channels and tasks throw from the loop, but not this. */
+    /** Netty shields the loop from exceptions of channels and tasks, but not from this one. */
     private static final class FailingHandle extends NioSelectableChannelIoHandle<Pipe.SourceChannel> {
         FailingHandle(Pipe.SourceChannel channel) {
             super(channel);
@@ -96,7 +96,7 @@ class NodeEventLoopTest {
         assertFalse(status.isDone());
     }
 
-    /** A turn of the loop that lasts long, beside time that the test lets pass. */
+    /** Simulates a stuck task, with a manual clock. */
     @Test
     void isNotAliveIfStuckOrTerminated() throws Exception {
         AtomicLong ownNanos = new AtomicLong();

@@ -20,17 +20,20 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** A loop in real time shares its processor with a thread that gives it tasks, and interrupts that at any instruction. */
+/** A real-time loop shares a CPU with a thread that submits tasks, and can preempt it at any instruction. */
 @EnabledOnOs(OS.LINUX)
 @Timeout(120)
 class RealTimeLoopTest {
     private static final int INTERRUPTIONS = 5000;
     private static final long PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
-    /** A turn takes less than a thousandth of this; one that waits for the other thread takes what the kernel allows, some 900 ms. */
+    /**
+     * A normal iteration takes under a thousandth of this. One that spins runs until the kernel throttles it, about 900
+     * ms.
+     */
     private static final long SPIN_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
-    /** Wakes the loop again and again; its result is the most processor time that the loop took from one time to the next. */
+    /** Wakes the loop repeatedly. The result is the highest CPU time that the loop used between two wake-ups. */
     private static final class Interruptions {
         private final CompletableFuture<Long> mostNanos = new CompletableFuture<>();
         private final LoopTimer timer;
@@ -92,7 +95,7 @@ class RealTimeLoopTest {
         }
     }
 
-    /** Onto the first processor that the process has. */
+    /** Pins the thread to the first CPU that the process may use. */
     private static boolean pin(String threadId) throws IOException, InterruptedException {
         String first = Files.readString(Path.of("/proc/self/status"))
                 .replaceFirst("(?s).*Cpus_allowed_list:\\s*(\\d+).*", "$1");

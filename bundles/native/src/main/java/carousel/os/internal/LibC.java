@@ -34,7 +34,7 @@ final class LibC {
             throw new UnsatisfiedLinkError("only 64-bit Linux is supported");
         }
         if (!CpuArchitecture.isSupported(CpuArchitecture.name())) {
-            throw new UnsatisfiedLinkError("the numbers of Linux on " + CpuArchitecture.name() + " are not known");
+            throw new UnsatisfiedLinkError("the CPU architecture " + CpuArchitecture.name() + " is not supported");
         }
         Native.register(LibC.class, NativeLibrary.getProcess());
         loaded = true;

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Offers what the C library can do, as services of their own. When JNA cannot load, for instance because its library lies
- * on a file system without execution, there are none, and the node runs without them.
+ * Registers the services that need the C library. If JNA cannot load, for example because its library is on a noexec
+ * file system, none are registered and the node runs without them.
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
@@ -78,12 +78,12 @@ public final class LibCComponent {
             registrations.add(context.registerService(Watchdogs.class, new LibCWatchdogs(), null));
             registrations.add(context.registerService(SocketMarks.class, new LibCSocketMarks(), null));
         } catch (LinkageError e) {
-            LOGGER.warn("The C library cannot be called, the node runs without: {}", reason(e));
+            LOGGER.warn("The C library cannot be called, so the node runs without native features: {}", reason(e));
             LOGGER.debug("JNA cannot load.", e);
         }
     }
 
-    /** Takes the services back. */
+    /** Unregisters the services. */
     @Deactivate
     void deactivate() {
         registrations.forEach(ServiceRegistration::unregister);

@@ -130,7 +130,7 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
                 watch.endBoosts(); // the bundle is stopping
             }
         } catch (SchedulingRefusedException e) {
-            LOGGER.debug("Compilers are not watched", e);
+            LOGGER.debug("Starved JIT compiler threads cannot be boosted", e);
         }
     }
 
@@ -139,7 +139,7 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
         if (LibC.sched_setscheduler(threadId, (realTime ? SCHED_RR : SCHED_OTHER) | SCHED_RESET_ON_FORK, priority)
                 != 0) {
             LOGGER.debug(
-                    "Compiler thread {} is scheduled as before: {}",
+                    "Cannot change the scheduling of compiler thread {}: {}",
                     threadId,
                     LibC.failure().getMessage());
         }

@@ -10,14 +10,14 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 
-/** Files mapped by mmap(2). */
+/** Implements shared memory with files that are mapped by mmap(2). */
 public final class LibCSharedMemory implements SharedMemory {
     private static final int O_RDWR = 2;
     private static final int O_CREAT = 0x40;
     private static final int O_EXCL = 0x80;
     private static final int O_CLOEXEC = 0x80000;
     private static final int O_NOFOLLOW = CpuArchitecture.noFollow(CpuArchitecture.name());
-    /** So that what is no file does not make the caller wait. */
+    /** Prevents open(2) from blocking if the path is a FIFO or a device. */
     private static final int O_NONBLOCK = 0x800;
 
     private static final int SEEK_END = 2;
@@ -34,9 +34,9 @@ public final class LibCSharedMemory implements SharedMemory {
     private static final long MAP_FAILED = -1;
 
     /**
-     * Ready to be asked.
+     * Loads the C library.
      *
-     * @throws LinkageError when the C library cannot be called
+     * @throws LinkageError if the C library cannot be called
      */
     public LibCSharedMemory() {
         LibC.load();
@@ -56,7 +56,7 @@ public final class LibCSharedMemory implements SharedMemory {
             throw LibC.failure();
         }
         try {
-            // Without the room a write to the mapping would end the process (SIGBUS) when the disk is full.
+            // Reserve the space now. Otherwise a write to the mapping raises SIGBUS when the file system is full.
             int errno = LibC.posix_fallocate(descriptor, 0, sizeBytes);
             if (errno != 0) {
                 throw LibC.failure(errno);
@@ -119,14 +119,15 @@ public final class LibCSharedMemory implements SharedMemory {
     }
 
     /**
-     * A mapping. glibc keeps a semaphore in one int64 on all 64-bit machines: its value below, how many wait above (ipc-wire 2.1). So it is
-     * changed here, and only who has somebody to wake calls the library.
+     * A mapped region. On all 64-bit platforms, glibc stores a semaphore in one int64: the value in the low half and
+     * the number of waiters in the high half (ipc-wire 2.1). This class updates it directly, and calls the library only
+     * to wake a waiter.
      */
     private static final class MappedRegion implements Region {
         private static final VarHandle LONGS =
                 MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
-        /** Always 0, which the compiler does not know: it would leave the array out. */
+        /** Always 0. It is volatile so that the JIT compiler cannot remove the allocation that uses it. */
         private static volatile int zero;
 
         private final long address;
@@ -190,14 +191,15 @@ public final class LibCSharedMemory implements SharedMemory {
 
         private long read(int offset) {
             long value = (long) LONGS.getVolatile(bytes, offset);
-            raisePendingFault(); // else it may be anything
+            raisePendingFault(); // After a fault, the value is undefined.
             return value;
         }
 
         /**
-         * The virtual machine goes on behind an access to memory that its file does not have any more, and throws an InternalError when the thread is
-         * next in the virtual machine itself, wherever that is. To make an array of arrays is the cheapest that always goes there; a native
-         * method that comes back is not asked.
+         * Makes the JVM throw a pending InternalError now. After an access to a mapping whose file was truncated, the
+         * JVM continues and throws only when the thread next enters the VM runtime, which can be anywhere. Allocating a
+         * two-dimensional array is the cheapest operation that always enters it; returning from a native method does
+         * not.
          */
         private static void raisePendingFault() {
             byte[][] unused = new byte[zero][0];
@@ -205,7 +207,7 @@ public final class LibCSharedMemory implements SharedMemory {
 
         private void requireOpen() {
             if (closed) {
-                throw new IllegalStateException("The memory was given back.");
+                throw new IllegalStateException("The shared memory region is closed.");
             }
         }
 

@@ -42,7 +42,7 @@ public final class LibCSocketErrors implements SocketErrors {
             count++;
             SocketError error = message.error();
             if (error == null) {
-                LOGGER.debug("An entry of an error queue is not about a packet.");
+                LOGGER.debug("Ignoring an error queue entry that does not describe a packet.");
             } else {
                 handler.failed(error);
             }

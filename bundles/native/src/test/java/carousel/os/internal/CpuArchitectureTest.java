@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** As the headers of glibc 2.36 and Linux 6.1 have it. */
+/** The expected values come from the headers of glibc 2.36 and Linux 6.1. */
 class CpuArchitectureTest {
     @Test
     void usesArmValueOfNoFollow() {

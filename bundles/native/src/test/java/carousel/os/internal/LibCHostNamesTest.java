@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** What the system answers without asking a name server: every machine knows its loopback addresses. */
+/** Uses only loopback names, which every machine resolves without a name server. */
 @EnabledOnOs(OS.LINUX)
 class LibCHostNamesTest {
     private final LibCHostNames names = new LibCHostNames();

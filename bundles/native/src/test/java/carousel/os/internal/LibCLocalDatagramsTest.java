@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real sockets; the reader is made of calls of its own. */
+/** Uses real sockets. The reader calls the C library directly. */
 @EnabledOnOs(OS.LINUX)
 class LibCLocalDatagramsTest {
     private static final int AF_UNIX = 1;
@@ -27,7 +27,7 @@ class LibCLocalDatagramsTest {
     private static final int MSG_DONTWAIT = 0x40;
     private static final int EAGAIN = 11;
 
-    /** What a reader needs. */
+    /** The C functions that the reader needs. */
     interface Reader extends Library {
         int socket(int domain, int type, int protocol);
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real sockets; the other side is made of calls of its own. */
+/** Uses real sockets. The client calls the C library directly. */
 @EnabledOnOs(OS.LINUX)
 class LibCLocalSocketsTest {
     private static final int AF_UNIX = 1;
@@ -30,7 +30,7 @@ class LibCLocalSocketsTest {
     private static final String NAME =
             "carousel-test-" + ProcessHandle.current().pid();
 
-    /** What a client needs. */
+    /** The C functions that the client needs. */
     interface Client extends Library {
         int socket(int domain, int type, int protocol);
 

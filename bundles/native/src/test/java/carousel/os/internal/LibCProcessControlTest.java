@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Each in a process of its own: what is asked for stays until the process ends. */
+/** Runs each case in its own process, because the changes last until the process exits. */
 @EnabledOnOs(OS.LINUX)
 class LibCProcessControlTest {
     private static final int REAL_TIME_PRIORITY = 37;
@@ -27,7 +27,7 @@ class LibCProcessControlTest {
     private static final int NORMAL = 0;
     private static final int ROUND_ROBIN = 2;
 
-    /** The program: does what its arguments say and prints what became of it. */
+    /** The child process, which performs the actions in its arguments and prints the results. */
     static final class Program {
         private Program() {}
 
@@ -63,7 +63,7 @@ class LibCProcessControlTest {
             }
         }
 
-        /** The watch is scheduled by itself, soon. */
+        /** The booster thread sets its own scheduling shortly after it starts. */
         private static String priorityOfWatch() throws Exception {
             String priority = "";
             for (int i = 0; i < 500 && !priority.equals("98"); i++) {
@@ -101,7 +101,7 @@ class LibCProcessControlTest {
             return "absent";
         }
 
-        /** Field of proc(5)'s stat, counted behind the command, of which {@code state} is the first. */
+        /** Returns a field of proc(5)'s stat, counted from {@code state}, the first after the command name. */
         private static String statField(Path thread, int field) {
             try {
                 String stat = Files.readString(thread.resolve("stat"));
@@ -143,7 +143,7 @@ class LibCProcessControlTest {
         assertTrue(Long.parseLong(words[3]) < 20_000, told); // but nothing is touched for it
     }
 
-    /** A prefix that takes rights from root, which the classes need to be read by. */
+    /** Returns a command prefix that drops capabilities but stays root, which is needed to read the classes. */
     private static List<String> withoutPrivileges() {
         if (!System.getProperty("user.name").equals("root") || !Files.exists(Path.of("/usr/bin/setpriv"))) {
             abort("taking rights away needs root and util-linux");
@@ -184,7 +184,7 @@ class LibCProcessControlTest {
                 told);
     }
 
-    /** 19 is the one value that every user may ask for, however nice the tests are themselves. */
+    /** Every user may set the nice value 19, whatever value the tests run with. */
     @Test
     void setsNiceValueOfCallingThread() throws Exception {
         assertEquals(List.of("nice 19"), run(List.of(), "nice", "19"));

@@ -24,12 +24,12 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real mappings; the other program is a second mapping made by Java, and glibc's own functions. */
+/** Uses real mappings. A second mapping and glibc's semaphore functions play the client. */
 @EnabledOnOs(OS.LINUX)
 class LibCSharedMemoryTest {
     private static final int SEMAPHORE = 64;
 
-    /** What another program calls. */
+    /** The C functions that a client calls. */
     interface Other extends Library {
         int sem_post(Pointer semaphore);
 
@@ -111,7 +111,7 @@ class LibCSharedMemoryTest {
         }
     }
 
-    /** In compiled code, too, where the virtual machine itself says it some time later. */
+    /** This must also hold in compiled code, where the JVM would throw the error later. */
     @Test
     void accessToTruncatedFileFailsImmediately() throws Exception {
         try (Region intact = create("intact", pageBytes, false);

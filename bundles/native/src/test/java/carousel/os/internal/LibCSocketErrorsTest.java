@@ -30,7 +30,7 @@ class LibCSocketErrorsTest {
     private static final int AF_INET6 = 10;
     private static final int SOCK_DGRAM = 2;
 
-    /** What a test needs to make packets fail. */
+    /** The C functions that make packets fail. */
     interface Sockets extends Library {
         int socket(int domain, int type, int protocol);
 
@@ -55,7 +55,10 @@ class LibCSocketErrorsTest {
         }
     }
 
-    /** Sends a packet and waits until its answer is there; that takes the error off the socket, and leaves it in the queue. */
+    /**
+     * Sends a packet and waits for the ICMP error. Reading it clears the socket's error but leaves it in the error
+     * queue.
+     */
     private void sendUntilRefused(byte[] address) {
         assertEquals(10, send(address, 10));
         IntByReference error = new IntByReference();

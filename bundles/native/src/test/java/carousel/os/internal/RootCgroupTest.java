@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files laid out as the kernel's; a real move would take the tests' own process along. */
+/** Uses a copy of the kernel's file layout, because a real move would affect the test process. */
 class RootCgroupTest {
     private static final String PROCESS = ProcessHandle.current().pid() + "\n";
 

@@ -62,7 +62,7 @@ public final class FileSink implements LogSink, AutoCloseable {
         try {
             return new FileSink(null, new FileOutputStream(FileDescriptor.err).getChannel(), format, Long.MAX_VALUE, 0);
         } catch (IOException e) {
-            throw new AssertionError("nothing is asked of standard error here", e);
+            throw new AssertionError("opening standard error performs no I/O", e);
         }
     }
 

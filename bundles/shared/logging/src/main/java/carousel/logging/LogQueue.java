@@ -113,11 +113,11 @@ final class LogQueue {
     private void reportDropped() {
         long lines = dropped.getAndSet(0);
         if (lines > 0) {
-            warn(lines + " log lines were dropped: more was said than the log's targets could take.");
+            warn(lines + " log lines were dropped: the log targets could not keep up.");
         }
         Throwable failure = lastFailure;
         if (failure != null) {
-            warn("The log has failed " + failures + " times and goes on, lines may be missing: " + failure);
+            warn("Logging failed " + failures + " times and has resumed; lines may be missing: " + failure);
             lastFailure = null;
             failures = 0;
         }

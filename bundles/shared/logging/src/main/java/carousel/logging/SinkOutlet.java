@@ -5,14 +5,14 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 
-/** Gives lines to a sink and keeps account of those that it loses, for instance because a disk is full. */
+/** Passes lines to a sink and counts the lines that it loses, for example because a disk is full. */
 final class SinkOutlet {
     private final LogSink sink;
     private final Report report;
     private long unflushed;
     private long lost;
 
-    /** Takes a message about a sink, for all others. */
+    /** Logs a message about a failing sink to all other sinks. */
     @FunctionalInterface
     interface Report {
         void report(SinkOutlet failed, LogPriority priority, String text);
@@ -49,7 +49,7 @@ final class SinkOutlet {
             report.report(
                     this,
                     LogPriority.WARNING,
-                    "The log takes lines to " + sink.name() + " again, " + lostLines + " were lost.");
+                    "Logging to " + sink.name() + " has resumed; " + lostLines + " lines were lost.");
         }
     }
 
@@ -74,7 +74,7 @@ final class SinkOutlet {
                     this,
                     LogPriority.ERROR,
                     "The log cannot write to " + sink.name() + ": " + describe(reason)
-                            + ". Lines for it are lost until it can.");
+                            + ". Its lines are lost until writing succeeds again.");
         }
     }
 }

@@ -31,7 +31,7 @@ class LogQueueTest {
         return written.poll(10, TimeUnit.SECONDS);
     }
 
-    /** Its thread goes on when the latch is open. */
+    /** Blocks the log thread until the latch opens. */
     private static CountDownLatch hold(LogQueue queue) throws InterruptedException {
         CountDownLatch held = new CountDownLatch(1);
         CountDownLatch gate = new CountDownLatch(1);
@@ -47,7 +47,7 @@ class LogQueueTest {
         return gate;
     }
 
-    /** Two lines are lost to it, and what was to tell so is tried again. */
+    /** Two lines are lost, and the report of the failure is retried. */
     @Test
     void survivesAndReportsOutOfMemory() throws InterruptedException {
         LogQueue queue = new LogQueue(1000, this::write, () -> {});
@@ -57,14 +57,14 @@ class LogQueueTest {
         gate.countDown();
         String told = next();
         assertEquals(
-                "The log has failed 3 times and goes on, lines may be missing: java.lang.OutOfMemoryError: Java heap space",
+                "Logging failed 3 times and has resumed; lines may be missing: java.lang.OutOfMemoryError: Java heap space",
                 told);
         queue.add(line("third"));
         assertEquals("third", next());
         assertTrue(written.isEmpty(), () -> List.copyOf(written).toString());
     }
 
-    /** What the flight recorder alone wants must not cost a line that somebody reads. */
+    /** Debug lines for the flight recorder must not displace lines that operators read. */
     @Test
     void debugLinesFillOnlyHalfOfQueue() throws InterruptedException {
         shortages.set(0);
@@ -79,6 +79,6 @@ class LogQueueTest {
             assertEquals("packet", next());
         }
         assertEquals("one that matters", next());
-        assertEquals("13 log lines were dropped: more was said than the log's targets could take.", next());
+        assertEquals("13 log lines were dropped: the log targets could not keep up.", next());
     }
 }

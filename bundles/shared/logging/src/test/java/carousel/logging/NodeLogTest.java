@@ -28,7 +28,7 @@ class NodeLogTest {
     private final NodeLog log = new NodeLog(4096);
     private final Recorded sink = new Recorded("first");
 
-    /** Keeps lines; fails or waits when told. */
+    /** A sink that records lines and can be made to fail or block. */
     private static final class Recorded implements LogSink {
         private final String name;
         private final List<LogLine> lines = new ArrayList<>();
@@ -165,9 +165,7 @@ class NodeLogTest {
         int kept = texts.size() - 1;
         assertTrue(kept < 100, () -> kept + " lines were kept");
         assertEquals(
-                "warning MAIN " + (1000 - kept)
-                        + " log lines were dropped: more was said than the log's targets could take.",
-                last);
+                "warning MAIN " + (1000 - kept) + " log lines were dropped: the log targets could not keep up.", last);
     }
 
     @Test
@@ -184,12 +182,12 @@ class NodeLogTest {
             main.info("lost");
         }
         String failure = "error MAIN The log cannot write to /var/log/full: No space left on device. "
-                + "Lines for it are lost until it can.";
+                + "Its lines are lost until writing succeeds again.";
         assertEquals(List.of(failure), texts());
         broken.failing = false;
         main.info("kept");
         assertEquals(
-                List.of(failure, "warning MAIN The log takes lines to /var/log/full again, 5 were lost."), texts());
+                List.of(failure, "warning MAIN Logging to /var/log/full has resumed; 5 lines were lost."), texts());
         assertEquals(List.of("info MAIN kept"), broken.texts());
     }
 
@@ -207,7 +205,7 @@ class NodeLogTest {
             StackTraceElement caller = sink.lines.get(i).caller();
             assertNotNull(caller);
             assertEquals("NodeLogTest.java", caller.getFileName());
-            assertEquals("callerIsFoundOnlyWhenItIsWanted", caller.getMethodName());
+            assertEquals("findsCallerOnlyIfConfigured", caller.getMethodName());
         }
     }
 
@@ -237,5 +235,15 @@ class NodeLogTest {
         assertFalse(log.logger("KNET").isTraceEnabled());
         assertEquals(3, texts().size());
         assertEquals(List.of("trace KNET packet", "warning MAIN careful", "debug NETTY wanted"), recorder.texts());
+    }
+
+    @Test
+    @SuppressWarnings("deprecation")
+    void releasedNameStillRunsTasksOnTheLogThread() {
+        List<String> threads = new ArrayList<>();
+        new NodeLog()
+                .behind(() -> threads.add(Thread.currentThread().getName()))
+                .join();
+        assertEquals(List.of("carousel-log"), threads);
     }
 }

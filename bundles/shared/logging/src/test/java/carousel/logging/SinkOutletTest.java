@@ -27,7 +27,7 @@ class SinkOutletTest {
         }
         assertEquals(
                 List.of("The log cannot write to " + file
-                        + ": No such file or directory. Lines for it are lost until it can."),
+                        + ": No such file or directory. Its lines are lost until writing succeeds again."),
                 reports);
     }
 }
