@@ -74,6 +74,7 @@
     <module>samples/spring-boot</module>
     <module>launcher/karaf</module>
     <module>launcher/launcher</module>
+    <module>launcher/demo</module>
     <module>launcher/repository</module>
     <module>launcher/distributor</module>
     <module>launcher/distributions</module>

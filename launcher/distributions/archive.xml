@@ -23,5 +23,10 @@
       <outputFileNameMapping>savings.jar</outputFileNameMapping>
       <includes><include>carousel:carousel.sample.savings</include></includes>
     </dependencySet>
+    <dependencySet>
+      <outputDirectory>samples</outputDirectory><useProjectArtifact>false</useProjectArtifact>
+      <outputFileNameMapping>demo.jar</outputFileNameMapping>
+      <includes><include>carousel:carousel.demo</include></includes>
+    </dependencySet>
   </dependencySets>
 </assembly>

@@ -16,6 +16,8 @@
     <dependency><groupId>carousel</groupId><artifactId>carousel.launcher</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.sample.savings</artifactId><version>${project.version}</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.demo</artifactId><version>${project.version}</version>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
   </dependencies>
   <build>
     <pluginManagement>
@@ -65,7 +67,7 @@
     </pluginManagement>
     <plugins>
       <plugin>
-        <!-- What left the list of bundles must leave the folder. Deleting, unlike overwriting, does no harm to a node that runs from there. -->
+        <!-- Deletes the jars of the previous build. Unlike overwriting, deleting does not harm a node that runs from this directory. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId>
         <executions><execution><id>leftovers</id><phase>prepare-package</phase><goals><goal>clean</goal></goals>
           <configuration>
@@ -83,11 +85,11 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- Where each jar comes from, for the list of parts. -->
+          <!-- Where each jar comes from, for the SBOM. -->
           <execution><id>origins</id><phase>package</phase><goals><goal>list</goal></goals>
             <configuration><outputFile>${project.build.directory}/origins</outputFile><sort>true</sort></configuration>
           </execution>
-          <!-- What stands outside the framework. -->
+          <!-- The jars of the class path, outside the framework. -->
           <execution><id>lib</id><phase>prepare-package</phase><goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
@@ -104,7 +106,7 @@
         </execution></executions>
       </plugin>
       <plugin>
-        <!-- Which jars belong to the distribution: an update may be unpacked over an older one, whose jars have other names. -->
+        <!-- Lists the jars of the distribution, because an upgrade may be unpacked over an older version's jars. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
         <executions><execution><id>version</id><phase>initialize</phase><goals><goal>run</goal></goals>
           <configuration>

@@ -75,7 +75,7 @@ final class NodePoller {
         String output = String.join(" ", DemoNode.execute(connection, "felix:install '" + location + "'"));
         Matcher installed = INSTALLED.matcher(output);
         if (!installed.find()) {
-            installFailure = node.name() + " does not take " + sample + ": " + output;
+            installFailure = node.name() + " cannot install " + sample + ": " + output;
             return;
         }
         DemoNode.execute(connection, "felix:start " + installed.group(1));

@@ -52,7 +52,7 @@ final class LinkRelay implements AutoCloseable {
                 }
             }
         }
-        Thread thread = new Thread(this::run, "demo-cables");
+        Thread thread = new Thread(this::run, "demo-relay");
         thread.setDaemon(true);
         thread.start();
     }
@@ -106,7 +106,7 @@ final class LinkRelay implements AutoCloseable {
         } catch (ClosedSelectorException e) {
             return; // The relay was closed.
         } catch (IOException e) {
-            throw new UncheckedIOException("the cables of the demo", e);
+            throw new UncheckedIOException("the demo's link relay failed", e);
         }
     }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Reads keys from a terminal or a pipe. The demo continues at the end of a pipe, but stops when its terminal closes.
  */
 final class DemoKeys {
-    static final String HELP = "k kill a node  c cut a link  p part a node from the others  h heal all  q end";
+    static final String HELP = "k kill a node  c cut a link  p isolate a node  h heal all  q quit";
 
     /** Ctrl-C on a {@link DemoTerminal}. */
     private static final char INTERRUPT = 3;

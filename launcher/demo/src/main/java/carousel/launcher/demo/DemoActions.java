@@ -20,12 +20,12 @@ final class DemoActions {
             case 'c' -> cutLink();
             case 'p' -> {
                 ring.relay().cutNode(1);
-                yield "node1 is parted from the others, on all its links";
+                yield "node1 is isolated from the other nodes on all links";
             }
             case 'h' -> {
                 ring.heal();
                 nextLink = 0;
-                yield "healed: all links are back, nodes that were killed start again";
+                yield "healed: all links are restored, and killed nodes restart";
             }
             default -> "the key \"" + key + "\" does nothing; " + DemoKeys.HELP;
         };

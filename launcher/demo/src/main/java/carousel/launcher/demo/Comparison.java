@@ -26,22 +26,22 @@ record Comparison(Verdict verdict, String text) {
         List<NodeReport> running =
                 reports.stream().filter(report -> !report.isDown()).toList();
         if (running.isEmpty()) {
-            return waiting("no node runs");
+            return waiting("no node is running");
         }
         String names = running.stream().map(NodeReport::name).collect(Collectors.joining(", "));
         long rings = running.stream().map(NodeReport::ring).distinct().count();
         if (rings > 1) {
-            return waiting("the ring is in " + rings + " parts: each goes on alone, they are merged when healed");
+            return waiting("the cluster is in " + rings + " partitions: each continues, and they merge after healing");
         }
         if (!running.stream().allMatch(NodeReport::isSynchronised)) {
-            return waiting("the nodes tell each other their state");
+            return waiting("the nodes are synchronising their state");
         }
         TreeMap<Long, String> common = running.get(0).checkpoints();
         for (NodeReport report : running) {
             common.keySet().retainAll(report.checkpoints().keySet());
         }
         if (common.isEmpty()) {
-            return waiting("no common point to compare yet");
+            return waiting("no common checkpoint to compare yet");
         }
         long operations = common.lastKey();
         List<String> states = running.stream()
@@ -65,7 +65,7 @@ record Comparison(Verdict verdict, String text) {
      */
     Comparison confirmedBy(Comparison before) {
         return verdict == Verdict.DIFFERENT && before.verdict != Verdict.DIFFERENT
-                ? waiting("the nodes are compared again")
+                ? waiting("comparing the nodes again")
                 : this;
     }
 

@@ -18,14 +18,14 @@ import picocli.CommandLine.Option;
 @Command(
         name = "carousel-demo",
         description = {
-            "Runs a ring of three nodes on loopback, with two links, that keep one savings account.",
+            "Runs three nodes on loopback, with two links each, that replicate a savings account.",
             "Keys, from a terminal or a pipe: " + DemoKeys.HELP
         },
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = "%nExit status:%n",
-        exitCodeList = {"0:ended as asked", "1:a node could not run", "2:wrong options"})
+        exitCodeList = {"0:normal exit", "1:a node failed to start", "2:usage error"})
 public final class DemoCommand implements Callable<Integer> {
     private static final long POLL_MILLIS = 500;
     private static final int FAILED = 1;
@@ -39,7 +39,7 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            description = "end so long after the account is open on all nodes, default: at Ctrl-C")
+            description = "exit N seconds after all nodes have the account (default: run until Ctrl-C)")
     private @Nullable Long seconds;
 
     @Option(names = "--interactive", hidden = true, description = "standard output is a terminal")
@@ -110,7 +110,7 @@ public final class DemoCommand implements Callable<Integer> {
         DemoKeys keys = new DemoKeys(
                 new InputStreamReader(System.in, StandardCharsets.UTF_8), onScreen, () -> System.exit(status));
         if (interactive && !onScreen && end.getCount() > 0) {
-            System.out.println("keys, each with Enter: " + DemoKeys.HELP);
+            System.out.println("keys (press Enter after each): " + DemoKeys.HELP);
         }
         DemoActions actions = new DemoActions(ring);
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(FIRST_BALANCE_MILLIS);

@@ -15,18 +15,18 @@ record ClosingBalance(boolean settled, String text) {
         List<NodeReport> running =
                 reports.stream().filter(report -> !report.isDown()).toList();
         if (running.isEmpty()) {
-            return new ClosingBalance(true, "no node runs");
+            return new ClosingBalance(true, "no node is running");
         }
         long rings = running.stream().map(NodeReport::ring).distinct().count();
         if (rings > 1) {
-            return unsettled("the ring is in " + rings + " parts, whose accounts are merged when it is healed");
+            return unsettled("the cluster is in " + rings + " partitions, whose accounts merge after healing");
         }
         List<String> waiting = running.stream()
                 .filter(report -> !report.isSynchronised() || report.hasPendingOperations())
                 .map(report -> report.name() + " (" + report.savings().getOrDefault("pending", "?") + ")")
                 .toList();
         if (!waiting.isEmpty()) {
-            return unsettled("orders are not carried out yet, given at " + String.join(", ", waiting));
+            return unsettled("operations are still pending on " + String.join(", ", waiting));
         }
         List<String> states = running.stream()
                 .map(report -> report.operations() + " operations, balance "
@@ -37,7 +37,7 @@ record ClosingBalance(boolean settled, String text) {
             return unsettled("DIFFERENT at the end: " + states);
         }
         String names = running.stream().map(NodeReport::name).collect(Collectors.joining(", "));
-        return new ClosingBalance(true, "nothing lost: every order was carried out on " + names + ": " + states.get(0));
+        return new ClosingBalance(true, "nothing lost: every operation was applied on " + names + ": " + states.get(0));
     }
 
     private static ClosingBalance unsettled(String text) {

@@ -92,7 +92,7 @@ final class DemoRing {
         long deadlineNanos = System.nanoTime() + READY_TIMEOUT_MILLIS * 1_000_000;
         while (!node.isReady()) {
             if (!node.isAlive()) {
-                throw new IOException(node.name() + " ended before it was ready:\n" + node.outputTail());
+                throw new IOException(node.name() + " exited before it was ready:\n" + node.outputTail());
             }
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw new IOException(
@@ -194,7 +194,8 @@ final class DemoRing {
                 Files.deleteIfExists(file);
             }
         } catch (NoSuchFileException e) {
-            throw new IOException("the folder " + directory + " changed while it was removed: " + e.getMessage());
+            throw new IOException(
+                    "the directory " + directory + " changed while it was being deleted: " + e.getMessage());
         }
     }
 }

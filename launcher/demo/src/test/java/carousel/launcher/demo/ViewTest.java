@@ -86,17 +86,17 @@ class ViewTest {
                 List.of(closed("node1", RING, 0, 0), closed("node2", RING, 0, 0), NodeReport.down("node3")));
         assertEquals(
                 new ClosingBalance(
-                        true, "nothing lost: every order was carried out on node1, node2: 20 operations, balance 7"),
+                        true, "nothing lost: every operation was applied on node1, node2: 20 operations, balance 7"),
                 settled);
         assertEquals(
-                new ClosingBalance(false, "orders are not carried out yet, given at node2 (3)"),
+                new ClosingBalance(false, "operations are still pending on node2 (3)"),
                 ClosingBalance.of(List.of(closed("node1", RING, 0, 0), closed("node2", RING, 3, 0))));
         assertEquals(
-                new ClosingBalance(false, "orders are not carried out yet, given at node1 (0)"),
+                new ClosingBalance(false, "operations are still pending on node1 (0)"),
                 ClosingBalance.of(List.of(closed("node1", RING, 0, 20), closed("node2", RING, 0, 0))),
                 "customers may still come");
         assertEquals(
-                new ClosingBalance(false, "the ring is in 2 parts, whose accounts are merged when it is healed"),
+                new ClosingBalance(false, "the cluster is in 2 partitions, whose accounts merge after healing"),
                 ClosingBalance.of(List.of(closed("node1", RING, 0, 0), closed("node2", "another", 0, 0))));
         assertEquals(
                 "DIFFERENT at the end: [20 operations, balance 7, 0 operations, balance ?]",

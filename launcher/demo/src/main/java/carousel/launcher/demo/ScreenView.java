@@ -10,7 +10,10 @@ import org.jline.utils.AttributedStringBuilder;
 import org.jline.utils.AttributedStyle;
 import org.jline.utils.Display;
 
-/** One screen of a terminal, 80 by 24 at the least: a block for each node, and whether all agree. Only what changed is written. */
+/**
+ * Draws the demo on a terminal of at least 80 by 24 characters: a block for each node, and the comparison result. Only
+ * changes are redrawn.
+ */
 final class ScreenView implements DemoView {
     private static final AttributedStyle GOOD = AttributedStyle.BOLD.foreground(AttributedStyle.GREEN);
     private static final AttributedStyle BAD = AttributedStyle.BOLD.foreground(AttributedStyle.RED);
@@ -18,7 +21,7 @@ final class ScreenView implements DemoView {
     private static final AttributedStyle QUIET = AttributedStyle.DEFAULT.faint();
     private static final String INDENT = "   ";
 
-    /** Of a terminal that does not tell its size, as on a serial line. */
+    /** The size that is assumed if the terminal reports none, as on a serial line. */
     private static final int DEFAULT_WIDTH = 80;
 
     private static final int DEFAULT_HEIGHT = 24;
@@ -39,7 +42,7 @@ final class ScreenView implements DemoView {
 
     @Override
     public void show(List<NodeReport> reports, Comparison comparison) {
-        Size size = terminal.getSize(); // each question starts a program
+        Size size = terminal.getSize(); // Call this once, because each call runs stty.
         int width = size.getColumns() > 0 ? size.getColumns() : DEFAULT_WIDTH;
         int height = size.getRows() > 0 ? size.getRows() : DEFAULT_HEIGHT;
         List<AttributedString> lines = new ArrayList<>();
