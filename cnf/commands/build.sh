@@ -70,7 +70,7 @@ run_maven() {
         explain_resolution
         # The first error lines say what; behind "[Help 1]" Maven explains itself.
         sed -n -e '/\[Help 1\] http/q' -e '/^\[ERROR\] To see the full stack trace/q' -e '/^\[ERROR\] *$/d' -e '/^\[ERROR\]/p' "$log" | head -n 40 >&2
-        fail 1 "the build failed; everything that Maven said is in $log"
+        fail 1 "the build failed; Maven's full output is in $log"
     fi
 }
 
@@ -90,7 +90,7 @@ explain_resolution() {
     "$JAVA" -Dslf4j.internal.verbosity=ERROR -cp "$root/launcher/distributor/target/classes:$(cat "$root/launcher/distributor/target/class-path")" \
         carousel.distributor.ExplainCommand "$distributions/$distribution_name/node.bndrun" "$index" || status=$?
     [ "$status" -eq 0 ] ||
-        fail 1 "the distribution $distribution_name cannot be put together; edit $distributions/$distribution_name/node.bndrun (everything that Maven said is in $failed)"
+        fail 1 "the distribution $distribution_name cannot be resolved; edit $distributions/$distribution_name/node.bndrun (Maven's full output is in $failed)"
 }
 
 # is_stale STAMP FOLDER...: whether what the stamp stands for is missing, older than something in these folders, or was built
@@ -110,7 +110,7 @@ build_module() {
     lock_build
     if is_stale "$stamp" "$module" "$@"; then
         [ -d "$root/bundles/api/target" ] ||
-            echo "building Carousel from its sources: some minutes the first time, with up to 150 MB to fetch; seconds from then on" >&2
+            echo "building Carousel; the first build takes a few minutes and downloads up to 150 MB, later builds take seconds" >&2
         begin=$instances/build.begin
         echo "$root" > "$begin"
         # Tests and style are the matter of "test".
@@ -144,7 +144,7 @@ use_any_distribution() {
 
 # Sets distribution to the folder of the named distribution, built from the sources as they are now.
 build_distribution() {
-    [ -f "$distributions/$1/node.bndrun" ] || fail 2 "there is no distribution \"$1\"; there are: $(names_of_distributions)"
+    [ -f "$distributions/$1/node.bndrun" ] || fail 2 "unknown distribution \"$1\"; available: $(names_of_distributions)"
     distribution_name=$1
     distribution=$distributions/$1/target/node
     built=$distributions/$1/target/built
@@ -186,7 +186,7 @@ archive_classes() {
     lock_build
     progress "preparing classes"
     "$distribution/bin/carousel-archive" > "$instances/archive.log" 2>&1 ||
-        echo "carousel: nodes start slower than they could: the class archive was not made, see $instances/archive.log" >&2
+        echo "carousel: the class archive could not be created, so nodes will start more slowly; see $instances/archive.log" >&2
     progress_end
     unlock_build
 }

@@ -4,13 +4,13 @@
 help_test() {
     cat << 'END'
 ./carousel test [--all | --soak]
-Builds everything and runs the unit tests and those integration tests that show whether the product works.
+Builds everything and runs the unit tests and the essential integration tests.
 
   --all    also the other integration tests, such as mixed rings and packages on hosts with systemd; CI runs this
   --soak   as --all, and also the long tests: 1,000 satellites, 100 bundle swaps, and further reloads under load
 
-Tests that need root, real Corosync daemons or a program that is not installed are skipped without it; the last lines say what was
-missing. Exit status: 0 all passed, 1 not, 2 wrong use.
+A test is skipped if it needs root, Corosync daemons or another program that is missing. The last lines of the output
+give the reasons. Exit status: 0 all tests passed, 1 a test or the build failed, 2 usage error.
 END
 }
 
@@ -19,7 +19,7 @@ test_all() {
         0,) set -- ;;
         1,--all) set -- -Pall ;;
         1,--soak) set -- -Pall,soak ;;
-        *) misuse "test does not know \"$*\"" ;;
+        *) misuse "unknown option \"$*\" for test" ;;
     esac
     lock_build
     tests_begin=$instances/test.begin
@@ -37,7 +37,7 @@ test_all() {
 
 # tell_slowest STAMP: where the time went of tests that were run since then.
 tell_slowest() {
-    echo "seconds of the slowest test classes, and of all; several ran at once, $(($(date +%s) - $(stat -c %Y "$1"))) s with the build:"
+    echo "slowest test classes in seconds (classes run in parallel; build and tests took $(($(date +%s) - $(stat -c %Y "$1"))) s):"
     find "$root" -path '*/target/*-reports/TEST-*.xml' -newer "$1" -exec sed -n 's/^<testsuite .* name="\([^"]*\)" time="\([^"]*\).*/\2 \1/p' {} + |
         tr -d , | sort -rn | awk '{ all += $1 } NR <= 15 { printf "%8.1f  %s\n", $1, $2 } END { printf "%8.1f  all\n", all }'
 }
@@ -46,7 +46,7 @@ tell_slowest() {
 tell_skipped() {
     reasons=$(find "$root" -path '*/target/*-reports/TEST-*.xml' -newer "$1" -exec sed -n 's/.*<skipped.*\[CDATA\[[^:]*: //p' {} + |
         sed -e 's/^Assumption failed: //' -e 's/^skipped: //' | sort | uniq -c)
-    [ -z "$reasons" ] || printf 'except those that were skipped, because:\n%s\n' "$reasons"
+    [ -z "$reasons" ] || printf 'some tests were skipped for these reasons:\n%s\n' "$reasons"
 }
 
 simulate() {
@@ -57,14 +57,14 @@ simulate() {
 help_verify() {
     cat << 'END'
 ./carousel verify KIND DIR
-Reads every packet of the captures in a folder, writes it again and compares. KIND says of which protocol they are:
+Decodes and re-encodes every packet of the captures in a directory, and compares the bytes. KIND is the protocol:
 
   knet     recordings of libknet, *.json in the format of docs/protocol/knet-wire.md, section 11
   ipc      exchanges of Corosync's clients with a daemon, *.json in the format of docs/protocol/ipc-wire.md, section 16
-  maglev   vectors of the balancer, *.json: lookup tables, hashes of flows, packets in and out
-  totem    datagrams of the ring, over knet or udpu (*.pcap.gz); members take the places of daemons and must decide the same
+  maglev   test vectors of the load balancer, *.json: lookup tables, flow hashes, and input and output packets
+  totem    ring traffic over knet or udpu, *.pcap.gz; Carousel replays it and must decide as the daemons did
 
-"./carousel verify KIND --help" tells more. Exit status: 0 everything came back, 1 not, 2 wrong use.
+"./carousel verify KIND --help" lists the options. Exit status: 0 everything matches, 1 mismatch, 2 usage error.
 END
 }
 
@@ -77,21 +77,21 @@ verify() {
         maglev) run_tool itests/verify carousel.itest.verify.VerifyMaglevCommand "$@" ;;
         totem) run_tool itests/simulator carousel.itest.simulator.command.VerifyTotemCommand "$@" ;;
         --help | -h) help_verify ;;
-        "") misuse "verify needs to know what: knet, ipc, maglev or totem" ;;
-        *) misuse "verify does not know \"$kind\"" ;;
+        "") misuse "verify needs a kind: knet, ipc, maglev or totem" ;;
+        *) misuse "unknown kind \"$kind\" for verify" ;;
     esac
 }
 
 help_fuzz() {
     cat << 'END'
 ./carousel fuzz KIND [OPTIONS]
-Feeds the receive path with packets that a coverage-guided fuzzer makes up. Inputs, findings and logs are kept in .carousel/fuzz.
+Runs a coverage-guided fuzzer on the code that parses input. Its corpus, findings and logs are in .carousel/fuzz.
 
   knet     the link manager, its crypto and its compression models
-  ipc      the services of the IPC server, with requests instead of packets
+  ipc      client requests to the services of the IPC server
   network  satellite frames, TCP link framing and the messages of the internal groups
 
-"./carousel fuzz KIND --help" tells more. Exit status: 0 nothing was found, 1 something was, 2 wrong use.
+"./carousel fuzz KIND --help" lists the options. Exit status: 0 no findings, 1 findings, 2 usage error.
 END
 }
 
@@ -109,26 +109,26 @@ fuzz() {
             ;;
         network) run_tool itests/fuzz carousel.itest.fuzz.FuzzNetworkCommand --work "$instances/fuzz" "$@" ;;
         --help | -h) help_fuzz ;;
-        "") misuse "fuzz needs to know what: knet, ipc or network" ;;
-        *) misuse "fuzz does not know \"$kind\"" ;;
+        "") misuse "fuzz needs a kind: knet, ipc or network" ;;
+        *) misuse "unknown kind \"$kind\" for fuzz" ;;
     esac
 }
 
 help_bench() {
     cat << 'END'
 ./carousel bench KIND [OPTIONS]
-Measures on this machine, beside the real thing where it is installed. Needs root, for network namespaces.
+Runs a benchmark on this machine, and compares with the other product if it is installed. Needs root for namespaces.
 
-  cluster   three nodes beside three real Corosync daemons: throughput, latency, failover, start, memory
-  ipc       a program in C on libcpg, at a Carousel node and at a real daemon: messages, calls, times (--nodes 1 or 3)
-  jgroups   three programs with a node of their own beside three on JGroups: first message, throughput, latency, memory
-  knet      two link managers beside two of libknet: messages a second, CPU per message
-  maglev    the balancer in the kernel beside nftables and HAProxy: processor time of a packet and of a connection
-  sam       how fast a killed application works again, beside libsam; what watching costs
-  satellites  a thousand satellites around three nodes: deliveries, lateness, a dead parent, memory
-  console   what ten open pages of the console cost a node: processor time and latency
+  cluster     three nodes compared with three Corosync daemons: throughput, latency, failover, startup, memory
+  ipc         a libcpg client of Carousel and of Corosync: message rate, call rate, latency (--nodes 1 or 3)
+  jgroups     three embedded nodes compared with JGroups: time to the first message, throughput, latency, memory
+  knet        Carousel's knet compared with libknet: messages per second, CPU time per message
+  maglev      the kernel load balancer compared with nftables and HAProxy: CPU time per packet and per connection
+  sam         the recovery time of a killed application compared with libsam, and the cost of supervision
+  satellites  three nodes with 1,000 satellites: deliveries, latency, failure of a parent, memory
+  console     the CPU time and latency that ten open console pages add to a node
 
-"./carousel bench KIND --help" tells more. Exit status: 0 measured, 1 something failed, 2 wrong use.
+"./carousel bench KIND --help" lists the options. Exit status: 0 success, 1 failure, 2 usage error.
 END
 }
 
@@ -139,7 +139,7 @@ bench() {
         cluster | console | jgroups | knet | maglev | sam | satellites) exec "$root/itests/benchmarks/run-$kind" "$@" ;;
         ipc) exec "$root/itests/benchmarks/run-cluster" ipc "$@" ;;
         --help | -h) help_bench ;;
-        "") misuse "bench needs to know what: cluster, console, ipc, jgroups, knet, maglev, sam or satellites" ;;
-        *) misuse "bench does not know \"$kind\"" ;;
+        "") misuse "bench needs a kind: cluster, console, ipc, jgroups, knet, maglev, sam or satellites" ;;
+        *) misuse "unknown kind \"$kind\" for bench" ;;
     esac
 }

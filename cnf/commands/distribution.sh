@@ -4,11 +4,11 @@
 help_dist() {
     cat << 'END'
 ./carousel dist NAME [--deb]
-Builds the distribution NAME (minimal, standard, full, or one of your own) and prints the paths of its folder, its archive, its executable
-jar, and its list of parts (CycloneDX). The first three run anywhere with a Java 17 or newer, without this clone and without a network.
-With --deb it also makes a Debian package, without Debian's tools: where that is installed, the service "corosync" is a Carousel node.
-The same sources make the same bytes. When bundles for it cannot be found, it says what is missing and what there is instead.
-Exit status: 0 built, 1 not, 2 there is no such distribution.
+Builds the distribution NAME (minimal, standard, full, satellite, or your own). Prints the paths of its directory,
+archive, executable jar and SBOM (CycloneDX). The first three need only Java 17 or newer to run.
+--deb also builds a Debian package, which makes corosync.service run a Carousel node. It needs no Debian tools.
+The build is reproducible. If a requirement cannot be resolved, the error names it and lists the alternatives.
+Exit status: 0 success, 1 the build failed, 2 usage error or unknown distribution.
 END
 }
 
@@ -18,7 +18,7 @@ dist() {
         shift
         case $argument in
             --deb) package=yes ;;
-            -*) misuse "dist does not know \"$argument\"" ;;
+            -*) misuse "unknown option \"$argument\" for dist" ;;
             *) set -- "$@" "$argument" ;;
         esac
     done
@@ -31,7 +31,7 @@ dist() {
     find_java java
     classes=$root/launcher/distributor/target/classes:$(cat "$root/launcher/distributor/target/class-path")
     "$JAVA" -XX:TieredStopAtLevel=1 -Dslf4j.internal.verbosity=ERROR -cp "$classes" \
-        carousel.distributor.PartsListCommand "$distribution" "$distributions/$1/target/origins" "$1" "$own_version" "$time" "$output.cdx.json" ||
+        carousel.distributor.SbomCommand "$distribution" "$distributions/$1/target/origins" "$1" "$own_version" "$time" "$output.cdx.json" ||
         exit 1
     if [ -n "$package" ]; then
         "$JAVA" -XX:TieredStopAtLevel=1 -cp "$classes" \
@@ -47,24 +47,24 @@ dist() {
 help_new_distribution() {
     cat << 'END'
 ./carousel new-distribution NAME
-Writes launcher/distributions/NAME/node.bndrun, which says what shall be in a distribution of your own, with comments to be edited, and
-adds the folder to the build. "./carousel dist NAME" then builds it, "./carousel start -d NAME" starts a node of it.
-Exit status: 0 written, 1 it is there already, 2 wrong use.
+Creates a custom distribution and adds it to the build. Edit launcher/distributions/NAME/node.bndrun to select its
+features. Then build it with "./carousel dist NAME", or start a node with "./carousel start -d NAME".
+Exit status: 0 success, 1 the distribution already exists, 2 usage error.
 END
 }
 
 new_distribution() {
     [ $# -eq 1 ] || misuse "new-distribution takes one name"
     case $1 in
-        "" | template | target | common | *[!a-z0-9-]* | -*) misuse "\"$1\" cannot be the name of a distribution: use small letters, digits and dashes" ;;
+        "" | template | target | common | *[!a-z0-9-]* | -*) misuse "\"$1\" is not a valid distribution name: use lower-case letters, digits and dashes" ;;
     esac
     folder=$distributions/$1
-    [ ! -e "$folder" ] || fail 1 "there is a distribution \"$1\" already: $folder"
+    [ ! -e "$folder" ] || fail 1 "the distribution \"$1\" already exists: $folder"
     mkdir "$folder"
     sed "s/NAME/$1/g" "$distributions/template/pom.xml.in" > "$folder/pom.xml"
     sed "s/NAME/$1/g" "$distributions/template/distribution.bndrun" > "$folder/node.bndrun"
     sed "s#^\( *\)<module>launcher/distributions/full</module>#&\\
 \1<module>launcher/distributions/$1</module>#" "$root/pom.xml" > "$root/pom.xml.new"
     mv -f "$root/pom.xml.new" "$root/pom.xml"
-    echo "$folder/node.bndrun says what is in it; \"./carousel dist $1\" builds it"
+    echo "edit $folder/node.bndrun to select its features, then run \"./carousel dist $1\""
 }

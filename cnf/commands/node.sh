@@ -8,17 +8,18 @@ STOP_TIMEOUT_SECONDS=15
 help_start() {
     cat << 'END'
 ./carousel start [-c FILE] [-f] [-n NAME] [--node NODENAME] [-d DISTRIBUTION]
-Starts a node in the background and returns when it is ready, or when it has ended and the reason is known.
+Starts a node in the background and waits until it is ready. If the node exits instead, prints the reason.
 
-  -c FILE           corosync.conf; without it a cluster of one on 127.0.0.1
+  -c FILE           the corosync.conf (default: a one-node cluster on 127.0.0.1)
   -f                stay in the foreground
-  -n NAME           name of the instance, "default" unless given
-  --node NODENAME   the local node's name in the nodelist, instead of the host name
-  -d DISTRIBUTION   minimal, standard (default), full, one of your own, or the folder of an unpacked distribution
+  -n NAME           the name of the instance (default: "default")
+  --node NODENAME   the local node's name in the nodelist (default: the host name)
+  -d DISTRIBUTION   minimal, standard (default), full, your own, or the directory of an unpacked distribution
 
-What does not work although the node runs, such as a link whose port is taken, is told on standard error. Ctrl-C stops the node again.
-Exit status: 0 ready, 1 not ready though it had 120 s (a busy machine may take longer), 2 wrong use, 18 running already, 130 interrupted,
-else the node's own: 8 configuration, 15 fatal, 16 state folder, 21 ring id.
+Errors that do not stop the node, such as a link whose port is in use, are printed on standard error.
+Ctrl-C during the start stops the node. The timeout is 120 s, not counting time spent waiting for a CPU.
+Exit status: 0 ready, 1 timeout, 2 usage error, 18 already running, 130 interrupted. Otherwise it is the node's own:
+8 configuration, 15 fatal error, 16 state directory, 21 ring id.
 END
 }
 
@@ -41,13 +42,13 @@ start() {
                 esac
                 shift
                 ;;
-            *) misuse "start does not know \"$1\"" ;;
+            *) misuse "unknown option \"$1\" for start" ;;
         esac
         shift
     done
     use_instance "$name"
     if is_running; then
-        fail 18 "instance \"$name\" is running already (process $pid)"
+        fail 18 "instance \"$name\" is already running (process $pid)"
     fi
     if [ -n "$configuration" ] && [ ! -r "$configuration" ]; then
         fail 8 "the configuration file $configuration cannot be read"
@@ -91,10 +92,10 @@ await_ready() {
             errors "$state/console.log" | tail -n 20 >&2
             # A node that ends before it is ready was stopped by somebody; for the caller that is no success.
             [ "$status" -ne 0 ] || status=1
-            fail "$status" "instance \"$name\" ended with status $status; its log is $state/console.log"
+            fail "$status" "instance \"$name\" exited with status $status; its log is $state/console.log"
         fi
         await_step "$1" "$START_TIMEOUT_SECONDS" ||
-            fail 1 "instance \"$name\" (process $1) runs, but is not ready after $START_TIMEOUT_SECONDS s; its log is $state/console.log"
+            fail 1 "instance \"$name\" (process $1) is running but not ready after $START_TIMEOUT_SECONDS s; its log is $state/console.log"
     done
     trap - INT
     # What does not work, though the node runs.
@@ -144,8 +145,8 @@ await_step() {
 help_stop() {
     cat << 'END'
 ./carousel stop [NAME]
-Stops a node in order and waits until it is gone.
-Exit status: 0 it is gone (also when it did not run), 1 it is still there after 15 s, 2 wrong use.
+Stops a node cleanly and waits until it has exited.
+Exit status: 0 stopped or not running, 1 still running after 15 s, 2 usage error.
 END
 }
 
@@ -160,7 +161,7 @@ stop() {
     begin_steps "$pid"
     while is_running; do
         await_step "$pid" "$STOP_TIMEOUT_SECONDS" ||
-            fail 1 "instance \"$name\" (process $pid) is still there after $STOP_TIMEOUT_SECONDS s; its log is $state/carousel.log"
+            fail 1 "instance \"$name\" (process $pid) is still running after $STOP_TIMEOUT_SECONDS s; its log is $state/carousel.log"
     done
     echo "instance \"$name\" is stopped"
 }
@@ -168,8 +169,8 @@ stop() {
 help_status() {
     cat << 'END'
 ./carousel status [NAME]
-Says whether a node runs, its process id, and how its ring stands.
-Exit status: 0 running, 1 running but its shell does not answer, 2 wrong use, 3 not running.
+Prints whether a node is running, its process id and the state of its ring.
+Exit status: 0 running, 1 running but its shell does not respond, 2 usage error, 3 not running.
 END
 }
 
@@ -188,9 +189,9 @@ status() {
 help_shell() {
     cat << 'END'
 ./carousel shell [NAME] [-e 'COMMAND']
-Opens the shell of a running node. With -e it runs one command; commands from a pipe are run line by line.
-Tab completes, Ctrl-C interrupts the running command, Ctrl-D ends.
-Exit status: that of the last command (0 done, 1 failed, 127 no such command, 130 interrupted), 2 wrong use,
+Opens the shell of a running node. -e runs one command. Commands from a pipe are run line by line.
+Tab completes, Ctrl-C interrupts the running command, Ctrl-D exits.
+Exit status: that of the last command (0 success, 1 failure, 127 unknown command, 130 interrupted), 2 usage error,
 3 the node is not running.
 END
 }
@@ -207,7 +208,7 @@ shell() {
                 execute=yes
                 shift
                 ;;
-            -*) misuse "shell does not know \"$1\"" ;;
+            -*) misuse "unknown option \"$1\" for shell" ;;
             *) name=$1 ;;
         esac
         shift
@@ -222,12 +223,12 @@ shell() {
 
 help_tool() {
     case $command in
-        *tool | *ctl) what="Does at a running node what corosync-$command does at a daemon: the same options, words and statuses" ;;
-        *) what="Runs the command carousel:$command of a running node's shell" ;;
+        *tool | *ctl) what="Works like corosync-$command, with the same options, output and exit statuses" ;;
+        *) what="Runs the command carousel:$command in the shell of a running node" ;;
     esac
     cat << END
 ./carousel $command [--instance NAME] [OPTIONS]
-$what; "./carousel $command -h" lists the options.
+$what. "./carousel $command -h" lists the options.
 Exit status: the command's, 3 the node is not running.
 END
 }
@@ -264,12 +265,13 @@ keygen() {
 help_demo() {
     cat << 'END'
 ./carousel demo [maglev] [--seconds N]
-Runs a ring of three nodes on loopback, with two links, that keep one savings account: customers deposit and withdraw on every node, and balance and
-order of all operations stay equal. Keys, from a terminal or a pipe: k kills a node, c cuts a link, p parts a node from the others, h heals all, q ends.
-Nothing is left behind. Exit status: 0 ended as asked, 1 a node could not run, 2 wrong use.
+Runs three nodes on loopback, with two links each, that replicate a savings account. Simulated customers deposit and
+withdraw on every node, and the demo checks that all nodes have the same balance and order of operations.
+Keys, from a terminal or a pipe: k kills a node, c cuts a link, p isolates a node, h heals everything, q quits.
+The demo removes its files when it exits. Exit status: 0 normal exit, 1 a node failed to start, 2 usage error.
 
-With "maglev", as root: a client, a router, two load balancers and three backends in network namespaces. Downloads go on while m kills a balancer
-and b a backend; h heals, q ends.
+"maglev" needs root. It runs a client, a router, two load balancers and three backends in network namespaces.
+Downloads continue while you kill a balancer with m or a backend with b. h restarts them, and q quits.
 END
 }
 
@@ -286,13 +288,14 @@ demo() {
 help_maglev() {
     cat << 'END'
 ./carousel maglev [--instance NAME] [OPTIONS]
-Runs the command carousel:maglev of a running node's shell, which shows what is forwarded where; "./carousel maglev -h" lists the options.
+Shows the load balancer's state on a running node. "./carousel maglev -h" lists the options.
 
 ./carousel maglev backend ADDRESS VIP...
-Runs a backend for trials, as root and in a network namespace of its own: balancers on this machine find it at ADDRESS, where it unwraps their packets
-and answers pings, and a web server at port 80 of the virtual addresses says ADDRESS. Ctrl-C ends it; nothing is left behind.
+Runs a test backend in its own network namespace, and needs root. Load balancers on this machine reach it at ADDRESS.
+It decapsulates their packets, responds to pings, and serves a page with ADDRESS on port 80 of each virtual address.
+Ctrl-C stops it and removes the namespace.
 
-Exit status: the command's, 1 the backend could not run, 2 wrong use, 3 the node is not running.
+Exit status: that of the command, 1 the backend failed to start, 2 usage error, 3 the node is not running.
 END
 }
 
@@ -311,7 +314,7 @@ maglev() {
 # Sets name and state.
 use_instance() {
     case $1 in
-        "" | .* | -* | *[!A-Za-z0-9._-]*) misuse "\"$1\" cannot be the name of an instance: use letters, digits, dots, dashes" ;;
+        "" | .* | -* | *[!A-Za-z0-9._-]*) misuse "\"$1\" is not a valid instance name: use letters, digits, dots, dashes and underscores" ;;
     esac
     name=$1
     state=$instances/$1
@@ -327,5 +330,5 @@ is_running() {
 # Sets distribution to the one the instance was started from: its shell client fits the node.
 distribution_of_instance() {
     distribution=$(cat "$state/distribution")
-    [ -x "$distribution/bin/carousel-shell" ] || fail 1 "the distribution $distribution of instance \"$name\" is gone"
+    [ -x "$distribution/bin/carousel-shell" ] || fail 1 "the distribution $distribution of instance \"$name\" no longer exists"
 }

@@ -7,15 +7,15 @@ help_new_provider() {
     cat << 'END'
 ./carousel new-provider application|transport|service|crypto|compression NAME [DIR]
 ./carousel new-provider api DIR
-Writes a workspace of its own for a bundle of yours: pom.xml, bnd.bnd, one class that works, and its test, all with comments. It needs nothing of
-Carousel but carousel.api, which is put into its folder lib. "mvn package" there builds the jar; dropped into the deploy folder of a running
-node it is used at once. With "api", carousel.api alone is put (again) into such a workspace.
+Creates a standalone Maven workspace for your own bundle, with pom.xml, bnd.bnd, a working example class and its test.
+Its only dependency on Carousel, carousel.api, is copied to its lib directory. Build the jar with "mvn package", and
+copy it to the deploy directory of a running node. The kind "api" updates carousel.api in an existing workspace.
 
-  NAME        small letters, digits and dashes; of a transport, what knet_transport will say; of a service, its name
-  DIR         the folder, not there yet; ./NAME unless given
-  --api JAR   take this jar of carousel.api instead of building it
+  NAME        lower-case letters, digits and dashes; a transport is selected by this name in knet_transport
+  DIR         the directory to create (default: ./NAME)
+  --api JAR   use this carousel.api jar instead of building it
 
-Exit status: 0 written, 1 it is there already or carousel.api cannot be built, 2 wrong use.
+Exit status: 0 success, 1 the directory already exists or carousel.api cannot be built, 2 usage error.
 END
 }
 
@@ -31,7 +31,7 @@ new_provider() {
                 jar=$2
                 shift
                 ;;
-            -*) misuse "new-provider does not know \"$1\"" ;;
+            -*) misuse "unknown option \"$1\" for new-provider" ;;
             *)
                 if [ -z "$kind" ]; then
                     kind=$1
@@ -40,7 +40,7 @@ new_provider() {
                 elif [ -z "$workspace" ]; then
                     workspace=$1
                 else
-                    misuse "new-provider takes no more than a kind, a name and a folder"
+                    misuse "new-provider takes at most a kind, a name and a directory"
                 fi
                 ;;
         esac
@@ -49,22 +49,22 @@ new_provider() {
     case $kind in
         application | transport | service | crypto | compression)
             case $name in
-                "" | [!a-z]* | *- | *[!a-z0-9-]*) misuse "\"$name\" cannot be the name of a $kind: use small letters, digits and dashes, a letter first" ;;
+                "" | [!a-z]* | *- | *[!a-z0-9-]*) misuse "\"$name\" is not a valid $kind name: use lower-case letters, digits and dashes, and begin with a letter" ;;
             esac
             [ -n "$workspace" ] || workspace=$name
-            [ ! -e "$workspace" ] || fail 1 "$workspace is there already"
+            [ ! -e "$workspace" ] || fail 1 "$workspace already exists"
             install_api
             write_workspace
             echo "$workspace: edit src/main/java/$(echo "$package" | tr . /)/$class.java; \"mvn package\" there builds it"
             ;;
         api)
-            [ -f "$workspace/pom.xml" ] || misuse "\"$workspace\" is no folder with a workspace"
+            [ -f "$workspace/pom.xml" ] || misuse "\"$workspace\" is not a workspace: it has no pom.xml"
             install_api
             use_new_api
             echo "$workspace/lib has carousel.api $api_version"
             ;;
-        "") misuse "new-provider needs to know what: application, transport, service, crypto or compression" ;;
-        *) misuse "new-provider does not know \"$kind\": application, transport, service, crypto or compression" ;;
+        "") misuse "new-provider needs a kind: application, transport, service, crypto or compression" ;;
+        *) misuse "unknown kind \"$kind\": use application, transport, service, crypto or compression" ;;
     esac
 }
 

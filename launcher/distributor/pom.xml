@@ -3,7 +3,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>carousel</groupId><artifactId>carousel</artifactId><version>0.3.0</version><relativePath>../..</relativePath></parent>
-  <!-- What ./carousel dist needs besides Maven: the list of parts, Debian packages, and plain words for the resolver. It is in no distribution. -->
+  <!-- The build tools of ./carousel dist: SBOM, Debian package and explanations of resolver failures. They are not distributed. -->
   <artifactId>carousel.distributor</artifactId>
   <name>Carousel Distributor</name>
   <dependencies>
@@ -20,7 +20,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- what ./carousel runs the module's commands with -->
+        <!-- Writes the class path with which ./carousel runs these tools. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions><execution><id>class-path</id><phase>package</phase><goals><goal>build-classpath</goal></goals>
           <configuration><includeScope>runtime</includeScope><outputFile>${project.build.directory}/class-path</outputFile></configuration></execution></executions>

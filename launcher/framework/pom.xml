@@ -3,7 +3,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>carousel</groupId><artifactId>carousel.cnf</artifactId><version>0.3.0</version><relativePath>../../cnf</relativePath></parent>
-  <!-- A node in a JVM that is not its own: what carousel.embedded and carousel.itest.support do alike. -->
+  <!-- Runs a node inside an application's JVM, for carousel.embedded and carousel.itest.support. -->
   <artifactId>carousel.framework</artifactId>
   <name>Carousel Framework</name>
   <description>Runs the bundles of a node in the JVM of another program</description>

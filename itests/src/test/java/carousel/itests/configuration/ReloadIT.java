@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that follow their changed files under load: no message is lost, and no new ring forms. */
+/** Reloads the configuration under load, and checks that no message is lost and no new ring forms. */
 class ReloadIT {
     @TempDir
     Path folder;
@@ -43,13 +43,13 @@ class ReloadIT {
         nodes = real + carousel;
     }
 
-    /** Watched by the last node, which is always a Carousel node. */
+    /** The observer is the last node, which is always a Carousel node. */
     private void underLoad(int round, ReloadRing.Change change) throws Exception {
         reload.underLoad(round, nodes, change);
     }
 
-    /** Waits until these Carousel nodes seal their packets, or do not. */
-    private void awaitSealed(boolean sealed, Integer... ids) throws InterruptedException {
+    /** Waits until these Carousel nodes have turned encryption on or off. */
+    private void awaitEncryption(boolean sealed, Integer... ids) throws InterruptedException {
         for (int id : ids) {
             Await.until("node " + id + (sealed ? " seals" : " sends in clear"), NamespaceRing.PATIENCE, () -> {
                 String text = ring.node(id).shell("carousel:providers");
@@ -62,18 +62,20 @@ class ReloadIT {
         }
     }
 
-    /** A daemon forgets the old key without waiting for anybody: a packet that is lost just then costs the ring. */
+    /**
+     * Corosync drops the old key without waiting for the other nodes, so a packet lost at that moment breaks the ring.
+     */
     @Alone
     @Essential
     @Test
-    void mixedRingGoesFromClearToCryptoToAnotherKeyAndBack() throws Exception {
+    void mixedRingEnablesEncryptionChangesKeyAndDisablesIt() throws Exception {
         start(1, 2);
         reload.newKey(1);
         reload.edit(text -> text.replace("crypto_cipher: none", "crypto_cipher: aes256")
                 .replace("crypto_hash: none", "crypto_hash: sha256"));
         underLoad(1, () -> {
             ring.node(2).shell("carousel:reload");
-            awaitSealed(true, 2, 3);
+            awaitEncryption(true, 2, 3);
             reload.awaitDaemonCounts("tx_crypt_packets");
         });
 
@@ -94,7 +96,7 @@ class ReloadIT {
                 .replace("crypto_hash: sha256", "crypto_hash: none"));
         underLoad(3, () -> {
             ring.node(3).shell("carousel:reload");
-            awaitSealed(false, 2, 3);
+            awaitEncryption(false, 2, 3);
             reload.awaitDaemonCountsNoMore("tx_crypt_packets");
         });
 
@@ -104,7 +106,7 @@ class ReloadIT {
         ring.awaitRing(1, 2, 3);
     }
 
-    /** The walk of the knet introduction: each of the two links moves in turn while the other one carries everything. */
+    /** Follows the knet introduction: each link moves in turn while the other one carries all traffic. */
     @Test
     void bothLinksMoveToAnotherNetworkOneAfterTheOther() throws Exception {
         start(0, 3, "--links", "2");

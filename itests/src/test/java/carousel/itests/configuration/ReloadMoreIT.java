@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A daemon and two Carousel nodes follow their changed files under load (config reference 9.3, 9.4). */
+/** Reloads a Corosync daemon and two Carousel nodes under load (config reference 9.3, 9.4). */
 @Soak
 class ReloadMoreIT {
     @TempDir
@@ -49,7 +49,7 @@ class ReloadMoreIT {
     }
 
     @Test
-    void nodeThatTheFileNoLongerNamesGoesAndComesBackWithTheNextReload() throws Exception {
+    void removesAndRestoresNodeByReload() throws Exception {
         start();
         String whole = Files.readString(ring.configuration(1));
         assertEquals(0, ring.node(3).stop(), () -> ring.node(3).log());
@@ -98,12 +98,12 @@ class ReloadMoreIT {
         reload.edit(text -> text.replaceAll("(?m)^\\s*knet_compression_.*\\n", ""));
         reload.underLoad(3, 3, () -> {
             ring.node(3).shell("carousel:reload");
-            awaitCompression(""); // a daemon compresses on until its next start
+            awaitCompression(""); // A daemon keeps compressing until it restarts.
             reload.awaitDaemonCountsNoMore("rx_compressed_packets");
         });
     }
 
-    /** Of all nodes, and both kinds compress. */
+    /** Waits until all nodes use the model, and both Carousel and Corosync compress. */
     private void awaitModel(String model) throws IOException, InterruptedException {
         awaitCompression(model);
         Await.until(
@@ -154,7 +154,7 @@ class ReloadMoreIT {
         }
     }
 
-    /** The model that a Carousel node sends with, or nothing. */
+    /** Returns the compression model that a Carousel node uses, if any. */
     private String usedCompression(int id) throws IOException {
         return ring.node(id)
                 .shell("carousel:providers")
@@ -165,9 +165,9 @@ class ReloadMoreIT {
                 .orElse("");
     }
 
-    /** How long a silent member is missed for is the proof: the daemon is held for longer than one and shorter than the other. */
+    /** Verifies the timeout by pausing the daemon for a time between the short and the long token timeout. */
     @Test
-    void tokenTimeoutAndWhatFollowsFromItChange() throws Exception {
+    void changesTokenTimeoutAndDerivedTimeouts() throws Exception {
         start();
         edit("token: 3000", "token: 8000\n\tmerge: 300\n\tfail_recv_const: 3000\n\thold: 200");
         reload.underLoad(1, 3, () -> {
@@ -210,11 +210,11 @@ class ReloadMoreIT {
         reload.edit(text -> text.replace(from, to));
     }
 
-    /** Who has only the key of before stays alone, and comes in with the new one. */
+    /** A node with only the old key stays isolated, and joins once it has the new key. */
     @Test
-    void afterAChangeOfTheKeyTheOldOneOpensNothing() throws Exception {
+    void rejectsOldKeyAfterKeyChange() throws Exception {
         start("--nodes", "4", "--slots", "2,3,4", "--crypto", "aes256/sha256");
-        long[] before = keysTaken();
+        long[] before = keysRead();
         reload.newKey(1);
         reload.underLoad(1, 3, () -> {
             ring.node(2).shell("carousel:reload");
@@ -243,13 +243,13 @@ class ReloadMoreIT {
     }
 
     /**
-     * Each reload comes while the phases of the one before may still run, and packets are lost all the time. A daemon would not hold
-     * out: it forgets a key before it knows that the others have the next one.
+     * Each reload may overlap the key change phases of the previous one, under constant packet loss. Corosync would
+     * fail this test, because it drops a key before it knows that the other nodes have the next one.
      */
     @Test
     void keysChangeInQuickSuccessionWhilePacketsAreLost() throws Exception {
         start(0, 3, "--crypto", "aes256/sha256", "--token", "3000");
-        long[] before = keysTaken();
+        long[] before = keysRead();
         ring.cluster().run("loss", "0.5");
         reload.underLoad(1, 3, () -> {
             for (int change = 1; change <= 6; change++) {
@@ -263,11 +263,11 @@ class ReloadMoreIT {
     }
 
     /**
-     * A reload that a node does not hear of leaves it outside with the key of before, as it does among daemons; no restart is needed,
-     * be it the daemon or the Carousel node that was cut off and whoever of them is asked.
+     * A node that misses a reload is locked out with the old key, as in Corosync. A further reload brings it back
+     * without a restart, whichever kind of node was isolated and whichever node requests the reload.
      */
     @Test
-    void nodeThatMissedANewKeyComesBackWhenItIsAskedToReloadItself() throws Exception {
+    void nodeThatMissedNewKeyRejoinsAfterLocalReload() throws Exception {
         start(2, 1, "--crypto", "aes256/sha256");
         ring.cluster().run("partition", "1,2", "3");
         ring.awaitRing(1, 2);
@@ -289,8 +289,8 @@ class ReloadMoreIT {
         reload.awaitPeers();
     }
 
-    /** Of each Carousel node; {@code -1} for a daemon. */
-    private long[] keysTaken() throws IOException {
+    /** Returns the number of keys that each Carousel node has read, or {@code -1} for a daemon. */
+    private long[] keysRead() throws IOException {
         long[] keys = new long[3];
         for (int id = 1; id <= 3; id++) {
             keys[id - 1] = ring.isReal(id) ? -1 : reload.keysTaken(id);
@@ -298,7 +298,7 @@ class ReloadMoreIT {
         return keys;
     }
 
-    /** Until every Carousel node has read so many new keys, and none has refused one: the next one may be written. */
+    /** Waits until every Carousel node has accepted this many new keys, so that the next one can be written. */
     private void awaitKeys(long[] before, int count) throws InterruptedException {
         for (int id = 1; id <= 3; id++) {
             int node = id;

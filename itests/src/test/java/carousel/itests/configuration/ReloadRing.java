@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** A ring with a member of one group on each node, whose configuration is changed while all of them send. */
+/** A ring whose configuration changes while a group member on each node sends messages. */
 public final class ReloadRing {
     private static final String GROUP = "reload";
     private static final String SIZES = "64,64,64,1500,30000";
@@ -28,14 +28,14 @@ public final class ReloadRing {
     private final List<GroupPeer> peers = new ArrayList<>();
 
     /**
-     * Nodes 1 to {@code real} are daemons, the next ones are Carousel nodes; {@code options} as {@link NamespaceRing} has them. The token is
-     * given time, so that no other ring comes from a machine that is busy.
+     * Nodes 1 to {@code real} are Corosync daemons and the others are Carousel nodes. See {@link NamespaceRing} for
+     * {@code options}. The token timeout is long, so that a busy machine does not cause a new ring.
      */
     public ReloadRing(Path folder, int real, int carousel, String... options) throws IOException, InterruptedException {
         this(new NamespaceRing(folder, real, carousel, patient(options)), real + carousel);
     }
 
-    /** The same on a ring that is there; it is closed when its nodes do not find each other. */
+    /** Uses an existing ring, and closes it if its nodes do not form a membership. */
     public ReloadRing(NamespaceRing ring, int nodes) throws IOException, InterruptedException {
         this.ring = ring;
         this.nodes = nodes;
@@ -72,12 +72,12 @@ public final class ReloadRing {
         }
     }
 
-    /** The node left, and its member with it. */
+    /** Removes the member of a node that has left. */
     public GroupPeer removeLastPeer() {
         return peers.remove(peers.size() - 1);
     }
 
-    /** A new member on a node. */
+    /** Adds a group member on a node. */
     public void join(int id, String name) throws IOException, InterruptedException {
         peers.add(ring.join(id, GROUP, name));
         awaitPeers();
@@ -106,7 +106,7 @@ public final class ReloadRing {
         return key;
     }
 
-    /** The ring's id as a Carousel node has it. */
+    /** Returns the ring id that a Carousel node reports. */
     String ringId(int carouselNode) throws IOException {
         return ring.node(carouselNode)
                 .shell("carousel:ring")
@@ -116,18 +116,17 @@ public final class ReloadRing {
                 .orElseThrow();
     }
 
-    /** What is done while all send. */
+    /** A change that runs under load. */
     public interface Change {
         void run() throws Exception;
     }
 
     /**
-     * Runs a change while all send, without a pause and until the change has settled, and holds all members against each other when
-     * everything has come.
+     * Runs a change while all members send continuously, and then compares what they received.
      *
-     * @param round a number of its own for each call
+     * @param round a number that is unique for each call
      * @param observer a Carousel node, whose ring must be the same before and after
-     * @param change returns when all nodes have made it
+     * @param change returns when all nodes have applied it
      */
     public void underLoad(int round, int observer, Change change) throws Exception {
         String before = ringId(observer);
@@ -139,7 +138,7 @@ public final class ReloadRing {
         assertEquals(before, ringId(observer));
     }
 
-    /** A number of the map of node 1, a daemon. */
+    /** Returns a number from the cmap of node 1, a daemon. */
     long daemonKey(String... cmapctl) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("exec", "1", "corosync-cmapctl"));
         command.addAll(List.of(cmapctl));
@@ -147,7 +146,7 @@ public final class ReloadRing {
         return Long.parseLong(answer.substring(answer.lastIndexOf(' ') + 1));
     }
 
-    /** A number of the daemon's link manager: {@code tx_crypt_packets}, {@code rx_compressed_packets} and so on. */
+    /** Returns a knet counter of the daemon, such as {@code tx_crypt_packets}. */
     long daemonPackets(String counter) throws IOException, InterruptedException {
         return daemonKey("-m", "stats", "-g", "stats.knet.handle." + counter);
     }
@@ -168,7 +167,7 @@ public final class ReloadRing {
         });
     }
 
-    /** How many keys a Carousel node has read so far; it has refused none. */
+    /** Returns how many keys a Carousel node has read, and asserts that it has rejected none. */
     long keysTaken(int node) throws IOException {
         String log = Files.readString(ring.node(node).state().resolve("carousel.log"));
         assertFalse(log.contains("Unable to reload"), log);

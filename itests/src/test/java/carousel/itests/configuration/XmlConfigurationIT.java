@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What Corosync's corosync-xmlproc makes of an XML file is read as any other configuration. */
+/** The output of Corosync's corosync-xmlproc is a valid configuration. */
 class XmlConfigurationIT {
     private static final Path CONVERTER = Path.of("/usr/bin/corosync-xmlproc");
 
@@ -51,7 +51,7 @@ class XmlConfigurationIT {
     }
 
     @Test
-    void aConvertedFileIsReadAsAnyOther() throws Exception {
+    void acceptsFileConvertedFromXml() throws Exception {
         assumeTrue(Files.isExecutable(CONVERTER), "skipped: corosync-xmlproc is missing (.ci/run installs it)");
         assumeTrue(
                 Files.isExecutable(Path.of("/usr/bin/xsltproc")), "skipped: xsltproc is missing (.ci/run installs it)");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The class archive and the bundle cache that {@code carousel-archive} makes: used by the nodes of the distribution until something is installed. */
+/** Nodes use the class archive and bundle cache of {@code carousel-archive} until the distribution changes. */
 @Timeout(180)
 class ClassArchiveIT {
     @TempDir
@@ -46,7 +46,7 @@ class ClassArchiveIT {
         UnpackedNode second = first.another();
         assertEquals(new Used(true, true), usedByReady(second));
 
-        // A jar that takes another's place is as old as its build; the folder does not change either.
+        // A replaced jar keeps the modification time of its build, and the directory's time does not change.
         Path jar = jar("carousel.shell");
         byte[] bytes = Files.readAllBytes(jar);
         FileTime time = Files.getLastModifiedTime(jar);
@@ -60,7 +60,10 @@ class ClassArchiveIT {
         assertEquals(new Used(false, false), usedByReady(fourth));
     }
 
-    /** The larger a distribution, the likelier a collection between the stop of its bundles and the writing of the archive. */
+    /**
+     * In a large distribution, a garbage collection is likely to unload the bundles' classes before the archive is
+     * written.
+     */
     @Test
     void archiveHasTheClassesOfBundles() throws IOException {
         Path archive = Path.of(System.getProperty("standard.dir"), "classes.jsa");
@@ -68,10 +71,10 @@ class ClassArchiveIT {
                 .contains("carousel/totem/internal/token/TokenPassing"));
     }
 
-    /** What a node began with. */
+    /** The caches that a node used at startup. */
     private record Used(boolean classArchive, boolean bundleCache) {}
 
-    /** What a node uses that is ready; it is stopped in order, and has said nothing that is no line of its log. */
+    /** Returns the caches that a ready node uses. Also checks that it stops cleanly and prints only log lines. */
     private Used usedByReady(UnpackedNode node) throws Exception {
         try {
             node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
@@ -89,7 +92,9 @@ class ClassArchiveIT {
         }
     }
 
-    /** The framework notes when it has installed a bundle: in a copy it is when the cache was prepared. */
+    /**
+     * The framework records each bundle's installation time. In a copied cache, that is the time of its preparation.
+     */
     private boolean isCopied(UnpackedNode node) throws IOException {
         Path prepared = folder.resolve("bundle-cache/bundle1/bundle.info");
         return Files.exists(prepared)

@@ -38,23 +38,23 @@ class DemoIT {
         return builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
     }
 
-    /** Presses a key, and waits until the demo has said something new since. */
+    /** Presses a key, and waits for new output from the demo. */
     private static void press(Process demo, Path output, String key, String... said) throws Exception {
         int before = Math.max(0, read(output).length() - 1); // the end of the last line begins the next one
         demo.getOutputStream().write((key + "\n").getBytes(StandardCharsets.US_ASCII));
         demo.getOutputStream().flush();
-        awaitSaid(output, before, said);
+        awaitOutput(output, before, said);
     }
 
-    /** Waits for lines that begin so, one behind the other. */
-    private static void awaitSaid(Path output, int from, String... said) throws Exception {
+    /** Waits for lines with these prefixes, in this order. */
+    private static void awaitOutput(Path output, int from, String... said) throws Exception {
         int at = from;
         for (String line : said) {
             at = awaitText(output, at, "\n" + line) + 1;
         }
     }
 
-    /** Waits for a text, and tells where it stands. */
+    /** Waits for a string, and returns its position. */
     private static int awaitText(Path output, int from, String text) throws Exception {
         Await.until("the demo says " + text, Duration.ofSeconds(60), () -> {
             String all = read(output);
@@ -67,18 +67,18 @@ class DemoIT {
     }
 
     @Test
-    void balancesStayEqualWhileALinkIsCutTheRingIsPartedAndANodeDiesAndReturns() throws Exception {
+    void balancesStayEqualAfterLinkCutPartitionAndRestart() throws Exception {
         Path output = temporary.resolve("output");
         String allEqual = "savings: equal on node1, node2, node3: ";
         Process demo = start(output, 150);
         try {
-            // a line comes twice a second at most; a link has more patience in its first ten seconds (knet-wire 4.2)
-            awaitSaid(output, 0, Collections.nCopies(25, allEqual).toArray(String[]::new));
+            // The demo polls twice a second, and a link has a longer timeout in its first ten seconds (knet-wire 4.2).
+            awaitOutput(output, 0, Collections.nCopies(25, allEqual).toArray(String[]::new));
             int whole = read(output).length();
             press(demo, output, "c", "demo: link 0 is cut", "node1 link 0 to node2: disconnected", allEqual, allEqual);
             press(demo, output, "h", "demo: healed", "node1 link 0 to node2: connected", allEqual);
             assertFalse(read(output).substring(whole).contains(" ring: "), () -> "no new ring: " + read(output));
-            press(demo, output, "p", "savings: the ring is in 2 parts");
+            press(demo, output, "p", "savings: the cluster is in 2 partitions");
             press(demo, output, "h", "demo: healed", allEqual, allEqual);
             press(demo, output, "k", "demo: node3 is killed", "node3 ring: gone", "savings: equal on node1, node2: ");
             press(demo, output, "h", "demo: healed", "node3 ring: ", allEqual, allEqual);
@@ -96,7 +96,7 @@ class DemoIT {
                         .lines()
                         .reduce((before, last) -> last)
                         .orElse("")
-                        .matches("savings: nothing lost: every order was carried out on node1, node2, node3:"
+                        .matches("savings: nothing lost: every operation was applied on node1, node2, node3:"
                                 + " [0-9]+ operations, balance [0-9]+"),
                 said);
         try (Stream<Path> left = Files.list(temporary.resolve("tmp"))) {
@@ -115,24 +115,24 @@ class DemoIT {
         }
     }
 
-    /** On its screen the demo takes Ctrl-C for a key: the script that called it goes on, which a signal would end. */
+    /** In full-screen mode the demo reads Ctrl-C as a key, so no signal terminates the calling script. */
     @Essential
     @Test
-    void ctrlCLeavesTheTerminalAsItWas() throws Exception {
-        String said = interrupt("", "qual on"); // colours stand between the letters
+    void ctrlCRestoresTerminal() throws Exception {
+        String said = interrupt("", "qual on"); // The text contains colour codes.
         assertTrue(
                 said.lastIndexOf("\u001b[?1049l") > said.lastIndexOf("\u001b[?1049h"), "the screen is back: " + said);
         assertTrue(said.lastIndexOf("\u001b[?25h") > said.lastIndexOf("\u001b[?25l"), "the cursor is back: " + said);
     }
 
-    /** Before there is a screen it is a signal, which the nodes do not hear. */
+    /** Before full-screen mode, Ctrl-C is a signal, which the nodes ignore. */
     @Test
-    void ctrlCWhileTheNodesStartEndsTheDemoAsAsked() throws Exception {
+    void ctrlCDuringStartupExitsCleanly() throws Exception {
         String said = interrupt("trap : INT; ", "starting three nodes");
         assertFalse(said.contains("carousel-demo: "), said);
     }
 
-    /** Presses Ctrl-C when the demo has said a text on a terminal; returns all that stood there in the end. */
+    /** Presses Ctrl-C once the demo has printed a string, and returns the whole terminal output. */
     private String interrupt(String before, String awaited) throws Exception {
         Path script = Path.of("/usr/bin/script");
         assumeTrue(Files.isExecutable(script), "script(1) is not installed, which gives a program a terminal");

@@ -59,7 +59,7 @@ class DistributionIT {
     }
 
     @Test
-    void logLinesHaveCorosyncsForm() throws Exception {
+    void logsInCorosyncFormat() throws Exception {
         node.await("all bundles are up", () -> node.console().contains("framework up"));
         assertEquals(0, terminate(), node::console);
         for (String written : node.console().lines().toList()) {
@@ -69,7 +69,7 @@ class DistributionIT {
     }
 
     @Test
-    void droppedBundleFollowsItsFile() throws Exception {
+    void deploysUpdatesAndRemovesBundleWithItsFile() throws Exception {
         Path jar = node.home().resolve("deploy/probe.jar");
         Path told = folder.resolve("told");
         ProbeBundle.drop(jar, "1.0.0", told);
@@ -103,7 +103,7 @@ class DistributionIT {
     }
 
     @Test
-    void secondNodeInTheSameFolderIsRefused() throws Exception {
+    void rejectsSecondNodeWithSameStateDirectory() throws Exception {
         UnpackedNode second = node.another();
         assertEquals(18, second.awaitEnd(), second::console);
         assertTrue(second.console().contains("process " + node.process().pid()), second::console);
@@ -113,13 +113,13 @@ class DistributionIT {
         assertTrue(
                 second.console()
                         .contains(
-                                "error   [MAIN  ] Corosync Cluster Engine exiting with status 18 at InstanceFolder.java:"),
+                                "error   [MAIN  ] Corosync Cluster Engine exiting with status 18 at StateDirectory.java:"),
                 second::console);
         assertTrue(node.shell("lb").contains("Active"), "the first one goes on");
     }
 
     @Test
-    void terminationIsOrderly() throws Exception {
+    void stopsCleanlyOnSigterm() throws Exception {
         assertEquals(0, terminate(), node::console);
         for (String name : List.of("pid", "ready", "shell.address")) {
             assertFalse(Files.exists(node.state().resolve(name)), name);
@@ -131,7 +131,7 @@ class DistributionIT {
     }
 
     @Test
-    void endIsToldInCorosyncsWords() throws Exception {
+    void logsShutdownInCorosyncWording() throws Exception {
         node.await(
                 "the start is over",
                 () -> node.console().contains("ready to provide service")
@@ -139,7 +139,7 @@ class DistributionIT {
         assertEquals(0, terminate(), node::console);
         List<String> last = node.console()
                 .lines()
-                .map(line -> line.substring(line.indexOf('.') + 5)) // behind the time
+                .map(line -> line.substring(line.indexOf('.') + 5)) // after the timestamp
                 .dropWhile(line -> !line.contains("shut down"))
                 .filter(line -> line.contains("[MAIN  ]") || line.contains("[SERV  ]"))
                 .toList();
@@ -163,7 +163,7 @@ class DistributionIT {
     }
 
     @Test
-    void nodeEndsWithItsParent() throws Exception {
+    void exitsWithItsParent() throws Exception {
         node.process().getOutputStream().close();
         assertEquals(0, node.awaitEnd(), node::console);
     }
@@ -189,7 +189,7 @@ class DistributionIT {
     }
 
     @Test
-    void optionsOfADaemonAreTheNodesToo() throws Exception {
+    void acceptsCorosyncOptions() throws Exception {
         Path good = Files.writeString(
                 folder.resolve("good.conf"),
                 Files.readString(node.home().resolve("defaults/corosync.conf")).replace("${carousel.node}", "here"));
@@ -207,7 +207,7 @@ class DistributionIT {
         assertTrue(version.output().startsWith("Carousel "), version::output);
         ProgramRun wrong = program("-Z");
         assertEquals(1, wrong.status());
-        assertEquals("carousel-node: there is no option \"-Z\" (\"carousel-node --help\" says how)\n", wrong.errors());
+        assertEquals("carousel-node: unknown option \"-Z\" (see \"carousel-node --help\")\n", wrong.errors());
     }
 
     private ProgramRun program(String... words) throws Exception {
@@ -217,7 +217,7 @@ class DistributionIT {
         return ProgramRun.of(folder, command);
     }
 
-    /** Status and lines of the check. */
+    /** Returns the exit status and output of the check. */
     private List<String> check(Path file) throws Exception {
         Path said = folder.resolve("said");
         Process check = new ProcessBuilder(
@@ -232,7 +232,7 @@ class DistributionIT {
     }
 
     @Test
-    void aLiveViewEndsWithItsReader() throws Exception {
+    void watchExitsWhenItsReaderCloses() throws Exception {
         node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
         ProgramRun watch = ProgramRun.of(
                 node.home(),
@@ -241,7 +241,7 @@ class DistributionIT {
     }
 
     @Test
-    void oneProgramAsksTheNodeAndRunsTheOthers() throws Exception {
+    void carouselScriptDispatchesCommands() throws Exception {
         node.await("the node is ready", () -> Files.exists(node.state().resolve("ready")));
         String program = node.home().resolve("bin/carousel").toString();
         String state = "--state=" + node.state();
@@ -254,10 +254,10 @@ class DistributionIT {
         assertEquals(3, absent.status(), absent::toString);
         ProgramRun unknown = ProgramRun.of(folder, List.of(program, "rink"));
         assertEquals(2, unknown.status(), unknown::toString);
-        assertTrue(unknown.errors().contains("there is no command \"rink\""), unknown::toString);
+        assertTrue(unknown.errors().contains("unknown command \"rink\""), unknown::toString);
     }
 
-    /** By the signal alone: {@code Process.destroy} closes the node's standard input, too, which ends it as well. */
+    /** Sends only the signal. {@code Process.destroy} would also close standard input, which stops the node too. */
     private int terminate() throws InterruptedException {
         node.process().toHandle().destroy();
         return node.awaitEnd();

@@ -15,17 +15,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The distribution as one jar: a node as any other, out of a folder in the user's cache. */
+/** The executable jar unpacks itself into the user's cache and runs a normal node. */
 @Essential
 @Timeout(120)
 class ExecutableJarIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     Path folder;
 
     @Test
-    void aNodeRunsOutOfOneJar() throws Exception {
+    void runsNodeFromExecutableJar() throws Exception {
         Path configuration = folder.resolve("corosync.conf");
         Files.writeString(configuration, """
                 totem {
@@ -70,7 +70,7 @@ class ExecutableJarIT {
                 .redirectOutput(console.toFile())
                 .start();
         try {
-            Await.until("the node is ready", PATIENCE, () -> Files.exists(state.resolve("ready")) || !node.isAlive());
+            Await.until("the node is ready", TIMEOUT, () -> Files.exists(state.resolve("ready")) || !node.isAlive());
             assertTrue(node.isAlive(), Files.readString(console));
             try (ShellConnection shell = new ShellConnection(state)) {
                 assertTrue(shell.execute("carousel:ring").output().contains("7"), "the ring has its node");
@@ -79,7 +79,7 @@ class ExecutableJarIT {
                 assertEquals(1, unpacked.count());
             }
             node.destroy();
-            assertTrue(node.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS), "it stops when it is told to");
+            assertTrue(node.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "it stops when it is told to");
             assertEquals(0, node.exitValue(), Files.readString(console));
         } finally {
             node.destroyForcibly().waitFor();

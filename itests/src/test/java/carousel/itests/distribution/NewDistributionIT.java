@@ -16,11 +16,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code ./carousel new-distribution}, in a copy of what it reads and writes of a clone. */
+/** Runs {@code ./carousel new-distribution} on a copy of the files that it reads and writes. */
 @Essential
 class NewDistributionIT {
     private static final Path CAROUSEL = Path.of(System.getProperty("carousel.program"));
-    private static final List<Path> FOLDERS = Stream.of(
+    private static final List<Path> DIRECTORIES = Stream.of(
                     "cnf/commands", "launcher/distributions/template", "launcher/distributions/common/bin")
             .map(Path::of)
             .toList();
@@ -33,7 +33,7 @@ class NewDistributionIT {
         Path root = CAROUSEL.getParent();
         Files.copy(CAROUSEL, clone.resolve("carousel"), StandardCopyOption.COPY_ATTRIBUTES);
         Files.copy(root.resolve("pom.xml"), clone.resolve("pom.xml"));
-        for (Path folder : FOLDERS) {
+        for (Path folder : DIRECTORIES) {
             Files.createDirectories(clone.resolve(folder));
             try (Stream<Path> files = Files.list(root.resolve(folder))) {
                 for (Path file : files.toList()) {
@@ -52,7 +52,7 @@ class NewDistributionIT {
     }
 
     @Test
-    void commentedDescriptionIsWrittenAndTheBuildKnowsIt() throws Exception {
+    void writesTemplateAndAddsModule() throws Exception {
         ProgramRun run = newDistribution("lean");
         assertEquals(0, run.status(), run.errors());
         assertTrue(run.output().contains("./carousel dist lean"), run.output());
@@ -69,16 +69,16 @@ class NewDistributionIT {
     }
 
     @Test
-    void nameThatIsTakenOrCannotBeOneChangesNothing() throws Exception {
+    void rejectsExistingOrInvalidName() throws Exception {
         assertEquals(0, newDistribution("lean").status());
         String pom = Files.readString(clone.resolve("pom.xml"));
         ProgramRun again = newDistribution("lean");
         assertEquals(1, again.status());
-        assertTrue(again.errors().contains("there is a distribution \"lean\" already"), again.errors());
+        assertTrue(again.errors().contains("the distribution \"lean\" already exists"), again.errors());
         for (String bad : List.of("Lean", "le an", "../lean", "-x", "", "template")) {
             ProgramRun refused = newDistribution(bad);
             assertEquals(2, refused.status(), bad);
-            assertTrue(refused.errors().contains("cannot be the name of a distribution"), refused.errors());
+            assertTrue(refused.errors().contains("is not a valid distribution name"), refused.errors());
         }
         assertEquals(2, newDistribution().status());
         assertEquals(pom, Files.readString(clone.resolve("pom.xml")));

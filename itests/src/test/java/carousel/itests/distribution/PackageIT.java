@@ -24,18 +24,19 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The Debian package's life on a host with systemd and Debian's Pacemaker, pcs and crmsh, installed and removed with apt as docs/distributions.md says. The
- * cluster's other host has Corosync's daemon; a quorum device decides when one of the two is away.
+ * Installs, upgrades and removes the Debian package with apt, as docs/distributions.md describes, on a host with
+ * systemd, Pacemaker, pcs and crmsh. The other host runs Corosync, and a quorum device breaks the tie.
  */
 @Timeout(600)
 class PackageIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String ALPHA = "alpha";
     private static final String BETA = "beta";
 
     /**
-     * The version that is updated and comes back: today's distribution with other names for its own jars, as an older one has. The release before packages
-     * is kept as {@code minimal}, which cannot serve Pacemaker, and its launcher knows no settings outside of its folder.
+     * The older version is the current distribution with renamed jars. The real earlier release cannot be used: it
+     * exists only as {@code minimal}, which cannot serve Pacemaker, and its launcher has no option for external
+     * settings.
      */
     private static final String OLDER = "0.0.1";
 
@@ -109,7 +110,7 @@ class PackageIT {
     }
 
     @Test
-    void aHostsClusterLivesThroughInstallationUpdateKillAndRemoval() throws Exception {
+    void clusterSurvivesInstallUpgradeKillAndRemoval() throws Exception {
         Optional<String> missing = missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         hosts = new BootedHosts(folder);
@@ -127,10 +128,10 @@ class PackageIT {
         hosts.done(ALPHA, "systemctl", "start", "pacemaker", "corosync-qdevice", "corosync-notifyd");
         assertRuns(OLDER);
         awaitStatus("Online: [ alpha beta ]");
-        // pcs refuses what crosses a change of the cluster's own, which come while nodes join
+        // pcs rejects a change that races with the cluster's own changes while nodes join.
         Await.untilHolds(
                 "pcs changes a setting",
-                PATIENCE,
+                TIMEOUT,
                 () -> hosts.done(ALPHA, "pcs", "property", "set", "stonith-enabled=false"));
         hosts.done(ALPHA, "pcs", "resource", "create", "dummy", "ocf:pacemaker:Dummy", "--disabled");
         hosts.done(ALPHA, "pcs", "constraint", "location", "dummy", "prefers", ALPHA);
@@ -145,18 +146,18 @@ class PackageIT {
         Path told = hosts.file(ALPHA, "var/lib/carousel/told");
         ProbeBundle.drop(
                 hosts.file(ALPHA, "var/lib/carousel/deploy/probe.jar"), "1.0.0", Path.of("/var/lib/carousel/told"));
-        Await.until("the deployed bundle runs", PATIENCE, () -> Files.exists(told));
+        Await.until("the deployed bundle runs", TIMEOUT, () -> Files.exists(told));
 
         install(today);
         assertRuns(versionOf(STANDARD));
         awaitResourceOnAlpha();
-        assertLeftInOrderAndItsResourceMoved();
+        assertLeftCleanlyAndResourceMoved();
         assertTrue(commandLine().contains("-Dmine=kept"), "settings stay");
-        Await.until("the deployed bundle runs again", PATIENCE, () -> Files.exists(told));
+        Await.until("the deployed bundle runs again", TIMEOUT, () -> Files.exists(told));
 
         List<String> before = processes();
         hosts.done(ALPHA, "pcs", "cluster", "kill");
-        // new ones may be there at once: Pacemaker's unit asks for them
+        // Pacemaker's unit may restart the processes immediately.
         List<String> left = processes().stream().filter(before::contains).toList();
         assertTrue(before.size() > 1 && left.isEmpty(), () -> before + " were to be killed, left are " + left);
         hosts.done(ALPHA, "pcs", "cluster", "start");
@@ -195,9 +196,9 @@ class PackageIT {
                 "only the daemon's files are left");
     }
 
-    /** A library that came with an update would else be called our own. */
+    /** Otherwise a newly added library would fall under Carousel's own copyright. */
     @Test
-    void theCopyrightOfEveryLibraryIsNamed() throws Exception {
+    void listsCopyrightOfEveryLibrary() throws Exception {
         String copyright = Files.readString(PACKAGING.resolve("copyright"));
         List<Pattern> named = Pattern.compile("/usr/share/carousel/(\\S+)")
                 .matcher(copyright)
@@ -218,7 +219,7 @@ class PackageIT {
         }
     }
 
-    /** Installs a package, which takes the place of what runs. */
+    /** Installs a package, which replaces the running daemon or node. */
     private void install(Path archive) throws Exception {
         Files.copy(archive, hosts.file(ALPHA, "root/" + archive.getFileName()));
         ProgramRun run =
@@ -291,14 +292,14 @@ class PackageIT {
         return name.replaceFirst("^(carousel\\..*)-[0-9].*\\.jar$", "$1-" + version + ".jar");
     }
 
-    /** The process that is the service, found as the daemon is. */
+    /** Returns the service's process, found in the same way as a Corosync daemon. */
     private String process() throws Exception {
         String process = hosts.done(ALPHA, "pidof", "corosync").strip();
         assertEquals(process, hosts.done(ALPHA, "pgrep", "-x", "corosync").strip());
         return process;
     }
 
-    /** All that make a host a member: corosync, its quorum device, Pacemaker's. */
+    /** Returns the processes of corosync, the quorum device and Pacemaker. */
     private List<String> processes() throws Exception {
         return hosts.run(ALPHA, "pgrep", "^corosync$|^corosync-qdev|^pacemaker")
                 .output()
@@ -329,7 +330,7 @@ class PackageIT {
     }
 
     private void awaitStatus(String... parts) throws InterruptedException {
-        Await.untilHolds("the cluster has " + List.of(parts), PATIENCE, () -> {
+        Await.untilHolds("the cluster has " + List.of(parts), TIMEOUT, () -> {
             String status = hosts.done(BETA, "crm_mon", "-1");
             assertTrue(Stream.of(parts).allMatch(status::contains), status);
         });
@@ -339,7 +340,7 @@ class PackageIT {
         String status = hosts.done(ALPHA, "pcs", "status");
         assertTrue(status.contains("partition with quorum") && status.contains("corosync: active/"), status);
         assertTrue(hosts.done(ALPHA, "crm", "status").contains("Online: [ alpha beta ]"));
-        Await.untilHolds("the quorum device votes", PATIENCE, () -> {
+        Await.untilHolds("the quorum device votes", TIMEOUT, () -> {
             String quorum = hosts.done(ALPHA, "corosync-quorumtool", "-s");
             assertTrue(quorum.matches("(?s).*Total votes: +3\\n.*Flags: +Quorate Qdevice.*"), quorum);
         });
@@ -355,7 +356,7 @@ class PackageIT {
         assertEquals(starts.stream().distinct().toList(), starts, "each line stands there once");
     }
 
-    private void assertLeftInOrderAndItsResourceMoved() throws Exception {
+    private void assertLeftCleanlyAndResourceMoved() throws Exception {
         String log = hosts.done(BETA, "cat", "/var/log/corosync/corosync.log");
         assertTrue(log.contains("Members left: 1"), log);
         assertFalse(log.contains("Failed to receive the leave message"), log);

@@ -24,7 +24,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A node that cannot start ends with a daemon's status and sentence (config reference 2, 3), keeps nothing and sends nothing. */
+/**
+ * A node that cannot start exits with Corosync's status and message (config reference 2, 3), and neither stores nor
+ * sends anything.
+ */
 @Timeout(120)
 class BadStartIT {
     private static final Path PROGRAM = Path.of(System.getProperty("standard.dir"), "bin/carousel-node");
@@ -41,7 +44,7 @@ class BadStartIT {
     private Path state;
     private Path stateDirectory;
 
-    /** The other node has an address here, too: whoever starts sends to it. */
+    /** The other node's address is local too, so a node that started would send packets to it. */
     @BeforeEach
     void prepare() throws IOException, InterruptedException {
         Optional<String> missing = RealCluster.missingForNamespaces();
@@ -107,43 +110,46 @@ class BadStartIT {
 
     @ParameterizedTest
     @MethodSource("errors")
-    void errorInTheFileStartsNothing(String good, String bad, int status, String sentence) throws Exception {
+    void exitsOnInvalidFile(String good, String bad, int status, String sentence) throws Exception {
         Files.writeString(file, Files.readString(file).replace(good, bad));
-        assertEndsWithNothingDone(status, sentence.replace("FILE", file.toString()));
+        assertExitsWithoutSideEffects(status, sentence.replace("FILE", file.toString()));
     }
 
     @Test
-    void fileThatIsNotThereStartsNothing() throws Exception {
+    void exitsOnMissingFile() throws Exception {
         Files.delete(file);
-        assertEndsWithNothingDone(8, "Can't read file " + file + ": No such file or directory");
+        assertExitsWithoutSideEffects(8, "Can't read file " + file + ": No such file or directory");
         assertEquals(List.of(), list(state), "not even a log is kept");
     }
 
-    /** Root, too, needs a capability for a file that nobody may read. */
+    /** Even root needs a capability to read a file with mode 000. */
     @Test
-    void fileThatMayNotBeReadStartsNothing() throws Exception {
+    void exitsOnUnreadableFile() throws Exception {
         chmod("000", file);
-        assertEndsWithNothingDone(8, "Can't read file " + file + ": Permission denied", WITHOUT_OVERRIDE);
+        assertExitsWithoutSideEffects(8, "Can't read file " + file + ": Permission denied", WITHOUT_OVERRIDE);
         assertEquals(List.of(), list(state), "not even a log is kept");
     }
 
-    /** A daemon has none made for it; here it is made when it can be. */
+    /** Unlike Corosync, the node creates a missing state directory if it can. */
     @Test
-    void stateDirectoryThatCannotBeMadeIsStatus16() throws Exception {
+    void exitsWith16IfStateDirectoryCannotBeCreated() throws Exception {
         Path beneath = Files.writeString(folder.resolve("file"), "").resolve("kept");
         Files.writeString(file, Files.readString(file).replace(stateDirectory.toString(), beneath.toString()));
-        assertEndsWithNothingDone(16, "Cannot make state directory " + beneath + ": Not a directory");
+        assertExitsWithoutSideEffects(16, "Cannot make state directory " + beneath + ": Not a directory");
     }
 
-    /** Of mode 500, and root without the capability to write there all the same. */
+    /** The directory has mode 500, and root lacks the capability to override that. */
     @Test
-    void stateDirectoryThatMayNotBeWrittenIsStatus16() throws Exception {
+    void exitsWith16IfStateDirectoryIsNotWritable() throws Exception {
         chmod("500", stateDirectory);
-        assertEndsWithNothingDone(
+        assertExitsWithoutSideEffects(
                 16, "Cannot write to state directory " + stateDirectory + ": Permission denied", WITHOUT_OVERRIDE);
     }
 
-    /** What is wrong with the place where a node starts, in a shell with mounts and processes of its own; status and sentence. */
+    /**
+     * Each case has a shell command that breaks the environment, in private mount and PID namespaces, and the expected
+     * status and message.
+     */
     static Stream<Arguments> places() {
         String another =
                 "mount -t tmpfs tmpfs /run; \"$NODE\" --node one -c \"$FILE\" --state \"$%s\" > \"$FOLDER/log\" 2>&1 &"
@@ -152,7 +158,7 @@ class BadStartIT {
                 Arguments.of(
                         "mount -t tmpfs -o ro tmpfs \"$STATE\"",
                         16,
-                        "the state folder STATE cannot be used: STATE: Read-only file system"),
+                        "the state directory STATE cannot be used: STATE: Read-only file system"),
                 Arguments.of(
                         "sed 's/^carousel.knet-.*/carousel.knet-0.jar/' \"$BUNDLES/LIST\" > \"$FOLDER/list\"; mount --bind \"$FOLDER/list\" \"$BUNDLES/LIST\"",
                         16,
@@ -160,11 +166,11 @@ class BadStartIT {
                 Arguments.of(
                         "echo half > \"$FOLDER/jar\"; mount --bind \"$FOLDER/jar\" \"$BUNDLES\"/carousel.api-*.jar",
                         16,
-                        "cannot be installed: zip END header not found. It is left out."),
+                        "cannot be installed: zip END header not found. Skipping it."),
                 Arguments.of(
                         another.formatted("STATE", "STATE"),
                         18,
-                        "Another Corosync instance is already running: the state folder STATE is in use by process "),
+                        "Another Corosync instance is already running: the state directory STATE is in use by process "),
                 Arguments.of(
                         another.formatted("FOLDER", "FOLDER"),
                         18,
@@ -173,31 +179,31 @@ class BadStartIT {
 
     @ParameterizedTest
     @MethodSource("places")
-    void placeWhereNoNodeCanRunEndsIt(String preparation, int status, String sentence) throws Exception {
-        assertEndsAt(preparation, status, sentence);
+    void exitsInUnusableEnvironment(String preparation, int status, String sentence) throws Exception {
+        assertExitsAt(preparation, status, sentence);
     }
 
     @Test
-    void daemonOfTheSameFileEndsIt() throws Exception {
+    void exitsIfCorosyncIsRunning() throws Exception {
         Optional<String> missing = RealCluster.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        assertEndsAt(
+        assertExitsAt(
                 "mount -t tmpfs tmpfs /run; hostname one; corosync -f -c \"$FILE\" > \"$FOLDER/log\" 2>&1 &"
                         + " until corosync-quorumtool -s > \"$FOLDER/tool\" 2>&1 || test $? = 2; do sleep 0.1; done",
                 18,
                 "Another Corosync instance is already running: 127.0.0.1:5405: Address already in use");
     }
 
-    /** Told by the program's script: without it there is no Java program that could. */
+    /** The start script reports this, because Java cannot run without the library. */
     @Test
-    void missingLibraryEndsIt() throws Exception {
+    void exitsOnMissingLibrary() throws Exception {
         ProgramRun run = startAt("{ cat \"$BUNDLES/../lib/LIST\"; echo none.jar; } > \"$FOLDER/list\";"
                 + " mount --bind \"$FOLDER/list\" \"$BUNDLES/../lib/LIST\"");
         assertEquals(16, run.status(), run::toString);
         assertTrue(run.errors().endsWith("/lib/none.jar is missing: unpack the distribution again.\n"), run::toString);
     }
 
-    private void assertEndsAt(String preparation, int status, String sentence) throws Exception {
+    private void assertExitsAt(String preparation, int status, String sentence) throws Exception {
         ProgramRun run = startAt(preparation);
         assertEquals(status, run.status(), run::toString);
         String expected = sentence.replace("STATE", state.toString()).replace("BUNDLES", BUNDLES.toString());
@@ -227,7 +233,7 @@ class BadStartIT {
                 0, new ProcessBuilder("chmod", mode, path.toString()).start().waitFor());
     }
 
-    private void assertEndsWithNothingDone(int status, String sentence, String... prefix) throws Exception {
+    private void assertExitsWithoutSideEffects(int status, String sentence, String... prefix) throws Exception {
         ProgramRun run = start(prefix);
         assertEquals(status, run.status(), run::toString);
         assertTrue(said(run).contains(sentence), run::toString);
@@ -250,7 +256,7 @@ class BadStartIT {
         }
     }
 
-    /** By the counters of its network, which has nobody else. */
+    /** Checks the packet counters of the node's private network. */
     private static void assertNothingSent(ProgramRun run) {
         Matcher datagrams = DATAGRAMS.matcher(run.output());
         assertTrue(datagrams.find(), run::toString);
@@ -258,7 +264,7 @@ class BadStartIT {
     }
 
     private ProgramRun start(String... prefix) throws IOException, InterruptedException {
-        // whoever starts all the same ends with the test
+        // A node that starts anyway exits with the test.
         List<String> command = new ArrayList<>(
                 List.of("unshare", "-m", "-n", "-p", "--fork", "--kill-child", "--mount-proc", "sh", "-c"));
         command.add("ip link set lo up; status=0; \"$@\" || status=$?; cat /proc/net/snmp; exit $status");

@@ -161,6 +161,6 @@ class HostFailuresIT {
         assertPrints(run, "totem.cluster_name (str) = host", "OPERATIONAL", "left: []");
         assertTrue(run.errors().contains("A new membership (1.69)"), run::toString);
         assertTrue(run.errors().contains("A new membership (1.1fe)"), run::toString);
-        assertTrue(run.errors().contains("cannot take new files: No space left on device"), run::toString);
+        assertTrue(run.errors().contains("is not writable: No space left on device"), run::toString);
     }
 }

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node without its event loop is in no ring and answers nobody: it ends, so that whoever watches over it starts it anew. Alone: how long that may take is counted in the node's own time. */
+/**
+ * A node whose event loop dies must exit, so that its service manager restarts it. The test runs alone, because the
+ * exit timeout stretches on a busy machine.
+ */
 @Alone
 @Timeout(90)
 class LoopIT {
@@ -81,14 +84,14 @@ class LoopIT {
         try (ShellConnection shell = new ShellConnection(node.state())) {
             String loop = "$.context getservice ($.context getservicereference carousel.api.loop.EventLoop)";
             assertEquals(0, shell.execute("addcommand loop (" + loop + ")").status());
-            shell.execute("(loop:netty) shutdown"); // the node may be gone before it answers
+            shell.execute("(loop:netty) shutdown"); // The node may exit before it responds.
         } catch (IOException e) {
-            // it is gone
+            // The node has exited.
         }
     }
 
     @Test
-    void nodeWhoseLoopDiesEndsWith15() throws Exception {
+    void exitsWith15IfLoopDies() throws Exception {
         killLoop();
         assertEquals(15, node.awaitExit(), node::log);
         assertTrue(node.log().contains("The event loop has died."), node::log);
@@ -97,7 +100,7 @@ class LoopIT {
     }
 
     @Test
-    void bundleThatDoesNotStopDoesNotHoldItBack() throws Exception {
+    void exitsDespiteBundleThatDoesNotStop() throws Exception {
         Path told = folder.resolve("told");
         ProbeBundle.drop(node.deploy().resolve("probe.jar"), ProbeBundle.CLINGING, told);
         Await.until("the bundle is active", Duration.ofSeconds(20), () -> Files.exists(told));

@@ -18,11 +18,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A reload brings a host name that /etc/hosts does not have, while the name server is silent. */
+/** Reloads a file with a host name that is not in /etc/hosts, while the name server does not respond. */
 class SilentNameServerIT {
     private static final Duration TOKEN = Duration.ofSeconds(1);
 
-    /** Hears every question and answers none. */
+    /** A name server that receives queries and never responds. */
     private static final String SERVER = """
             import socket, sys
             server = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
@@ -54,7 +54,7 @@ class SilentNameServerIT {
     }
 
     @Test
-    void ringGoesOnAndTheReloadIsAnswered() throws Exception {
+    void ringSurvivesAndReloadCompletes() throws Exception {
         Optional<String> missing = NamespaceRing.missing(0);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         ring = new NamespaceRing(folder, 0, 2, "--token", Long.toString(TOKEN.toMillis()));

@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node whose disk is full or read-only, at its start and later (config reference 3), and one that systemd waits for. */
+/** Tests a full or read-only disk at startup and later (config reference 3), and the notifications to systemd. */
 @Timeout(120)
 class StateIT {
     private static final Path PROGRAM = Path.of(System.getProperty("standard.dir"), "bin/carousel-node");
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
     @TempDir
     Path folder;
@@ -99,7 +99,7 @@ class StateIT {
     }
 
     private void awaitConsole(String text) throws InterruptedException {
-        Await.until("the node tells: " + text, PATIENCE, () -> {
+        Await.until("the node tells: " + text, TIMEOUT, () -> {
             if (!console().contains(text)) {
                 throw new IllegalStateException(console());
             }
@@ -107,23 +107,23 @@ class StateIT {
         });
     }
 
-    private void assertEnds(int status, String sentence) throws InterruptedException {
-        assertTrue(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS), this::console);
+    private void assertExits(int status, String sentence) throws InterruptedException {
+        assertTrue(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), this::console);
         assertEquals(status, process.exitValue(), this::console);
         assertTrue(console().contains(sentence), this::console);
         assertTrue(console().contains("Corosync Cluster Engine exiting with status " + status), this::console);
     }
 
     @Test
-    void stateDirectoryThatIsReadOnlyIsStatus16() throws Exception {
+    void exitsWith16IfStateDirectoryIsReadOnly() throws Exception {
         start("mount -t tmpfs -o ro none " + stateDirectory);
-        assertEnds(16, "Cannot write to state directory " + stateDirectory + ": Read-only file system");
+        assertExits(16, "Cannot write to state directory " + stateDirectory + ": Read-only file system");
     }
 
     @Test
-    void fullStateDirectoryIsStatus21AsWithADaemon() throws Exception {
+    void exitsWith21IfStateDirectoryIsFull() throws Exception {
         start(full(stateDirectory));
-        assertEnds(21, "Couldn't write ringid file '" + stateDirectory + "/ringid_1': No space left on device");
+        assertExits(21, "Couldn't write ringid file '" + stateDirectory + "/ringid_1': No space left on device");
     }
 
     @Test
@@ -133,33 +133,33 @@ class StateIT {
         inMountsOfNode("head -c 100000 /dev/zero > " + stateDirectory + "/fill || true");
         for (int ring = 0; ring < 2; ring++) {
             int formed = formedRings();
-            holdLongerThanTheToken();
-            Await.until("a ring forms", PATIENCE, () -> formedRings() > formed);
+            pauseLongerThanTokenTimeout();
+            Await.until("a ring forms", TIMEOUT, () -> formedRings() > formed);
         }
         assertTrue(process.isAlive(), this::console);
         assertFalse(console().contains("Couldn't"), this::console);
     }
 
-    private void holdLongerThanTheToken() throws IOException, InterruptedException {
+    private void pauseLongerThanTokenTimeout() throws IOException, InterruptedException {
         signal("STOP");
         long heldNanos = System.nanoTime();
         Await.until(
                 "the node was held for longer than its token time",
-                PATIENCE,
+                TIMEOUT,
                 () -> System.nanoTime() - heldNanos > Duration.ofSeconds(3).toNanos());
         signal("CONT");
     }
 
-    /** As a daemon does (logging 8), once, whoever notices. */
+    /** The pause is logged once, as by Corosync (logging 8), whichever timer detects it. */
     @Test
-    void heldNodeSaysSoOnce() throws Exception {
+    void logsPauseOnce() throws Exception {
         start("true");
         awaitConsole("ready to provide service");
         int formed = formedRings();
         int logged = console().length();
-        holdLongerThanTheToken();
-        Await.until("a ring forms", PATIENCE, () -> formedRings() > formed);
-        // a busy machine may have held it for a moment, too
+        pauseLongerThanTokenTimeout();
+        Await.until("a ring forms", TIMEOUT, () -> formedRings() > formed);
+        // A busy machine may also have paused the node briefly.
         List<String> told = console()
                 .substring(logged)
                 .lines()
@@ -190,9 +190,9 @@ class StateIT {
         assertEquals(0, new ProcessBuilder(command).inheritIO().start().waitFor(), String.join(" ", command));
     }
 
-    /** What {@code Type=notify} of systemd goes by. */
+    /** These are the messages that systemd's {@code Type=notify} relies on. */
     @Test
-    void serviceManagerHearsWhenTheNodeIsReadyAndWhenItStops() throws Exception {
+    void notifiesSystemdOfReadinessAndStop() throws Exception {
         Path heard = folder.resolve("heard");
         Process manager = new ProcessBuilder(
                         "python3", "-u", "-c", """
@@ -208,18 +208,18 @@ class StateIT {
                 .start();
         try {
             Await.until(
-                    "somebody listens", PATIENCE, () -> Files.readString(heard).startsWith("listening"));
+                    "somebody listens", TIMEOUT, () -> Files.readString(heard).startsWith("listening"));
             start("true", "NOTIFY_SOCKET=" + folder.resolve("notify"));
             Await.until(
                     "the node is ready",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> Files.readAllLines(heard).contains("READY=1"));
             assertTrue(console().contains("ready to provide service"), this::console);
             process.destroy();
-            assertTrue(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS), this::console);
+            assertTrue(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), this::console);
             Await.until(
                     "the node says that it stops",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> Files.readAllLines(heard).contains("STOPPING=1"));
             List<String> lines = Files.readAllLines(heard);
             assertEquals("STOPPING=1", lines.get(lines.size() - 1), lines::toString);

@@ -21,10 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The watchdog of a whole node. Its device is a file: nothing here can restart a machine. */
+/** Tests the watchdog on a running node. The device is a regular file, so the test cannot reset the machine. */
 @Timeout(180)
 class WatchdogIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     Path folder;
@@ -55,10 +55,10 @@ class WatchdogIT {
         }
     }
 
-    private void awaitRefusals(int count) throws InterruptedException {
+    private void awaitMissedKeepalives(int count) throws InterruptedException {
         Await.until(
                 "the node has not tickled its watchdog " + count + " times",
-                PATIENCE,
+                TIMEOUT,
                 () -> node.log()
                                 .lines()
                                 .filter(line -> line.endsWith("NOT tickling the watchdog!"))
@@ -67,19 +67,19 @@ class WatchdogIT {
     }
 
     @Test
-    void deviceIsTickledUntilAResourceFailsAndClosedByItsLetter() throws Exception {
-        Await.until("the device is tickled", PATIENCE, () -> Files.size(device) >= 3);
+    void sendsKeepalivesUntilResourceFailsAndDisarmsOnStop() throws Exception {
+        Await.until("the device is tickled", TIMEOUT, () -> Files.size(device) >= 3);
         node.shell("carousel:cmapctl -s resources.system.memory_used.max str 0"); // every machine uses more
-        awaitRefusals(1);
+        awaitMissedKeepalives(1);
         int tickled = (int) Files.size(device);
-        awaitRefusals(3);
+        awaitMissedKeepalives(3);
         for (String bundle : List.of("carousel.service.cmap", "carousel.service.mon")) {
             node.shell(
                     "felix:update " + bundle + " " + NamespaceRing.jar(bundle).toUri());
         }
         Await.until(
                 "the watchdog service is loaded again",
-                PATIENCE,
+                TIMEOUT,
                 () -> node.log().split("engine loaded: corosync watchdog service", -1).length > 2);
         assertEquals(0, node.stop(), () -> node.log());
         byte[] written = new byte[tickled + 1];
@@ -89,8 +89,8 @@ class WatchdogIT {
 
     @Test
     void killedNodeLeavesTheDeviceArmedAndItsSuccessorWaitsForTheReset() throws Exception {
-        node.awaitMembers(PATIENCE, 1);
-        Await.until("the device is tickled", PATIENCE, () -> Files.size(device) >= 1);
+        node.awaitMembers(TIMEOUT, 1);
+        Await.until("the device is tickled", TIMEOUT, () -> Files.size(device) >= 1);
         try {
             node.shell("carousel:kill 1");
         } catch (IOException e) {
@@ -103,7 +103,7 @@ class WatchdogIT {
         int firstLogLength = node.log().length();
         Files.write(device, new byte[0]);
         node.restart();
-        Await.until("the device is tickled again", PATIENCE, () -> Files.size(device) >= 1);
+        Await.until("the device is tickled again", TIMEOUT, () -> Files.size(device) >= 1);
         assertEquals(0, node.stop(), () -> node.log());
         String log = node.log().substring(firstLogLength);
         assertTrue(log.matches("(?s).*left the watchdog armed.*has not reset this machine.*being tickled.*"), log);

@@ -28,12 +28,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A cluster that is updated as docs/upgrading.md says, node by node, from each released version to today's, and one node back: the ring
- * has both versions meanwhile, the others stay quorate, and no message of theirs is lost.
+ * Upgrades a cluster node by node from each release, as docs/upgrading.md describes, and rolls one node back. The other
+ * nodes must stay quorate and lose no message.
  */
 @Timeout(400)
 class RollingUpgradeIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String GROUP = "busy";
     private static final String SIZES = "100,3000,20000";
 
@@ -44,7 +44,7 @@ class RollingUpgradeIT {
     private final Map<Integer, LoadPeer> peers = new TreeMap<>();
     private int round;
 
-    /** Puts another version in the place of a node's. */
+    /** Replaces the version that a node runs. */
     @FunctionalInterface
     private interface Version {
         void unpack(Path home) throws IOException, InterruptedException;
@@ -98,7 +98,7 @@ class RollingUpgradeIT {
                             earlier, home(id), List.of(), "-c", configuration.toString(), "--node", "node" + id));
         }
         for (int id = 1; id <= 3; id++) {
-            nodes.get(id).awaitMembers(PATIENCE, 1, 2, 3);
+            nodes.get(id).awaitMembers(TIMEOUT, 1, 2, 3);
             LoadBundle.deploy(nodes.get(id));
             join(id);
         }
@@ -122,36 +122,36 @@ class RollingUpgradeIT {
 
         assertEquals(0, nodes.get(id).stop(), nodes.get(id)::log);
         for (int other : others) {
-            nodes.get(other).awaitMembers(PATIENCE, others.get(0), others.get(1));
+            nodes.get(other).awaitMembers(TIMEOUT, others.get(0), others.get(1));
             String votes = nodes.get(other).shell("carousel:quorumtool -s");
             assertTrue(votes.contains("Quorate:          Yes"), votes);
         }
         version.unpack(home(id));
         nodes.get(id).restart();
         for (NodeProcess node : nodes.values()) {
-            node.awaitMembers(PATIENCE, 1, 2, 3);
+            node.awaitMembers(TIMEOUT, 1, 2, 3);
         }
         join(id);
         LoadPeer returned = peers.get(id);
-        Await.until("node " + id + " hears the others", PATIENCE, () -> returned.count() > 0);
+        Await.until("node " + id + " hears the others", TIMEOUT, () -> returned.count() > 0);
 
         long sent = 0;
         for (Traffic sender : senders) {
             sent += sender.stop();
         }
         for (int other : others) {
-            peers.get(other).awaitCount(before.get(other) + sent, PATIENCE);
+            peers.get(other).awaitCount(before.get(other) + sent, TIMEOUT);
         }
         MessageLog first = MessageLog.read(peers.get(others.get(0)).log());
         first.assertEndsLike(MessageLog.read(peers.get(others.get(1)).log()));
-        Await.until("node " + id + " has heard the last", PATIENCE, () -> {
+        Await.until("node " + id + " has heard the last", TIMEOUT, () -> {
             returned.count(); // writes the log
             first.assertEndsLike(MessageLog.read(returned.log()));
             return true;
         });
     }
 
-    /** The programs and bundles of a version alone: settings, deployed bundles and state stay. */
+    /** Deletes a version's scripts and bundles, and keeps settings, deployed bundles and state. */
     private static void clear(Path home) throws IOException {
         for (String own : List.of("bin", "bundles", "defaults", "lib")) {
             if (Files.exists(home.resolve(own))) {
@@ -165,7 +165,7 @@ class RollingUpgradeIT {
     }
 
     @Test
-    void nodesAreUpdatedOneByOneUnderLoadAndOneGoesBack() throws Exception {
+    void upgradesNodesUnderLoadAndRollsOneBack() throws Exception {
         EarlierDistribution release = EarlierDistribution.MINIMAL_0_1;
         start(release, "", home -> {});
         for (int id = 1; id <= 3; id++) {
@@ -198,7 +198,7 @@ class RollingUpgradeIT {
             NodeProcess node = nodes.get(id);
             Await.untilHolds(
                     "node " + id + " reaches all nodes",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> assertEquals(
                             "node1: 1\nnode2: 2\nnode3: 3",
                             node.shell("on all 'cmapctl -q -g runtime.votequorum.this_node_id'")));
@@ -207,7 +207,7 @@ class RollingUpgradeIT {
             for (NodeProcess other : nodes.values()) {
                 Await.untilHolds(
                         "the backend of node " + id + " is known to all",
-                        PATIENCE,
+                        TIMEOUT,
                         () -> assertEquals(backend, other.shell("cmapctl -q -g maglev.pool.web.backends")));
             }
         }

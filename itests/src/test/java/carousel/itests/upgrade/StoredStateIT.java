@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What nodes of earlier versions stored, an instance folder and a state directory: nodes of every later version go on from it. The archives hold
- * what nodes of commits 963ccc9 and 8196e3fe left; a change of a format gets a further archive, and a migration.
+ * A node must continue from the state that earlier versions stored. The archives hold the files that commits 963ccc9
+ * and 8196e3fe wrote. When a format changes, add an archive and a migration.
  */
 @Essential
 class StoredStateIT {
@@ -47,7 +47,7 @@ class StoredStateIT {
     }
 
     @Test
-    void aNodeGoesOnFromWhatAnEarlierVersionStored() throws Exception {
+    void continuesFromStateOfEarlierVersion() throws Exception {
         unpack("/written-by-963ccc9.tar.gz");
         Path home = Files.createDirectory(folder.resolve("home"));
         Files.move(folder.resolve("instance"), home.resolve("state"));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A newer distribution that is unpacked over an older one: the new one runs, and what the user has put there stays. */
+/** Unpacks a newer distribution over an older one. The new version must run, and the user's files must stay. */
 @Timeout(180)
 class UpgradeInPlaceIT {
     private static final Path ARCHIVE = Path.of(System.getProperty("minimal.archive"));
@@ -26,7 +26,7 @@ class UpgradeInPlaceIT {
     Path folder;
 
     @Test
-    void aNewerArchiveTakesThePlaceOfTheOlderOneAlone() throws Exception {
+    void newerArchiveReplacesOnlyTheDistribution() throws Exception {
         Path home = Files.createDirectory(folder.resolve("carousel"));
         UnpackedNode older = UnpackedNode.start(ARCHIVE, home);
         stop(older);
@@ -43,7 +43,7 @@ class UpgradeInPlaceIT {
         UnpackedNode.unpack(ARCHIVE, home);
 
         assertEquals("keepthis", Files.readString(home.resolve("state/ringid_1")));
-        Files.delete(home.resolve("state/ringid_1")); // it is no ring id
+        Files.delete(home.resolve("state/ringid_1")); // This is not a ring id.
         UnpackedNode newer = older.another();
         try {
             newer.await("the node is ready", () -> Files.exists(newer.state().resolve("ready")));
@@ -58,8 +58,9 @@ class UpgradeInPlaceIT {
                     1,
                     newer.console()
                             .lines()
-                            .filter(line -> line.contains("jars that are not of this distribution, and not started: ")
-                                    && line.contains(" carousel.engine-0.0.1.jar,"))
+                            .filter(line ->
+                                    line.contains("jars that are not part of this distribution and are not started: ")
+                                            && line.contains(" carousel.engine-0.0.1.jar,"))
                             .count(),
                     newer::console);
             ProgramRun check = ProgramRun.of(
@@ -77,7 +78,7 @@ class UpgradeInPlaceIT {
         Path deploy = Files.createDirectory(folder.resolve("deploy"));
         Path told = folder.resolve("told");
         ProbeBundle.drop(deploy.resolve("probe.jar"), "1.0.0", told);
-        // as an editor of Windows leaves it
+        // A Windows editor saves the file like this.
         Files.writeString(
                 etc.resolve("jvm.options"),
                 "\ufeff# mine\r\n"
@@ -114,7 +115,9 @@ class UpgradeInPlaceIT {
         }
     }
 
-    /** Gives the folder the form of distributions that had their settings in {@code etc} and no lists, with jars of another version. */
+    /**
+     * Converts the directory to the old layout: settings in {@code etc}, no LIST files, and jars of another version.
+     */
     private static void makeOlder(Path home) throws IOException {
         for (String jars : List.of("bundles", "lib")) {
             Files.delete(home.resolve(jars).resolve("LIST"));

@@ -64,7 +64,7 @@ final class DebianPackage {
         for (String needed : NEEDED) {
             if (bundles.stream().noneMatch(jar -> fileName(jar).startsWith(needed + "-"))) {
                 throw new IllegalArgumentException("the distribution " + name + " has no " + needed
-                        + ", which a node in the place of the daemon needs");
+                        + ", which is required to replace the Corosync daemon");
             }
         }
         for (String directory : List.of("bundles", "lib", "defaults", "samples")) {
@@ -131,7 +131,7 @@ final class DebianPackage {
      */
     private void addService() throws IOException {
         String unit = Files.readString(distribution.resolve("systemd/corosync.service"));
-        String dropIn = "# The service corosync is a Carousel node while the package carousel is installed.\n"
+        String dropIn = "# While the carousel package is installed, corosync.service runs a Carousel node.\n"
                 + unit.substring(unit.indexOf("[Unit]"), unit.indexOf("[Install]"))
                         .stripTrailing()
                         .replaceFirst("(?m)^Documentation=.*", "Documentation=man:carousel(8)")

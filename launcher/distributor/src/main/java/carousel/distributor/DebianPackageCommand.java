@@ -16,14 +16,14 @@ public final class DebianPackageCommand {
      */
     public static void main(String[] arguments) {
         if (arguments.length != ARGUMENTS) {
-            System.err.println("Debian package: FOLDER PACKAGING NAME VERSION TIME FILE");
+            System.err.println("usage: DebianPackageCommand DIRECTORY PACKAGING NAME VERSION TIME FILE");
             System.exit(2);
         }
         try {
             new DebianPackage(Path.of(arguments[0]), Path.of(arguments[1]))
                     .write(arguments[2], arguments[3], Instant.parse(arguments[4]), Path.of(arguments[5]));
         } catch (IOException | IllegalArgumentException e) {
-            System.err.println("carousel: the Debian package cannot be made: " + e.getMessage());
+            System.err.println("carousel: cannot build the Debian package: " + e.getMessage());
             System.exit(1);
         }
     }

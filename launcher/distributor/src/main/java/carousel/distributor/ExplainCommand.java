@@ -22,7 +22,7 @@ public final class ExplainCommand {
      */
     public static void main(String[] arguments) {
         if (arguments.length != 2) {
-            System.err.println("explain: BNDRUN INDEX");
+            System.err.println("usage: ExplainCommand BNDRUN INDEX");
             System.exit(2);
         }
         try {
@@ -63,7 +63,7 @@ public final class ExplainCommand {
         } catch (IOException e) {
             throw e;
         } catch (Exception e) { // bndlib declares Exception.
-            throw new IOException(run + " cannot be looked at: " + e.getMessage(), e);
+            throw new IOException(run + " cannot be analysed: " + e.getMessage(), e);
         }
     }
 }

@@ -60,6 +60,6 @@ final class Licences {
         }
         throw new IllegalArgumentException("the licence of " + artifact.fileName() + " is not known: "
                 + (header == null ? "it has no Bundle-License" : "its Bundle-License is \"" + header + "\"")
-                + "; name it in " + Licences.class.getName());
+                + "; add it to " + Licences.class.getName());
     }
 }

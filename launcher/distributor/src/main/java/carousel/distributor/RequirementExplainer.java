@@ -114,9 +114,10 @@ final class RequirementExplainer {
             }
         }
         if (offered.isEmpty()) {
-            return "nothing offers " + namespace + "; there are: " + String.join(", ", namespaces());
+            return "no bundle offers the namespace " + namespace + "; known namespaces: "
+                    + String.join(", ", namespaces());
         }
-        return describe(requirement) + " is asked for, but no bundle offers it; offered are: "
+        return describe(requirement) + " is required, but no bundle offers it; available: "
                 + String.join(", ", offered);
     }
 
@@ -127,7 +128,7 @@ final class RequirementExplainer {
                 .filter(identity -> !last.isEmpty() && identity.contains(last))
                 .sorted()
                 .toList();
-        return similar.isEmpty() ? "" : "; similar are: " + String.join(", ", similar);
+        return similar.isEmpty() ? "" : "; similar bundles: " + String.join(", ", similar);
     }
 
     /** Returns the {@code carousel.*} namespaces, from which a distribution selects its features. */

@@ -68,7 +68,7 @@ final class Sbom {
         try {
             return BomGeneratorFactory.createJson(Version.VERSION_16, bom).toJsonString() + "\n";
         } catch (GeneratorException e) {
-            throw new IOException("the list of parts cannot be written: " + e.getMessage(), e);
+            throw new IOException("cannot serialise the SBOM: " + e.getMessage(), e);
         }
     }
 
@@ -99,7 +99,7 @@ final class Sbom {
         Artifact artifact = artifacts.get(file);
         if (artifact == null) {
             throw new IllegalArgumentException(
-                    directory + "/" + file + " comes from no artifact that the distribution depends on");
+                    directory + "/" + file + " does not match any Maven dependency of the distribution");
         }
         Component component = new Component();
         component.setType(Component.Type.LIBRARY);

@@ -29,13 +29,13 @@ class DebianPackageTest {
     private static final Instant TIME = Instant.parse("2025-01-01T00:00:00Z");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path distribution;
 
     @BeforeEach
     void distribution() throws IOException {
-        distribution = folder.resolve("node");
+        distribution = directory.resolve("node");
         for (String jar : new String[] {
             "bundles/carousel.ipc-1.0.jar", "bundles/carousel.native-1.0.jar", "lib/a.jar", "samples/s.jar"
         }) {
@@ -58,7 +58,7 @@ class DebianPackageTest {
     }
 
     private Path pack(String name) throws IOException {
-        Path target = folder.resolve(name + ".deb");
+        Path target = directory.resolve(name + ".deb");
         new DebianPackage(distribution, PACKAGING).write(name, "1.2.0-SNAPSHOT", TIME, target);
         return target;
     }
@@ -147,9 +147,9 @@ class DebianPackageTest {
     @Test
     void rejectsDistributionWithoutIpc() throws Exception {
         Files.delete(distribution.resolve("bundles/carousel.ipc-1.0.jar"));
-        IllegalArgumentException refusal = assertThrows(IllegalArgumentException.class, () -> pack("minimal"));
+        IllegalArgumentException rejection = assertThrows(IllegalArgumentException.class, () -> pack("minimal"));
         assertEquals(
-                "the distribution minimal has no carousel.ipc, which a node in the place of the daemon needs",
-                refusal.getMessage());
+                "the distribution minimal has no carousel.ipc, which is required to replace the Corosync daemon",
+                rejection.getMessage());
     }
 }

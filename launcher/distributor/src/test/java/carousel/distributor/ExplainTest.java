@@ -22,38 +22,38 @@ class ExplainTest {
     private static final Path BASE = Path.of("../distributions/base.bndrun");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void listsAlternativesForMissingCapability() throws IOException {
-        List<String> sentences = explain("-runrequires: carousel.transport;filter:='(name=quic)'");
+        List<String> messages = explain("-runrequires: carousel.transport;filter:='(name=quic)'");
 
-        assertEquals(1, sentences.size(), sentences.toString());
+        assertEquals(1, messages.size(), messages.toString());
         assertTrue(
-                sentences
-                        .get(0)
-                        .startsWith(
-                                "carousel.transport;name=quic is asked for, but no bundle offers it; offered are: "),
-                sentences.get(0));
-        assertTrue(sentences.get(0).contains("udp"), sentences.get(0));
+                messages.get(0)
+                        .startsWith("carousel.transport;name=quic is required, but no bundle offers it; available: "),
+                messages.get(0));
+        assertTrue(messages.get(0).contains("udp"), messages.get(0));
     }
 
     @Test
     void listsKnownNamespaces() throws IOException {
-        List<String> sentences = explain("-runrequires: carousel.trasport;filter:='(name=udp)'");
+        List<String> messages = explain("-runrequires: carousel.trasport;filter:='(name=udp)'");
 
-        assertEquals(1, sentences.size(), sentences.toString());
-        assertTrue(sentences.get(0).startsWith("nothing offers carousel.trasport; there are: "), sentences.get(0));
-        assertTrue(sentences.get(0).contains("carousel.transport"), sentences.get(0));
+        assertEquals(1, messages.size(), messages.toString());
+        assertTrue(
+                messages.get(0).startsWith("no bundle offers the namespace carousel.trasport; known namespaces: "),
+                messages.get(0));
+        assertTrue(messages.get(0).contains("carousel.transport"), messages.get(0));
     }
 
     @Test
     void namesSimilarBundles() throws IOException {
-        List<String> sentences = explain("-runrequires: bnd.identity;id='metrics'");
+        List<String> messages = explain("-runrequires: bnd.identity;id='metrics'");
 
         assertEquals(
-                List.of("there is no bundle metrics in launcher/repository/pom.xml; similar are: carousel.metrics"),
-                sentences.stream()
+                List.of("there is no bundle metrics in launcher/repository/pom.xml; similar bundles: carousel.metrics"),
+                messages.stream()
                         .map(sentence -> sentence.replaceAll("(carousel.metrics).*", "$1"))
                         .toList());
     }
@@ -61,7 +61,7 @@ class ExplainTest {
     @Test
     void explainsTransitiveRequirement() throws IOException {
         // the JDK's web server is not given in the base
-        List<String> sentences = explain("-runrequires: bnd.identity;id='needy'", """
+        List<String> messages = explain("-runrequires: bnd.identity;id='needy'", """
                 <resource><capability namespace='osgi.identity'><attribute name='osgi.identity' value='needy'/>
                 <attribute name='version' type='Version' value='1'/><attribute name='type' value='osgi.bundle'/></capability>
                 <requirement namespace='osgi.wiring.package'>
@@ -71,7 +71,7 @@ class ExplainTest {
         assertEquals(
                 List.of(
                         "bundle needy is offered by needy, but needy cannot be used: package org.example.nowhere is exported by no bundle"),
-                sentences);
+                messages);
     }
 
     @Test
@@ -100,12 +100,12 @@ class ExplainTest {
     }
 
     private List<String> explain(String requirements, String... resources) throws IOException {
-        Path run = folder.resolve("node.bndrun");
+        Path run = directory.resolve("node.bndrun");
         Files.writeString(
                 run,
                 requirements.replaceAll("(?m)^-include.*", "") + "\n"
                         + Files.readString(BASE).replaceAll("(?m)^-runrequires.base[^\n]*(\\\\\n[^\n]*)*", ""));
-        Path index = folder.resolve("index.xml");
+        Path index = directory.resolve("index.xml");
         Files.writeString(
                 index,
                 Files.readString(INDEX).replace("</repository>", String.join("\n", resources) + "</repository>"));

@@ -36,7 +36,7 @@ class SbomTest {
             "   org.example:absent:jar:1.0:compile"));
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeEach
     void fill() throws IOException {
@@ -47,7 +47,7 @@ class SbomTest {
 
     @Test
     void listsAllJarsAndMatchesSchema() throws Exception {
-        String json = new Sbom(folder, ARTIFACTS).json("lean", "0.1.0", TIME);
+        String json = new Sbom(directory, ARTIFACTS).json("lean", "0.1.0", TIME);
 
         JsonParser parser = new JsonParser();
         assertEquals(List.of(), parser.validate(json, Version.VERSION_16));
@@ -70,18 +70,18 @@ class SbomTest {
 
     @Test
     void outputIsReproducible() throws Exception {
-        String first = new Sbom(folder, ARTIFACTS).json("lean", "0.1.0", TIME);
+        String first = new Sbom(directory, ARTIFACTS).json("lean", "0.1.0", TIME);
         Files.setLastModifiedTime(
-                folder.resolve("lib/jna-5.19.1.jar"), FileTime.from(Instant.parse("2001-01-01T00:00:00Z")));
+                directory.resolve("lib/jna-5.19.1.jar"), FileTime.from(Instant.parse("2001-01-01T00:00:00Z")));
 
-        assertEquals(first, new Sbom(folder, ARTIFACTS).json("lean", "0.1.0", TIME));
+        assertEquals(first, new Sbom(directory, ARTIFACTS).json("lean", "0.1.0", TIME));
     }
 
     @Test
     void serialNumberDependsOnContent() throws Exception {
-        String first = new Sbom(folder, ARTIFACTS).json("lean", "0.1.0", TIME);
+        String first = new Sbom(directory, ARTIFACTS).json("lean", "0.1.0", TIME);
         jar("lib/jna-5.19.1.jar", "changed");
-        String second = new Sbom(folder, ARTIFACTS).json("lean", "0.1.0", TIME);
+        String second = new Sbom(directory, ARTIFACTS).json("lean", "0.1.0", TIME);
 
         assertFalse(serial(first).equals(serial(second)), serial(first));
     }
@@ -90,21 +90,21 @@ class SbomTest {
     void reportsJarOfUnknownOrigin() throws Exception {
         jar("bundles/stranger-1.0.jar", "Apache-2.0");
 
-        Exception refusal = assertThrows(
-                IllegalArgumentException.class, () -> new Sbom(folder, ARTIFACTS).json("lean", "0.1.0", TIME));
-        assertTrue(String.valueOf(refusal.getMessage()).contains("bundles/stranger-1.0.jar"), refusal.getMessage());
+        Exception rejection = assertThrows(
+                IllegalArgumentException.class, () -> new Sbom(directory, ARTIFACTS).json("lean", "0.1.0", TIME));
+        assertTrue(String.valueOf(rejection.getMessage()).contains("bundles/stranger-1.0.jar"), rejection.getMessage());
     }
 
     @Test
     void reportsUnknownLicence() throws Exception {
         jar("bundles/netty-buffer-4.2.18.Final.jar", "Beerware");
 
-        Exception refusal = assertThrows(
-                IllegalArgumentException.class, () -> new Sbom(folder, ARTIFACTS).json("lean", "0.1.0", TIME));
+        Exception rejection = assertThrows(
+                IllegalArgumentException.class, () -> new Sbom(directory, ARTIFACTS).json("lean", "0.1.0", TIME));
         assertTrue(
-                String.valueOf(refusal.getMessage()).contains("netty-buffer")
-                        && String.valueOf(refusal.getMessage()).contains("Beerware"),
-                refusal.getMessage());
+                String.valueOf(rejection.getMessage()).contains("netty-buffer")
+                        && String.valueOf(rejection.getMessage()).contains("Beerware"),
+                rejection.getMessage());
     }
 
     private static String serial(String json) throws Exception {
@@ -120,7 +120,7 @@ class SbomTest {
         if (licence != null) {
             manifest.getMainAttributes().putValue("Bundle-License", licence);
         }
-        Path jar = folder.resolve(name);
+        Path jar = directory.resolve(name);
         Files.createDirectories(jar.resolveSibling(""));
         try (OutputStream file = Files.newOutputStream(jar)) {
             new JarOutputStream(file, manifest).close();

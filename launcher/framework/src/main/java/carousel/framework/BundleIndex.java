@@ -82,7 +82,8 @@ public final class BundleIndex {
         Manifest manifest;
         try (InputStream in = classPath.getResourceAsStream(RESOURCE)) {
             if (in == null) {
-                throw new IOException("The class path lacks " + RESOURCE + ", expected the whole of carousel.embedded");
+                throw new IOException(
+                        "The class path lacks " + RESOURCE + "; add the complete carousel.embedded jar to it");
             }
             manifest = new Manifest(in);
         }

@@ -72,7 +72,7 @@ public final class NodeFramework {
     private final Identity identity;
     private final AtomicInteger exitStatus = new AtomicInteger(NO_STATUS);
     private final ConcurrentLinkedQueue<String> errors = new ConcurrentLinkedQueue<>();
-    private volatile String failureReason = "its log, by SLF4J, says why";
+    private volatile String failureReason = "see its SLF4J log for the reason";
 
     private NodeFramework(Identity identity, Framework framework) {
         this.identity = identity;
@@ -117,7 +117,7 @@ public final class NodeFramework {
             node.run(bundles, preparation);
             started = true;
         } catch (BundleException e) {
-            throw new IllegalStateException("The framework of " + identity + " does not start: " + e.getMessage(), e);
+            throw new IllegalStateException("The framework of " + identity + " failed to start: " + e.getMessage(), e);
         } finally {
             if (!started) {
                 node.stop();
@@ -162,7 +162,7 @@ public final class NodeFramework {
         framework.adapt(FrameworkStartLevel.class).setStartLevel(top, event -> up.countDown());
         await(up, START_TIMEOUT_MILLIS, "The bundles of " + identity + " did not start");
         if (!errors.isEmpty()) {
-            throw new IllegalStateException("Not all bundles of " + identity + " start: " + errors);
+            throw new IllegalStateException("Some bundles of " + identity + " failed to start: " + errors);
         }
     }
 
@@ -181,7 +181,7 @@ public final class NodeFramework {
             }
         }
         if (exitStatus().isPresent()) {
-            throw new IllegalStateException("Node " + identity + " ended while it started, with status "
+            throw new IllegalStateException("Node " + identity + " exited during startup with status "
                     + exitStatus().getAsInt() + ": " + failureReason + ".");
         }
     }
@@ -194,7 +194,7 @@ public final class NodeFramework {
         try {
             framework.stop(); // Does not block.
         } catch (BundleException e) {
-            errors.add("The framework does not stop: " + e.getMessage());
+            errors.add("The framework failed to stop: " + e.getMessage());
         }
     }
 
@@ -245,7 +245,7 @@ public final class NodeFramework {
         try {
             framework.stop();
         } catch (BundleException e) {
-            throw new IllegalStateException("The framework of " + identity + " does not stop: " + e.getMessage(), e);
+            throw new IllegalStateException("The framework of " + identity + " failed to stop: " + e.getMessage(), e);
         }
         if (framework.waitForStop(STOP_TIMEOUT_MILLIS).getType() == FrameworkEvent.WAIT_TIMEDOUT) {
             throw new IllegalStateException(

@@ -60,7 +60,7 @@ public final class NodeServices {
     public String describe() throws InterruptedException {
         NodeStatus status = status();
         if (status == null) {
-            return context.get() == null ? "not running" : "without a ring";
+            return context.get() == null ? "not running" : "not in a ring";
         }
         QuorumState quorum = quorum();
         return status.ring().state() + " in ring " + status.ring().ring() + " with members "

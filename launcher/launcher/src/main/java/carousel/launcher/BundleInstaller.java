@@ -108,7 +108,9 @@ final class BundleInstaller {
             return unresolved;
         });
         if (!names.isEmpty()) {
-            LOGGER.warn("Not started, since they need what is missing: {}", String.join(", ", names));
+            LOGGER.warn(
+                    "These bundles are not started because they depend on missing bundles: {}",
+                    String.join(", ", names));
         }
     }
 
@@ -133,7 +135,9 @@ final class BundleInstaller {
                     jars.stream().filter(jar -> !listed.contains(jar)).toList();
             if (!others.isEmpty()) {
                 LOGGER.warn(
-                        "{} has jars that are not of this distribution, and not started: {}. An update has left them, or they belong into the folder deploy.",
+                        "{} contains jars that are not part of this distribution and are not started:"
+                                + " {}. Delete them if an upgrade left them behind, or move them to the deploy"
+                                + " directory.",
                         directory,
                         others.stream().map(jar -> jar.getFileName().toString()).collect(Collectors.joining(", ")));
             }
@@ -160,8 +164,8 @@ final class BundleInstaller {
         if (rejected > 0) {
             throw new NodeFailure(
                     NodeFailure.OTHER,
-                    rejected + " of " + jars.size()
-                            + " bundles are not signed as etc/framework.properties asks (carousel.signers.of=all)");
+                    rejected + " of " + jars.size() + " bundles are not signed as etc/framework.properties requires"
+                            + " (carousel.signers.of=all)");
         }
     }
 
@@ -176,7 +180,7 @@ final class BundleInstaller {
                 Bundle bundle = context.installBundle(location(jar));
                 if (bundle.getSymbolicName() == null) {
                     bundle.uninstall();
-                    LOGGER.error("{} is not a bundle: its manifest has no Bundle-SymbolicName. It is left out.", jar);
+                    LOGGER.error("{} is not a bundle: its manifest has no Bundle-SymbolicName. Skipping it.", jar);
                 } else {
                     bundles.add(bundle);
                 }
@@ -185,7 +189,7 @@ final class BundleInstaller {
                 if (writeProblem != null) {
                     throw StateDirectory.unusable(state.path(), writeProblem);
                 }
-                LOGGER.error("{} cannot be installed: {}. It is left out.", jar, reason(e));
+                LOGGER.error("{} cannot be installed: {}. Skipping it.", jar, reason(e));
             }
         }
         return bundles;

@@ -37,7 +37,9 @@ final class LoadedClasses {
                 }
             });
         } catch (IOException e) {
-            LOGGER.warn("The classes that were loaded are not all in the archive: {}", NodeFailure.reason(e));
+            LOGGER.warn(
+                    "The class archive will be incomplete, because the class loading log cannot be read: {}",
+                    NodeFailure.reason(e));
         }
     }
 
@@ -48,7 +50,7 @@ final class LoadedClasses {
     /** Links a class by requesting its methods, which forces the JVM to link it. */
     private static void link(Bundle bundle, String name) {
         try {
-            var unused = bundle.loadClass(name).getDeclaredMethods();
+            var unusedMethods = bundle.loadClass(name).getDeclaredMethods();
         } catch (ClassNotFoundException | LinkageError e) {
             LOGGER.debug("{} is not archived", name, e);
         }

@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The program of a node: one process, one OSGi framework, one instance folder. */
+/** The main class of a node, which runs one OSGi framework with one state directory. */
 public final class Main {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
-    /** By which all bounds go: a busy machine takes longer. */
+    /** The clock for all timeouts, which stretches them on an overloaded machine. */
     private static final LoadAwareClock CLOCK = LoadAwareClock.ofThisProcess();
 
-    /** Bundles have this long to stop; the promise to the user is 10 s with everything around them. */
+    /** The time that bundles have to stop. It keeps the whole shutdown within 10 s. */
     private static final long STOP_TIMEOUT_MILLIS = 9_000;
 
-    /** The last lines have this long to reach their targets. */
+    /** The time that queued log lines have to reach their targets at exit. */
     private static final long LOG_TIMEOUT_MILLIS = 500;
 
     private static final long LOG_POLL_MILLIS = 100;
@@ -32,11 +32,12 @@ public final class Main {
 
     private Main() {}
 
-    /** Runs a node; the process ends with the node's status. */
+    /** Runs a node and exits with its status. */
     public static void main(String[] commandLine) throws InterruptedException {
         String home = System.getProperty("carousel.home");
         if (home == null) {
-            System.err.println("carousel-node: the system property carousel.home must name the distribution's folder");
+            System.err.println(
+                    "carousel-node: the system property carousel.home must be set to the distribution's directory");
             System.exit(NodeFailure.OTHER);
             return;
         }
@@ -49,13 +50,13 @@ public final class Main {
                 case RUN -> run(Path.of(home), arguments);
             };
         } catch (NodeArguments.UsageException e) {
-            System.err.println("carousel-node: " + e.getMessage() + " (\"carousel-node --help\" says how)");
+            System.err.println("carousel-node: " + e.getMessage() + " (see \"carousel-node --help\")");
             status = NodeFailure.OTHER;
         } catch (NodeFailure e) {
             status = exit(e);
         } catch (IOException | RuntimeException e) {
-            // a bug; ended here, because the framework's threads would keep the process
-            LOGGER.error("the node cannot go on", e);
+            // This is a bug. Exit explicitly, because the framework's threads would keep the process alive.
+            LOGGER.error("the node exits because of an unexpected error", e);
             drainLog();
             status = NodeFailure.OTHER;
         }
@@ -109,12 +110,12 @@ public final class Main {
         return node.awaitExit();
     }
 
-    /** The kernel's name of the process, by which pgrep and killall find it; the first word of its command line is {@code carousel-node}'s matter. */
+    /** Sets the process name that pgrep and killall match. The script {@code carousel-node} sets argv[0] for pidof. */
     private static void nameProcess(String name) {
         try {
             Files.writeString(Path.of("/proc/self/comm"), name);
         } catch (IOException e) {
-            LOGGER.warn("The process is not called {}: {}", name, NodeFailure.reason(e));
+            LOGGER.warn("Cannot set the process name to {}: {}", name, NodeFailure.reason(e));
         }
     }
 
@@ -122,11 +123,11 @@ public final class Main {
         long beginNanos = CLOCK.getAsLong();
         while (!NodeLog.process().drain(LOG_POLL_MILLIS)
                 && CLOCK.getAsLong() - beginNanos < TimeUnit.MILLISECONDS.toNanos(LOG_TIMEOUT_MILLIS)) {
-            // a target that hangs shall not hold up the end
+            // Wait with a timeout, so that a stuck log target cannot block the exit.
         }
     }
 
-    /** The end of a node that did not start. */
+    /** Logs a startup failure and returns its exit status. */
     private static int exit(NodeFailure failure) throws InterruptedException {
         LOGGER.error("{}", failure.getMessage());
         failure.logExitStatus(LOGGER);
@@ -135,8 +136,8 @@ public final class Main {
     }
 
     /**
-     * Runs when the process ends, by a signal or by {@link System#exit}. It halts the process itself, because the status of a
-     * process that a signal ended would be that signal's, and an orderly stop is a 0.
+     * Stops the node in the shutdown hook and halts the JVM. Without the halt, a clean stop by a signal would exit with
+     * the signal's status instead of 0.
      */
     private static void exit(StandaloneFramework node, StateDirectory directory) {
         int status = NodeFailure.OTHER;
@@ -147,13 +148,14 @@ public final class Main {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            System.err.println("carousel-node: " + directory.path() + " is left as it is: " + NodeFailure.reason(e));
+            System.err.println(
+                    "carousel-node: " + directory.path() + " could not be cleaned up: " + NodeFailure.reason(e));
         } finally {
             Runtime.getRuntime().halt(status);
         }
     }
 
-    /** The instance's own log, whatever corosync.conf says of others. */
+    /** Opens {@code carousel.log}, which is written regardless of the log targets in corosync.conf. */
     private static void openLog(StateDirectory directory) throws NodeFailure {
         Path file = directory.path().resolve("carousel.log");
         try {
@@ -175,10 +177,10 @@ public final class Main {
         Thread reader = new Thread(
                 () -> {
                     try {
-                        // what is said does not matter, only that somebody is there
+                        // Discard the input. Only its end matters, which shows that the parent has exited.
                         System.in.transferTo(OutputStream.nullOutputStream());
                     } catch (IOException e) {
-                        LOGGER.debug("standard input", e);
+                        LOGGER.debug("Reading standard input failed", e);
                     }
                     LOGGER.info("the parent process is gone, stopping");
                     System.exit(0);

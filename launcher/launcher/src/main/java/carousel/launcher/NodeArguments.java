@@ -28,35 +28,37 @@ record NodeArguments(
         @Nullable String processName,
         boolean parentPipe) {
     static final String USAGE = """
-            carousel-node [-c FILE] [-f] [--node NAME] [--state FOLDER] [--etc FOLDER] [--deploy FOLDER] [-l FILE] [--process-name NAME] [--parent-pipe]
+            carousel-node [-c FILE] [-f] [--node NAME] [--state DIRECTORY] [--etc DIRECTORY] [--deploy DIRECTORY]
+                          [-l FILE] [--process-name NAME] [--parent-pipe]
             carousel-node -t [-c FILE] [--node NAME]
-            Runs a Carousel node in the foreground until it is told to stop (SIGTERM, SIGINT).
+            Runs a Carousel node in the foreground until it receives SIGTERM or SIGINT.
 
-              -c, --configuration FILE   corosync.conf; without it the distribution's own, a cluster of one on 127.0.0.1
-              -f                         stay in the foreground, as it always does
-              -t                         check the file (/etc/corosync/corosync.conf without -c) as carousel-check does, and end
-              --node NAME                name of the local node in the nodelist, instead of the host name
-              --state FOLDER             state folder of this instance, default: state in the distribution
-              --etc FOLDER               your settings (jvm.options, NAME.cfg, ...), default: etc in the distribution
-              --deploy FOLDER            bundles dropped here run while they are here, default: deploy in the distribution
-              -l FILE                    lock this file and write the process id there, as a daemon does with /run/corosync.pid
-              --process-name NAME        what pidof, pgrep and killall know the process by, instead of java
-              --parent-pipe              end the node when standard input ends
-              -h, --help                 show this
-              -v, -V, --version          show the version
+              -c, --configuration FILE   the corosync.conf (default: a one-node cluster on 127.0.0.1)
+              -f                         accepted for compatibility; the node always runs in the foreground
+              -t                         check the file as carousel-check does (default: /etc/corosync/corosync.conf)
+              --node NAME                the local node's name in the nodelist (default: the host name)
+              --state DIRECTORY          the state directory (default: state in the distribution)
+              --etc DIRECTORY            your settings, such as jvm.options (default: etc in the distribution)
+              --deploy DIRECTORY         bundles to deploy at run time (default: deploy in the distribution)
+              -l FILE                    lock this file and write the process id to it, like /run/corosync.pid
+              --process-name NAME        the name that pidof, pgrep and killall see (default: java)
+              --parent-pipe              stop the node when standard input is closed
+              -h, --help                 print this help
+              -v, -V, --version          print the version
 
             Exit status:
-              0    stopped by a signal or by the shell
-              1    wrong options, or the framework could not run or stop in order
-              7    the log's settings cannot be used
-              8    the configuration cannot be used
-              15   the node cannot go on
-              16   the state folder cannot be used, or a bundle that no node runs without is missing
+              0    the node stopped cleanly
+              1    usage error, or the OSGi framework failed to start or stop
+              3    the JVM ran out of memory
+              7    the logging settings are unusable
+              8    the configuration is unusable
+              15   fatal error
+              16   the state directory is unusable, or an essential bundle is missing
               17   the file of -l cannot be written
-              18   another node or daemon has the state folder, the file of -l, or both the sockets for programs and the address
-              20   the section quorum cannot be used, or the node cannot serve its clients
+              18   another process uses the state directory, the file of -l, or the client sockets and a link address
+              20   the section quorum is invalid, or the node cannot serve its clients
               21   the ring id cannot be read or stored
-              255  another node ended this one
+              255  another node killed this one
             """;
 
     /** The action that the command line requests. */
@@ -120,7 +122,7 @@ record NodeArguments(
                         default -> request = Request.HELP;
                     }
                 }
-                default -> throw new UsageException("there is no option \"" + argument + "\"");
+                default -> throw new UsageException("unknown option \"" + argument + "\"");
             }
         }
         return new NodeArguments(

@@ -53,7 +53,7 @@ final class NodeFailure extends Exception {
             return "permission denied: " + e.getMessage();
         }
         if (e instanceof NoSuchFileException) {
-            return "there is no " + e.getMessage();
+            return "no such file or directory: " + e.getMessage();
         }
         if (e instanceof FileSystemException f && f.getReason() == null) {
             return e.getClass().getSimpleName() + ": " + e.getMessage();

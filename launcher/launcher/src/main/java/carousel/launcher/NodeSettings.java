@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Constants;
 
 /**
- * What a node is started with.
+ * The directories, configuration and name with which a node starts.
  *
- * @param home the distribution's folder
- * @param etc the folder with the user's settings
- * @param deploy the folder with the bundles that come and go while the node runs
- * @param state the instance's state folder
- * @param configuration corosync.conf; null to use the distribution's own, a cluster of one
- * @param nodeName the name that identifies the local node in the configuration; null to ask the system
+ * @param home the distribution's directory
+ * @param etc the directory with the user's settings
+ * @param deploy the directory for hot deployment
+ * @param state the state directory
+ * @param configuration the corosync.conf, or null for the default one-node cluster
+ * @param nodeName the local node's name in the configuration, or null to find the node by host name or address
  */
 record NodeSettings(
         Path home,
@@ -35,10 +35,10 @@ record NodeSettings(
     }
 
     /**
-     * The framework's properties: those of {@code framework.properties} and what bundles are told of the node.
+     * Returns the framework properties: those of {@code framework.properties}, and the node's paths and name.
      *
-     * @param work the directory for the files that are written again at each start
-     * @throws NodeFailure when a file of the distribution cannot be read or the state folder not be written
+     * @param work the directory for the files that are recreated at each start
+     * @throws NodeFailure if a settings file cannot be read or the work directory cannot be written
      */
     Map<String, String> frameworkProperties(Path work) throws NodeFailure {
         Map<String, String> own = new HashMap<>();
@@ -68,19 +68,19 @@ record NodeSettings(
         return all;
     }
 
-    /** Where the framework keeps what it knows of the bundles. */
+    /** Returns the directory of the framework's bundle cache. */
     static Path cache(Path work) {
         return work.resolve("cache");
     }
 
-    /** What {@code carousel-archive} has prepared for this distribution and {@code carousel-node} has found to fit, or null. */
+    /** Returns the cache that {@code carousel-archive} has prepared, or null if it is missing or out of date. */
     @Nullable
     Path preparedCache() {
         String directory = System.getProperty("carousel.bundle-cache");
         return directory == null ? null : Path.of(directory);
     }
 
-    /** Start levels by symbolic name; {@code default} for all others. */
+    /** Returns the start levels by symbolic name. The key {@code default} applies to all other bundles. */
     Properties startLevels() throws NodeFailure {
         return files().properties("start-levels.properties");
     }
@@ -89,12 +89,12 @@ record NodeSettings(
         return new SettingsFiles(home, etc);
     }
 
-    /** The distribution's configuration does not name the node; that is filled in here. */
+    /** Writes a copy of the default configuration with the node's name filled in, and returns its path. */
     private Path defaultConfiguration(String name, Path work) throws NodeFailure {
         Path template = files().file("corosync.conf");
         Path filled = work.resolve("corosync.conf");
         try {
-            // Byte by byte: in which form the file is saved is for its reader to judge.
+            // ISO 8859-1 preserves every byte, so that the configuration reader can check the encoding.
             String text = Files.readString(template, StandardCharsets.ISO_8859_1);
             String bytesOfName = new String(name.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
             Files.writeString(
@@ -102,7 +102,7 @@ record NodeSettings(
         } catch (IOException e) {
             throw new NodeFailure(
                     NodeFailure.OTHER,
-                    "the default configuration cannot be made from " + template + ": " + NodeFailure.reason(e));
+                    "cannot create the default configuration from " + template + ": " + NodeFailure.reason(e));
         }
         return filled;
     }

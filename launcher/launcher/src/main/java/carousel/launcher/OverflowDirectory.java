@@ -52,7 +52,7 @@ final class OverflowDirectory {
         try {
             Files.createSymbolicLink(link, created);
         } catch (IOException e) {
-            LOGGER.debug("{} stays if the node is killed", created, e);
+            LOGGER.debug("{} will not be cleaned up if the node is killed", created, e);
         }
         return created;
     }

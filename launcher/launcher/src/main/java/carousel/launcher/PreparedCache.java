@@ -58,7 +58,7 @@ final class PreparedCache {
             return;
         }
         if (!to.mkdir()) {
-            throw new IOException("the folder " + to + " cannot be made");
+            throw new IOException("cannot create the directory " + to);
         }
         for (File child : children) {
             copy(child, new File(to, child.getName()));

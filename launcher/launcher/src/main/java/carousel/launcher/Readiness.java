@@ -1,6 +1,7 @@
 package carousel.launcher;
 
 import carousel.logging.NodeLog;
+import carousel.text.log.Futures;
 import java.io.IOException;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
@@ -33,7 +34,8 @@ final class Readiness {
     private void nodeChanged(ServiceEvent event) {
         boolean ready = event.getType() == ServiceEvent.REGISTERED || event.getType() == ServiceEvent.MODIFIED;
         // Run after the queued log lines, so that the startup log is complete when the file appears.
-        var unused = NodeLog.process().runAfterQueuedLines(() -> updateFile(ready));
+        Futures.logFailure(
+                NodeLog.process().runAfterQueuedLines(() -> updateFile(ready)), LOGGER, "Updating the file ready");
     }
 
     private void updateFile(boolean ready) {
@@ -44,7 +46,7 @@ final class Readiness {
                 stateDirectory.delete("ready");
             }
         } catch (IOException e) {
-            LOGGER.error("the file ready in {} cannot be kept: {}", stateDirectory.path(), NodeFailure.reason(e));
+            LOGGER.error("Cannot update the file ready in {}: {}", stateDirectory.path(), NodeFailure.reason(e));
         }
     }
 }

@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The settings that a distribution brings ({@code defaults}), and the user's own in another folder ({@code etc}), which no update replaces. Earlier
- * versions had put theirs into the latter: what is there as it was then ({@code defaults/earlier}), is not the user's.
+ * Combines the distribution's settings in {@code defaults} with the user's in {@code etc}. Earlier versions installed
+ * their defaults into {@code etc}, so a file or value there that equals its copy in {@code defaults/earlier} is
+ * ignored.
  */
 final class SettingsFiles {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
@@ -20,15 +21,15 @@ final class SettingsFiles {
     private final Path userDirectory;
 
     /**
-     * @param home the distribution's folder
-     * @param userDirectory the folder with the user's settings, which need not exist
+     * @param home the distribution's directory
+     * @param userDirectory the directory with the user's settings, which need not exist
      */
     SettingsFiles(Path home, Path userDirectory) {
         defaults = home.resolve("defaults");
         this.userDirectory = userDirectory;
     }
 
-    /** The file that holds, as a whole: the user's, if there is one. */
+    /** Returns the user's file if there is one, and otherwise the default file. */
     Path file(String name) throws NodeFailure {
         Path userFile = userDirectory.resolve(name);
         Path earlier = earlier(name);
@@ -41,7 +42,7 @@ final class SettingsFiles {
         }
     }
 
-    /** The distribution's properties, and the user's before them, key by key. */
+    /** Returns the default properties, overridden key by key with the user's. */
     Properties properties(String name) throws NodeFailure {
         Properties all = load(defaults.resolve(name));
         Path userFile = userDirectory.resolve(name);

@@ -57,7 +57,8 @@ final class Signatures {
         if (!scope.equals("deployed") && !scope.equals("all")) {
             throw new NodeFailure(
                     NodeFailure.OTHER,
-                    "etc/framework.properties: " + SCOPE + " is deployed or all, not \"" + scope + "\"");
+                    "etc/framework.properties: " + SCOPE + " must be \"deployed\" or \"all\", but is \"" + scope
+                            + "\"");
         }
         try {
             KeyStore store = KeyStore.getInstance(
@@ -70,13 +71,13 @@ final class Signatures {
                 }
             }
             if (trusted.isEmpty()) {
-                throw new NodeFailure(NodeFailure.OTHER, "the keystore " + file + " has no certificate of a signer");
+                throw new NodeFailure(NodeFailure.OTHER, "the keystore " + file + " contains no certificate");
             }
             return new Signatures(trusted, scope.equals("all"));
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             throw new NodeFailure(
                     NodeFailure.OTHER,
-                    "the keystore " + file + " of those who may sign bundles cannot be read: "
+                    "the keystore " + file + " with the trusted bundle signers cannot be read: "
                             + (e instanceof IOException io ? NodeFailure.reason(io) : e.getMessage()));
         }
     }
@@ -109,13 +110,13 @@ final class Signatures {
                     }
                 }
                 if (trustedHere.isEmpty()) {
-                    return "it is signed by " + name(signed[0]) + ", who is not in the keystore of " + SIGNERS;
+                    return "it is signed by " + name(signed[0]) + ", which is not in the keystore of " + SIGNERS;
                 }
                 signers = trustedHere;
             }
             return signers == null ? "it is empty" : null;
         } catch (SecurityException e) {
-            return "its signature is wrong (" + e.getMessage() + ")";
+            return "its signature is invalid (" + e.getMessage() + ")";
         } catch (IOException e) {
             return "it cannot be read (" + NodeFailure.reason(e) + ")";
         }
@@ -182,7 +183,7 @@ final class Signatures {
     private static String name(CodeSigner signer) {
         return signer.getSignerCertPath().getCertificates().get(0) instanceof X509Certificate certificate
                 ? certificate.getSubjectX500Principal().getName()
-                : "somebody";
+                : "an unknown signer";
     }
 
     /** Returns whether an entry is part of the signature itself, and therefore not signed. */

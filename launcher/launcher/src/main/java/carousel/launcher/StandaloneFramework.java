@@ -28,14 +28,14 @@ import org.osgi.framework.wiring.BundleWiring;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The OSGi framework of one node, from its start to the status it ends with. */
+/** Runs the OSGi framework of a node that has a process of its own, and determines the exit status. */
 final class StandaloneFramework {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
-    /** The process is then told to end, which has a limit of its own. */
+    /** How long a requested exit waits for the bundles before it calls System.exit, which has its own timeout. */
     private static final long EXIT_TIMEOUT_MILLIS = 2_000;
 
-    /** Between two looks at the own time. */
+    /** The interval at which the clock is read while waiting. */
     private static final long POLL_MILLIS = 500;
 
     private final Framework framework;
@@ -52,16 +52,17 @@ final class StandaloneFramework {
     /**
      * Starts the framework with every bundle of the distribution.
      *
-     * @param loadAwareNanos the process's own time, by which its bundles wait, too
-     * @throws NodeFailure when it cannot come up; a single bundle that does not start is only logged
+     * @param loadAwareNanos the {@link LoadAwareClock}, which is also registered as a service for the bundles
+     * @throws NodeFailure if the framework cannot start; a single bundle that fails to start is only logged
      */
     static StandaloneFramework start(NodeSettings settings, StateDirectory stateDirectory, LongSupplier loadAwareNanos)
             throws NodeFailure {
         long beginNanos = System.nanoTime();
         FrameworkFactory factory = ServiceLoader.load(FrameworkFactory.class)
                 .findFirst()
-                .orElseThrow(
-                        () -> new NodeFailure(NodeFailure.OTHER, "no OSGi framework is in the distribution's lib"));
+                .orElseThrow(() -> new NodeFailure(
+                        NodeFailure.OTHER,
+                        "the distribution's lib directory has no OSGi framework; unpack the distribution" + " again"));
         Path work = stateDirectory.workDirectory();
         Map<String, String> properties = settings.frameworkProperties(work);
         Path prepared = settings.preparedCache();
@@ -112,25 +113,23 @@ final class StandaloneFramework {
     }
 
     /**
-     * Returns when the framework has stopped.
+     * Blocks until the framework has stopped.
      *
-     * @return what the process shall end with
+     * @return the exit status of the process
      */
     int awaitExit() throws InterruptedException {
         FrameworkEvent stopEvent = framework.waitForStop(0);
         if (stopEvent.getType() != FrameworkEvent.STOPPED && exitStatus.compareAndSet(0, NodeFailure.OTHER)) {
-            LOGGER.error(
-                    "the framework ended for a reason that needs a new start of the node (event {})",
-                    stopEvent.getType());
+            LOGGER.error("the OSGi framework stopped unexpectedly (event {}); restart the node", stopEvent.getType());
         }
         return exitStatus.get();
     }
 
     /**
-     * Stops every bundle in order.
+     * Stops all bundles cleanly.
      *
-     * @param timeoutMillis how long bundles may take, by the process's own time
-     * @return what the process shall end with; {@link NodeFailure#OTHER} when the bundles did not stop in time
+     * @param timeoutMillis how long to wait, excluding time in which the process waits for a CPU
+     * @return the exit status of the process, which is {@link NodeFailure#OTHER} after a timeout
      */
     int stop(long timeoutMillis) throws InterruptedException {
         String loaded = System.getProperty("carousel.loaded-classes");
@@ -140,10 +139,10 @@ final class StandaloneFramework {
         try {
             framework.stop();
         } catch (BundleException e) {
-            LOGGER.error("the framework does not stop: {}", BundleInstaller.reason(e));
+            LOGGER.error("the OSGi framework failed to stop: {}", BundleInstaller.reason(e));
         }
         if (!awaitStop(timeoutMillis)) {
-            LOGGER.error("bundles did not stop within {} ms, ending without them", timeoutMillis);
+            LOGGER.error("bundles did not stop within {} ms, exiting anyway", timeoutMillis);
             exitStatus.compareAndSet(0, NodeFailure.OTHER);
         }
         return exitStatus.get();
@@ -159,11 +158,11 @@ final class StandaloneFramework {
         return true;
     }
 
-    /** Lets every bundle that has something to tell of the node's state tell it to the log. */
+    /** Makes the bundles that provide a dump service write their state to the log. */
     void dump() {
         BundleContext context = framework.getBundleContext();
         if (context == null) {
-            return; // it has stopped
+            return; // The framework has stopped.
         }
         try {
             for (ServiceReference<Runnable> reference :
@@ -179,7 +178,7 @@ final class StandaloneFramework {
         }
     }
 
-    /** A bundle ends the process by this service: the engine does, with the status a Corosync daemon would end with. */
+    /** Registers the service through which a bundle, usually the engine, exits the process with a Corosync status. */
     private ServiceReference<IntConsumer> registerExit(BundleContext context) {
         return context.registerService(
                         IntConsumer.class, this::exit, FrameworkUtil.asDictionary(Map.of("carousel.exit", true)))
@@ -187,8 +186,8 @@ final class StandaloneFramework {
     }
 
     /**
-     * Ends a process that will never be a node, because a bundle is missing or broken. Called when every bundle has had its start, those of the folder
-     * deploy included.
+     * Exits if the engine has not started because a bundle is missing or broken. Called after all bundles have been
+     * started, including those in the deploy directory.
      */
     private void exitIfNoEngine(ServiceReference<IntConsumer> exit, BundleInstaller bundles) {
         if (exitStatus.get() != 0 || framework.getState() != Bundle.ACTIVE || isUsedByEngine(exit)) {
@@ -196,7 +195,7 @@ final class StandaloneFramework {
         }
         NodeFailure failure = new NodeFailure(
                 NodeFailure.STATE_DIRECTORY,
-                "No node can run: none of its bundles is an engine, or the engine lacks others.");
+                "The node cannot run: the engine bundle or a bundle that it needs is missing.");
         if (bundles.isComplete()) {
             LOGGER.error("{}", failure.getMessage());
         }
@@ -204,7 +203,7 @@ final class StandaloneFramework {
         exit(failure.exitStatus());
     }
 
-    /** The engine takes this service when it has all that a node is made of. */
+    /** Returns whether the engine is active. It acquires the exit service once all its dependencies are present. */
     private static boolean isUsedByEngine(ServiceReference<IntConsumer> exit) {
         Bundle[] users = exit.getUsingBundles();
         return users != null
@@ -214,7 +213,7 @@ final class StandaloneFramework {
                                 && !wiring.getCapabilities("carousel.engine").isEmpty());
     }
 
-    /** Hot deployment asks whether it may take a jar: the answer is why not, and empty when it may. */
+    /** Registers the signature check for hot deployment. It returns why a jar is rejected, or an empty string. */
     private static void registerCheck(BundleContext context, @Nullable Signatures signatures) {
         UnaryOperator<String> check = file -> {
             String problem = signatures == null ? null : signatures.problem(Path.of(file));
@@ -227,16 +226,19 @@ final class StandaloneFramework {
     private void exit(int status) {
         exitStatus.compareAndSet(0, status);
         try {
-            framework.stop(); // returns at once, the framework stops on a thread of its own
+            framework.stop(); // Does not block.
         } catch (BundleException e) {
-            LOGGER.error("the framework does not stop: {}", BundleInstaller.reason(e));
+            LOGGER.error("the OSGi framework failed to stop: {}", BundleInstaller.reason(e));
         }
         Thread exitThread = new Thread(this::exitIfStopTimesOut, "carousel-exit");
         exitThread.setDaemon(true);
         exitThread.start();
     }
 
-    /** What made the node end may keep a bundle from stopping, too; at the process's end nobody waits for it any longer than after a signal. */
+    /**
+     * Starts the JVM's shutdown if the bundles do not stop, because the failure that caused the exit may also block
+     * them. The shutdown hook then applies the same timeout as after a signal.
+     */
     private void exitIfStopTimesOut() {
         try {
             if (!awaitStop(EXIT_TIMEOUT_MILLIS)) {

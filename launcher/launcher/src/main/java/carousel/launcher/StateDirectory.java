@@ -14,9 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state folder of one running node. It belongs to one process at a time: the lock on the file {@code lock} is held until
- * the process ends, however it ends. The lock file itself stays, because deleting it would let two processes each lock a file
- * of that name.
+ * The state directory of a running node. A lock on the file {@code lock} gives one process exclusive use until it exits
+ * or dies. The file is never deleted, because two processes could then lock different files with that name.
  */
 final class StateDirectory implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
@@ -39,16 +38,16 @@ final class StateDirectory implements AutoCloseable {
         this.overflow = new OverflowDirectory(path, OverflowDirectory.defaultParents());
     }
 
-    /** Takes a folder without a file for the process id elsewhere. */
+    /** Acquires the directory without an additional PID file. */
     static StateDirectory acquire(Path path) throws NodeFailure {
         return acquire(path, null);
     }
 
     /**
-     * Makes the folder when it is missing, closes it to other users, and takes it.
+     * Creates the directory if needed, restricts it to its owner, and locks it.
      *
-     * @param pidFile taken, too, and given back with the folder
-     * @throws NodeFailure when one of them cannot be used or another process has it
+     * @param pidFile an additional PID file that is locked and released with the directory, or null
+     * @throws NodeFailure if the directory or the PID file is unusable or locked by another process
      */
     static StateDirectory acquire(Path path, @Nullable Path pidFile) throws NodeFailure {
         FileChannel channel = null;
@@ -60,7 +59,7 @@ final class StateDirectory implements AutoCloseable {
             if (!lock(channel)) {
                 throw new NodeFailure(
                         NodeFailure.BUSY,
-                        "Another Corosync instance is already running: the state folder " + path
+                        "Another Corosync instance is already running: the state directory " + path
                                 + " is in use by process " + otherProcess(path));
             }
             StateDirectory acquired =
@@ -79,7 +78,8 @@ final class StateDirectory implements AutoCloseable {
     }
 
     static NodeFailure unusable(Path path, String reason) {
-        return new NodeFailure(NodeFailure.STATE_DIRECTORY, "the state folder " + path + " cannot be used: " + reason);
+        return new NodeFailure(
+                NodeFailure.STATE_DIRECTORY, "the state directory " + path + " cannot be used: " + reason);
     }
 
     private static boolean lock(FileChannel channel) throws IOException {
@@ -87,7 +87,7 @@ final class StateDirectory implements AutoCloseable {
             FileLock lock = channel.tryLock();
             return lock != null;
         } catch (OverlappingFileLockException e) {
-            return false; // held by this very process
+            return false; // This process already holds the lock.
         }
     }
 
@@ -95,7 +95,7 @@ final class StateDirectory implements AutoCloseable {
         try {
             return Files.readString(path.resolve("pid")).strip();
         } catch (IOException e) {
-            return "unknown"; // it has the lock but has not written its number yet
+            return "unknown"; // The other process has not written its id yet.
         }
     }
 
@@ -112,10 +112,7 @@ final class StateDirectory implements AutoCloseable {
         }
     }
 
-    /**
-     * Writes a small file so that a reader sees all of it or nothing. On a full disk, the file becomes a symbolic link
-     * into the overflow directory.
-     */
+    /** Writes a small file atomically. On a full disk, the file becomes a symbolic link into the overflow directory. */
     void write(String name, String content) throws IOException {
         Path next = path.resolve("." + name);
         Files.deleteIfExists(next);
@@ -144,7 +141,7 @@ final class StateDirectory implements AutoCloseable {
                 LOGGER.info("The state directory {} is almost full. The bundle cache is in {}.", path, directory);
             } else {
                 LOGGER.warn(
-                        "The state directory {} cannot take new files: {}. The node uses {} until it stops.",
+                        "The state directory {} is not writable: {}. The node uses {} until it stops.",
                         path,
                         writeProblem,
                         directory);
@@ -156,7 +153,7 @@ final class StateDirectory implements AutoCloseable {
         }
     }
 
-    /** Why no more can be written here, as on a full disk; null when it can. */
+    /** Returns why files cannot be written to the directory, for example a full disk, or null if they can. */
     @Nullable
     String writeProblem() {
         Path probe = path.resolve(".probe");
@@ -166,7 +163,7 @@ final class StateDirectory implements AutoCloseable {
         } catch (IOException e) {
             return NodeFailure.reason(e);
         } finally {
-            var unused = probe.toFile().delete();
+            probe.toFile().delete();
         }
     }
 
@@ -174,7 +171,7 @@ final class StateDirectory implements AutoCloseable {
         Files.deleteIfExists(path.resolve(name));
     }
 
-    /** Takes away what tells others of a running node; a node that was killed leaves it behind. */
+    /** Removes the files that indicate a running node, which a killed node leaves behind. */
     private void clear() throws IOException {
         delete("ready");
         delete("pid");
@@ -182,7 +179,7 @@ final class StateDirectory implements AutoCloseable {
         overflow.remove();
     }
 
-    /** Gives the folder back. */
+    /** Removes the run-time files and releases the locks. */
     @Override
     public void close() throws IOException {
         try (channel;

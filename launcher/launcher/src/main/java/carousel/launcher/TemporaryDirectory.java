@@ -88,7 +88,7 @@ final class TemporaryDirectory {
         } catch (IOException e) {
             return "cannot be written (" + NodeFailure.reason(e).replace(probe.toString(), directory.toString()) + ")";
         } finally {
-            var unused = probe.toFile().delete();
+            probe.toFile().delete();
         }
     }
 

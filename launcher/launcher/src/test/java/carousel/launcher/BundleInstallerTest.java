@@ -10,14 +10,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class BundleInstallerTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void startsOnlyListedBundles() throws Exception {
-        Path older = Files.writeString(folder.resolve("engine-1.0.0.jar"), "");
-        Path newer = Files.writeString(folder.resolve("engine-1.1.0.jar"), "");
-        assertEquals(List.of(older, newer), BundleInstaller.jars(folder), "without a list, all");
-        Files.writeString(folder.resolve("LIST"), "engine-1.1.0.jar\nabsent-1.1.0.jar\n");
-        assertEquals(List.of(folder.resolve("absent-1.1.0.jar"), newer), BundleInstaller.jars(folder));
+        Path older = Files.writeString(directory.resolve("engine-1.0.0.jar"), "");
+        Path newer = Files.writeString(directory.resolve("engine-1.1.0.jar"), "");
+        assertEquals(List.of(older, newer), BundleInstaller.jars(directory), "without a list, all");
+        Files.writeString(directory.resolve("LIST"), "engine-1.1.0.jar\nabsent-1.1.0.jar\n");
+        assertEquals(List.of(directory.resolve("absent-1.1.0.jar"), newer), BundleInstaller.jars(directory));
     }
 }

@@ -74,7 +74,7 @@ class LoadAwareClockTest {
         assertFalse(LoadAwareClock.hasWork("7303 (C2 CompilerThre) R 1 7290"));
     }
 
-    /** An endless turn is no reason to wait forever: this ends when the time does pass. */
+    /** A spinning thread must not prevent a timeout. The test finishes only if the clock advances. */
     @Test
     @Timeout(60)
     void advancesWhileThreadSpins() throws Exception {

@@ -103,9 +103,9 @@ class NodeArgumentsTest {
 
     @Test
     void reportsInvalidArguments() {
-        assertEquals("there is no option \"--foo\"", usageError("--foo"));
-        assertEquals("there is no option \"corosync.conf\"", usageError("corosync.conf"));
-        assertEquals("there is no option \"--nodes=x\"", usageError("--nodes=x"));
+        assertEquals("unknown option \"--foo\"", usageError("--foo"));
+        assertEquals("unknown option \"corosync.conf\"", usageError("corosync.conf"));
+        assertEquals("unknown option \"--nodes=x\"", usageError("--nodes=x"));
         assertEquals("-c needs a value", usageError("--parent-pipe", "-c"));
         assertEquals("--parent-pipe takes no value", usageError("--parent-pipe=yes"));
     }

@@ -80,7 +80,7 @@ class NodeSettingsTest {
         assertEquals(home + "/etc/x", properties.get("more"));
     }
 
-    /** With its first key a file would lose, for instance, who may sign bundles. */
+    /** A byte-order mark must not hide the first key, which could be the one that requires signatures. */
     @Test
     void settingsAreReadAsEditorsSaveThem() throws Exception {
         Path file = home.resolve("etc/framework.properties");
@@ -112,7 +112,7 @@ class NodeSettingsTest {
         assertEquals("a\\b", properties.get("password"));
     }
 
-    /** Earlier versions had their settings where the user's are, and an update leaves them there. */
+    /** Earlier versions installed their defaults into etc, and an upgrade leaves them there. */
     @Test
     void ignoresUnchangedDefaultsOfEarlierVersion() throws Exception {
         Files.writeString(home.resolve("defaults/earlier/framework.properties"), "watched=/old\ntemporary=/old\n");

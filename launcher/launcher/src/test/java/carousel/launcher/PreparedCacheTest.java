@@ -14,18 +14,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 class PreparedCacheTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private void write(String name, String text) throws IOException {
-        Path file = folder.resolve(name);
+        Path file = directory.resolve(name);
         Files.createDirectories(file.getParent());
         Files.writeString(file, text);
     }
 
     private List<String> files(String root) throws IOException {
-        try (Stream<Path> files = Files.walk(folder.resolve(root))) {
+        try (Stream<Path> files = Files.walk(directory.resolve(root))) {
             return files.filter(Files::isRegularFile)
-                    .map(file -> folder.resolve(root).relativize(file).toString())
+                    .map(file -> directory.resolve(root).relativize(file).toString())
                     .sorted()
                     .toList();
         }
@@ -37,16 +37,16 @@ class PreparedCacheTest {
         write("prepared/bundle1/version0.0/revision.location", "there");
         write("cache/bundle1/bundle.info", "old");
         write("cache/bundle2/data/left", "behind");
-        assertTrue(PreparedCache.restore(folder.resolve("prepared"), folder.resolve("cache")));
+        assertTrue(PreparedCache.restore(directory.resolve("prepared"), directory.resolve("cache")));
         assertEquals(List.of("bundle1/bundle.info", "bundle1/version0.0/revision.location"), files("cache"));
-        assertEquals("one", Files.readString(folder.resolve("cache/bundle1/bundle.info")));
-        Files.writeString(folder.resolve("cache/bundle1/bundle.info"), "changed");
-        assertEquals("one", Files.readString(folder.resolve("prepared/bundle1/bundle.info")), "the original stays");
+        assertEquals("one", Files.readString(directory.resolve("cache/bundle1/bundle.info")));
+        Files.writeString(directory.resolve("cache/bundle1/bundle.info"), "changed");
+        assertEquals("one", Files.readString(directory.resolve("prepared/bundle1/bundle.info")), "the original stays");
     }
 
     @Test
     void failsIfPreparedCacheIsMissing() {
-        assertFalse(PreparedCache.restore(folder.resolve("absent"), folder.resolve("cache")));
-        assertFalse(Files.exists(folder.resolve("cache")));
+        assertFalse(PreparedCache.restore(directory.resolve("absent"), directory.resolve("cache")));
+        assertFalse(Files.exists(directory.resolve("cache")));
     }
 }

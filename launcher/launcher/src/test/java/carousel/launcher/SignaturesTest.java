@@ -31,7 +31,7 @@ class SignaturesTest {
     static Path keyDirectory;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeAll
     static void makeKeys() throws Exception {
@@ -90,7 +90,7 @@ class SignaturesTest {
         sign(jar, "stranger");
 
         String problem = String.valueOf(signatures("deployed").problem(jar));
-        assertTrue(problem.startsWith("it is signed by CN=stranger, who is not in the keystore"), problem);
+        assertTrue(problem.startsWith("it is signed by CN=stranger, which is not in the keystore"), problem);
     }
 
     @Test
@@ -102,7 +102,7 @@ class SignaturesTest {
         assertEquals("its b/B.class is not signed", signatures("deployed").problem(more));
         Path changed = rewritten(jar, Map.of("a/A.class", "evil"));
         String problem = String.valueOf(signatures("deployed").problem(changed));
-        assertTrue(problem.startsWith("its signature is wrong"), problem);
+        assertTrue(problem.startsWith("its signature is invalid"), problem);
     }
 
     @Test
@@ -116,7 +116,7 @@ class SignaturesTest {
                 NodeFailure.class, () -> Signatures.of(Map.of(Signatures.SIGNERS, "/nonexistent/signers.p12")));
         assertTrue(String.valueOf(absent.getMessage()).contains("/nonexistent/signers.p12"), absent.getMessage());
         NodeFailure scope = assertThrows(NodeFailure.class, () -> signatures("some"));
-        assertTrue(String.valueOf(scope.getMessage()).contains("deployed or all"), scope.getMessage());
+        assertTrue(String.valueOf(scope.getMessage()).contains("\"deployed\" or \"all\""), scope.getMessage());
     }
 
     private static Signatures signatures(String scope) throws NodeFailure {
@@ -152,7 +152,7 @@ class SignaturesTest {
                 "Manifest-Version: 1.0\nBundle-SymbolicName: a\n\n".getBytes(StandardCharsets.UTF_8)));
         Map<String, byte[]> content = new TreeMap<>();
         entries.forEach((name, text) -> content.put(name, text.getBytes(StandardCharsets.UTF_8)));
-        return write(folder.resolve("a.jar"), manifest, content);
+        return write(directory.resolve("a.jar"), manifest, content);
     }
 
     /** A copy with other entries, and the old signature. */
@@ -170,7 +170,7 @@ class SignaturesTest {
             }
         }
         changes.forEach((name, text) -> content.put(name, text.getBytes(StandardCharsets.UTF_8)));
-        return write(folder.resolve("changed.jar"), manifest, new TreeMap<>(content));
+        return write(directory.resolve("changed.jar"), manifest, new TreeMap<>(content));
     }
 
     private static Path write(Path jar, Manifest manifest, Map<String, byte[]> content) throws IOException {

@@ -18,8 +18,8 @@ class StateDirectoryTest {
     @Test
     void createsPrivateDirectory() throws Exception {
         Path state = temporary.resolve("a/b");
-        try (StateDirectory folder = StateDirectory.acquire(state)) {
-            assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.path())));
+        try (StateDirectory directory = StateDirectory.acquire(state)) {
+            assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.path())));
             assertEquals(
                     Long.toString(ProcessHandle.current().pid()),
                     Files.readString(state.resolve("pid")).strip());
@@ -29,8 +29,8 @@ class StateDirectoryTest {
 
     @Test
     void rejectsSecondNodeWithPidOfFirst() throws Exception {
-        try (StateDirectory folder = StateDirectory.acquire(temporary)) {
-            NodeFailure refusal = assertThrows(NodeFailure.class, () -> StateDirectory.acquire(folder.path()));
+        try (StateDirectory directory = StateDirectory.acquire(temporary)) {
+            NodeFailure refusal = assertThrows(NodeFailure.class, () -> StateDirectory.acquire(directory.path()));
             assertEquals(18, refusal.exitStatus());
             assertTrue(
                     refusal.toString()
@@ -46,11 +46,11 @@ class StateDirectoryTest {
         Path file = temporary.resolve("corosync.pid");
         Files.writeString(file, "a longer text of somebody who was killed");
         Path other = temporary.resolve("other");
-        try (StateDirectory folder = StateDirectory.acquire(temporary.resolve("state"), file)) {
+        try (StateDirectory directory = StateDirectory.acquire(temporary.resolve("state"), file)) {
             assertEquals(ProcessHandle.current().pid() + "\n", Files.readString(file));
             NodeFailure refusal = assertThrows(NodeFailure.class, () -> StateDirectory.acquire(other, file));
             assertEquals(18, refusal.exitStatus());
-            assertTrue(Files.exists(folder.path().resolve("pid")));
+            assertTrue(Files.exists(directory.path().resolve("pid")));
         }
         assertFalse(Files.exists(file));
         Path nowhere = temporary.resolve("none/corosync.pid");
@@ -65,9 +65,9 @@ class StateDirectoryTest {
     void removesFilesOfKilledNode() throws Exception {
         Files.writeString(temporary.resolve("ready"), "1");
         Files.writeString(temporary.resolve("shell.address"), "/nowhere");
-        try (StateDirectory folder = StateDirectory.acquire(temporary)) {
-            assertFalse(Files.exists(folder.path().resolve("ready")));
-            assertFalse(Files.exists(folder.path().resolve("shell.address")));
+        try (StateDirectory directory = StateDirectory.acquire(temporary)) {
+            assertFalse(Files.exists(directory.path().resolve("ready")));
+            assertFalse(Files.exists(directory.path().resolve("shell.address")));
         }
     }
 

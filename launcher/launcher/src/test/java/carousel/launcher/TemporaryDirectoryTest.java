@@ -37,6 +37,7 @@ class TemporaryDirectoryTest {
     @Test
     void namesTheDirectoryAndNotTheProbe(@TempDir Path parent) {
         Path absent = parent.resolve("absent");
-        assertEquals("cannot be written (there is no " + absent + ")", TemporaryDirectory.problem(absent));
+        assertEquals(
+                "cannot be written (no such file or directory: " + absent + ")", TemporaryDirectory.problem(absent));
     }
 }

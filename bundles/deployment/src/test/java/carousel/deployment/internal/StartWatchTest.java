@@ -13,7 +13,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.Version;
 
-/** Bundles that start on the test's thread, by a time of its own. */
+/** Starts fake bundles on the test's thread, with a manual clock. */
 class StartWatchTest {
     private final AtomicLong nowNanos = new AtomicLong();
     private final StartWatch watch = new StartWatch(fake(BundleContext.class, ""), nowNanos::get);

@@ -48,7 +48,7 @@ final class PackedDistribution {
         }
         Path parent = home.toAbsolutePath().getParent();
         if (parent == null) {
-            throw new IOException(home + " cannot hold a distribution");
+            throw new IOException(home + " has no parent directory; set -Dcarousel.home to another directory");
         }
         Files.createDirectories(parent);
         // createTempDirectory makes the directory accessible only to its owner.
@@ -68,7 +68,7 @@ final class PackedDistribution {
     private static void requireOwnedByUser(Path home) throws IOException {
         if (!Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS)
                 || !Files.getOwner(home, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(Path.of("/proc/self")))) {
-            throw new IOException(home + " is not a folder of the user that starts this");
+            throw new IOException(home + " is not a directory owned by the current user");
         }
     }
 
@@ -82,7 +82,8 @@ final class PackedDistribution {
                         .resolve(entry.getName().substring(PREFIX.length()))
                         .normalize();
                 if (!target.startsWith(directory)) {
-                    throw new IOException(jar + " has an entry that leads out of its folder: " + entry.getName());
+                    throw new IOException(
+                            jar + " has an entry that points outside the target directory: " + entry.getName());
                 }
                 if (entry.isDirectory()) {
                     Files.createDirectories(target);
@@ -98,7 +99,7 @@ final class PackedDistribution {
             }
         }
         if (!Files.isDirectory(directory.resolve("lib"))) {
-            throw new IOException(jar + " holds no distribution");
+            throw new IOException(jar + " does not contain a distribution");
         }
     }
 

@@ -18,7 +18,7 @@ final class ClassPath {
 
     /** These packages hold other programs or nothing that a node runs. */
     private static final List<String> UNUSED =
-            List.of("META-INF/", "carousel/launcher/demo/", "carousel/launcher/shell/", "carousel/launcher/jar/");
+            List.of("META-INF/", "carousel/launcher/shell/", "carousel/launcher/jar/");
 
     private ClassPath() {}
 
@@ -39,7 +39,7 @@ final class ClassPath {
     private static void loadJarOf(Class<?> member) throws IOException, URISyntaxException {
         ClassLoader loader = member.getClassLoader();
         // The loader opens its jars one at a time, when a search reaches them. This search reaches all of them.
-        var unused = Collections.list(loader.getResources(JarFile.MANIFEST_NAME));
+        var unusedManifests = Collections.list(loader.getResources(JarFile.MANIFEST_NAME));
         File file = new File(
                 member.getProtectionDomain().getCodeSource().getLocation().toURI());
         try (ZipFile jar = new ZipFile(file)) {
@@ -63,7 +63,7 @@ final class ClassPath {
 
     private static void load(String name, ClassLoader loader) {
         try {
-            var unused = loader.loadClass(name);
+            loader.loadClass(name);
         } catch (ClassNotFoundException | LinkageError e) {
             LOGGER.trace("{} needs an optional library and is not loaded", name);
         }

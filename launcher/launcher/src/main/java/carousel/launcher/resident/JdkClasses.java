@@ -114,7 +114,7 @@ final class JdkClasses {
 
     private static void load(String name, boolean initialise) {
         try {
-            var unused = Class.forName(name, initialise, null);
+            Class.forName(name, initialise, null);
         } catch (ClassNotFoundException | LinkageError e) {
             LOGGER.debug("{} is not loaded in advance", name, e);
         }

@@ -21,21 +21,21 @@ import org.junit.jupiter.api.io.TempDir;
 
 class PackedDistributionTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void unpacksOnlyDistributionAndMakesScriptsExecutable() throws IOException {
         Path jar = jar(
                 "a.jar",
                 Map.of("distribution/bin/run", "x", "distribution/lib/one.jar", "y", "carousel/Some.class", "z"));
-        Path home = folder.resolve("cache/home");
+        Path home = directory.resolve("cache/home");
 
         new PackedDistribution(jar).unpack(home);
 
         assertEquals("y", Files.readString(home.resolve("lib/one.jar")));
         assertTrue(Files.isExecutable(home.resolve("bin/run")));
         assertFalse(Files.exists(home.resolve("carousel")));
-        try (Stream<Path> left = Files.list(folder.resolve("cache"))) {
+        try (Stream<Path> left = Files.list(directory.resolve("cache"))) {
             assertEquals(1, left.count(), "nothing else is left");
         }
     }
@@ -44,7 +44,7 @@ class PackedDistributionTest {
     void keepsExistingDirectory() throws IOException {
         PackedDistribution packed = new PackedDistribution(
                 jar("a.jar", Map.of("distribution/etc/a", "x", "distribution/lib/one.jar", "y")));
-        Path home = folder.resolve("home");
+        Path home = directory.resolve("home");
         packed.unpack(home);
         Files.writeString(home.resolve("etc/a"), "mine");
 
@@ -55,8 +55,8 @@ class PackedDistributionTest {
 
     @Test
     void usesOneDirectoryPerBuild() throws IOException {
-        Path one = new PackedDistribution(jar("a.jar", Map.of("distribution/lib/a", "1"))).home(folder);
-        Path other = new PackedDistribution(jar("a.jar", Map.of("distribution/lib/a", "2"))).home(folder);
+        Path one = new PackedDistribution(jar("a.jar", Map.of("distribution/lib/a", "1"))).home(directory);
+        Path other = new PackedDistribution(jar("a.jar", Map.of("distribution/lib/a", "2"))).home(directory);
 
         assertNotEquals(one, other);
         assertTrue(one.getFileName().toString().startsWith("a-"), one.toString());
@@ -66,16 +66,18 @@ class PackedDistributionTest {
     void rejectsPathTraversal() throws IOException {
         Path jar = jar("a.jar", Map.of("distribution/../../evil", "x"));
 
-        IOException refusal =
-                assertThrows(IOException.class, () -> new PackedDistribution(jar).unpack(folder.resolve("home/inner")));
+        IOException rejection = assertThrows(
+                IOException.class, () -> new PackedDistribution(jar).unpack(directory.resolve("home/inner")));
 
-        assertTrue(String.valueOf(refusal.getMessage()).contains("leads out of its folder"), refusal.getMessage());
-        assertFalse(Files.exists(folder.resolve("home/inner")));
+        assertTrue(
+                String.valueOf(rejection.getMessage()).contains("points outside the target directory"),
+                rejection.getMessage());
+        assertFalse(Files.exists(directory.resolve("home/inner")));
     }
 
     @Test
     void rejectsFileInsteadOfDirectory() throws IOException {
-        Path home = Files.writeString(folder.resolve("home"), "a file");
+        Path home = Files.writeString(directory.resolve("home"), "a file");
         Path jar = jar("a.jar", Map.of("distribution/lib/a", "1"));
 
         assertThrows(IOException.class, () -> new PackedDistribution(jar).unpack(home));
@@ -92,7 +94,7 @@ class PackedDistributionTest {
     }
 
     private Path jar(String name, Map<String, String> entries) throws IOException {
-        Path jar = folder.resolve(name);
+        Path jar = directory.resolve(name);
         try (OutputStream file = Files.newOutputStream(jar);
                 JarOutputStream output = new JarOutputStream(file)) {
             for (Map.Entry<String, String> entry : new TreeMap<>(entries).entrySet()) {

@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 
 /** Writes the software bill of materials (SBOM) of a distribution. */
-public final class PartsListCommand {
+public final class SbomCommand {
     private static final int ARGUMENTS = 6;
 
-    private PartsListCommand() {}
+    private SbomCommand() {}
 
     /**
      * Writes the SBOM. The arguments are the distribution directory, Maven's dependency list, the name, the version,
@@ -17,7 +17,7 @@ public final class PartsListCommand {
      */
     public static void main(String[] arguments) {
         if (arguments.length != ARGUMENTS) {
-            System.err.println("parts list: FOLDER DEPENDENCIES NAME VERSION TIME FILE");
+            System.err.println("usage: SbomCommand DIRECTORY DEPENDENCIES NAME VERSION TIME FILE");
             System.exit(2);
         }
         try {
@@ -25,7 +25,7 @@ public final class PartsListCommand {
             Files.writeString(
                     Path.of(arguments[5]), sbom.json(arguments[2], arguments[3], Instant.parse(arguments[4])));
         } catch (IOException | IllegalArgumentException e) {
-            System.err.println("carousel: the list of parts cannot be made: " + e.getMessage());
+            System.err.println("carousel: cannot create the SBOM: " + e.getMessage());
             System.exit(1);
         }
     }
