@@ -2,7 +2,7 @@ package carousel.api.maglev;
 
 import java.util.Locale;
 
-/** The reason why the load balancer dropped a packet. */
+/** The reason why the load balancer dropped a packet. It is unrelated to the link layer's enum of the same name. */
 public enum DropReason {
     /** The IP header is incomplete. */
     SHORT,

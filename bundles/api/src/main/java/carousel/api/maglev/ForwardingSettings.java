@@ -46,7 +46,8 @@ public record ForwardingSettings(
     public ForwardingSettings {
         interfaces = List.copyOf(interfaces);
         if (Integer.bitCount(connections) != 1) {
-            throw new IllegalArgumentException(connections + " connections, expected a power of two.");
+            throw new IllegalArgumentException(
+                    connections + " is not a valid number of connections. Use a power of two.");
         }
     }
 

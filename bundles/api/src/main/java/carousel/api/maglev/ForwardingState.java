@@ -29,14 +29,14 @@ public record ForwardingState(
         pools = Map.copyOf(pools);
         for (Pool pool : pools.values()) {
             if (pool.fallback() != null && !pools.containsKey(pool.fallback())) {
-                throw new IllegalArgumentException("The last resort of pool " + pool.name() + " is the pool "
-                        + pool.fallback() + ", which is not there.");
+                throw new IllegalArgumentException("Pool " + pool.name() + " has the fallback pool " + pool.fallback()
+                        + ", which does not exist.");
             }
         }
         for (VirtualAddress address : addresses) {
             if (!pools.containsKey(address.pool())) {
-                throw new IllegalArgumentException(
-                        "Address " + address.name() + " names the pool " + address.pool() + ", which is not there.");
+                throw new IllegalArgumentException("Address " + address.name() + " refers to the pool " + address.pool()
+                        + ", which does not exist.");
             }
         }
     }

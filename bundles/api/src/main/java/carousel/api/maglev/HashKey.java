@@ -23,7 +23,7 @@ public record HashKey(long first, long second) {
     public static HashKey parse(String digits) {
         if (digits.length() != 2 * LENGTH) {
             throw new IllegalArgumentException(
-                    "A hash key of " + digits.length() + " characters, expected 32 hexadecimal digits.");
+                    "The hash key has " + digits.length() + " characters, expected 32 hexadecimal digits.");
         }
         ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(digits)).order(ByteOrder.LITTLE_ENDIAN);
         return new HashKey(bytes.getLong(), bytes.getLong());

@@ -31,7 +31,7 @@ public final class LookupTable {
         }
         highest = maxIndex;
         if (allBits < 0) {
-            throw new IllegalArgumentException("A slot without a backend.");
+            throw new IllegalArgumentException("The lookup table contains a negative backend index.");
         }
     }
 

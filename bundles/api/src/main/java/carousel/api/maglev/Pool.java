@@ -29,13 +29,24 @@ public record Pool(
     public Pool {
         backends = List.copyOf(backends);
         if (table.highest() >= backends.size()) {
-            throw new IllegalArgumentException("The table of pool " + name + " leads to backend " + table.highest()
-                    + " of " + backends.size() + ".");
+            throw new IllegalArgumentException("The table of pool " + name + " refers to backend index "
+                    + table.highest() + ", but the pool has only " + backends.size() + " backends.");
         }
     }
 
     /** Creates a pool without a fallback pool. */
     public Pool(String name, List<Backend> backends, LookupTable table) {
         this(name, backends, table, null);
+    }
+
+    /**
+     * Returns the name of the fallback pool, or null for none.
+     *
+     * @deprecated Use {@link #fallback}.
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester") // the API does not depend on Error Prone's annotations
+    public @Nullable String lastResort() {
+        return fallback;
     }
 }

@@ -7,22 +7,25 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An application and what is done for it; the section {@code sam.application} of corosync.conf.
+ * The immutable settings of a supervised application, equivalent to a {@code sam.application} section of corosync.conf.
+ * The constructor does not validate or copy its arguments; {@link Sam#add} does.
  *
- * @param name 1 to 64 letters, digits, dots, dashes and underscores
- * @param command the program and its arguments; a program without a slash is looked for in {@code PATH}
- * @param workingDirectory where it runs; null for a folder of its own, which also has its output
- * @param environment added to the node's own
- * @param health how it is known to work
- * @param intervalMillis without a sign of health for so long it is sent the warning signal, and after as long again SIGKILL; 0 when it only has to be alive
- * @param startTimeoutMillis how long an instance may take to give its first sign of health; 0 for any time
- * @param recovery what follows when it has failed
- * @param needsQuorum whether it works only while the node is quorate
- * @param publishesKeys whether the map has the keys {@code resources.process.PID.*} for it
- * @param warningSignal name of the signal that tells it to end, for instance {@code TERM}
- * @param stopTimeoutMillis how long it may take to end when it is told to
- * @param restarts when it is started again
- * @param hasSpare whether the process of the next instance is there before it is needed. Each reads a line from standard input before it begins
+ * @param name 1 to 64 letters, digits, dots, dashes and underscores, starting with a letter or digit
+ * @param command the program and its arguments; a program name without a slash is looked up in {@code PATH}
+ * @param workingDirectory an absolute path, or null for the application's own directory, which also holds its output
+ * @param environment variables that are added to the inherited environment
+ * @param health how the supervisor checks the application's health
+ * @param intervalMillis the longest time without a successful health check. The application then gets the warning
+ *     signal, and SIGKILL after another interval. It is 0 for {@link Health.Alive}
+ * @param startTimeoutMillis the time allowed until the first successful health check; 0 for no limit
+ * @param recovery the action after a failure
+ * @param needsQuorum whether the application may run only while the node is quorate
+ * @param publishesKeys whether the node publishes the cmap keys {@code resources.process.PID.*} for the application
+ * @param warningSignal the name of the signal that asks the application to exit, such as {@code TERM}
+ * @param stopTimeoutMillis the time between the warning signal and SIGKILL when the application is stopped
+ * @param restarts the restart delays and limits
+ * @param hasSpare whether the process of the next instance is started in advance. Each instance must then read a line
+ *     from standard input before it begins its work
  */
 public record Application(
         String name,
@@ -40,10 +43,13 @@ public record Application(
         RestartRules restarts,
         boolean hasSpare) {
 
-    /** Default of {@link #stopTimeoutMillis}. */
+    /** The default for {@link #stopTimeoutMillis}: 5 seconds. */
     public static final long STOP_TIMEOUT_MILLIS = 5000;
 
-    /** One that is started again whenever it ends, and has nothing else to do than to be alive. */
+    /**
+     * Returns the default settings: the application is healthy while its process exists, is restarted by {@link
+     * RestartRules#DEFAULT}, does not need quorum, and is stopped with SIGTERM.
+     */
     public static Application of(String name, List<String> command) {
         return new Application(
                 name,
@@ -62,35 +68,35 @@ public record Application(
                 false);
     }
 
-    /** The same, with another sign of health. */
+    /** Returns a copy with a different health check and interval. */
     public Application withHealth(Health newHealth, long newIntervalMillis) {
-        Builder draft = new Builder(this);
-        draft.health = newHealth;
-        draft.intervalMillis = newIntervalMillis;
-        return draft.build();
+        Builder builder = new Builder(this);
+        builder.health = newHealth;
+        builder.intervalMillis = newIntervalMillis;
+        return builder.build();
     }
 
-    /** The same with libsam's policies: what follows a failure, whether quorum is needed, whether keys are shown. */
+    /** Returns a copy with a different recovery action, quorum requirement and publication of cmap keys. */
     public Application withPolicy(Recovery newRecovery, boolean newNeedsQuorum, boolean newPublishesKeys) {
-        Builder draft = new Builder(this);
-        draft.recovery = newRecovery;
-        draft.needsQuorum = newNeedsQuorum;
-        draft.publishesKeys = newPublishesKeys;
-        return draft.build();
+        Builder builder = new Builder(this);
+        builder.recovery = newRecovery;
+        builder.needsQuorum = newNeedsQuorum;
+        builder.publishesKeys = newPublishesKeys;
+        return builder.build();
     }
 
-    /** The same, started again by other rules. */
+    /** Returns a copy with different restart rules. */
     public Application withRestarts(RestartRules newRestarts) {
-        Builder draft = new Builder(this);
-        draft.restarts = newRestarts;
-        return draft.build();
+        Builder builder = new Builder(this);
+        builder.restarts = newRestarts;
+        return builder.build();
     }
 
-    /** The same, with a process that waits to take its place; it reads a line from standard input before it begins. */
+    /** Returns a copy that has a spare process. See {@link #hasSpare}. */
     public Application withSpare() {
-        Builder draft = new Builder(this);
-        draft.hasSpare = true;
-        return draft.build();
+        Builder builder = new Builder(this);
+        builder.hasSpare = true;
+        return builder.build();
     }
 
     /** Returns the name and the names of the environment variables. Values and arguments may be secrets and are omitted. */
@@ -99,7 +105,29 @@ public record Application(
         return "Application[name=" + name + ", environment=" + new TreeSet<>(environment.keySet()) + "]";
     }
 
-    /** What one differs in from another. */
+    /**
+     * Returns the working directory, or null for the default.
+     *
+     * @deprecated Use {@link #workingDirectory}.
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester") // the API does not depend on Error Prone's annotations
+    public @Nullable Path folder() {
+        return workingDirectory;
+    }
+
+    /**
+     * Returns whether the node publishes cmap keys for the application.
+     *
+     * @deprecated Use {@link #publishesKeys}.
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester") // the API does not depend on Error Prone's annotations
+    public boolean showsKeys() {
+        return publishesKeys;
+    }
+
+    /** A mutable copy of the settings that the {@code with} methods change. */
     private static final class Builder {
         private final Application before;
         private Health health;
