@@ -16,10 +16,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * What three balancers agree on, and what they go on with when they do not reach each other, whatever their data planes are. Each test leaves everything as
- * it was.
- */
+/** Tests three balancers with any data plane, including partitions. Each test restores the initial state. */
 abstract class BalancerCluster {
     static final String ADDRESS = "192.0.2.10";
 
@@ -46,8 +43,8 @@ abstract class BalancerCluster {
             """;
 
     /**
-     * Pings from several addresses: {@code BYTES KIND TUNNEL SOURCE...}. They go to the virtual address when the kind is {@code plain}, else by a tunnel of
-     * that kind to its end. Says how many were answered within two seconds.
+     * Sends pings from several addresses: {@code BYTES KIND TUNNEL SOURCE...}. They go directly to the virtual address
+     * if the kind is {@code plain}, otherwise through such a tunnel. Prints the number of replies within two seconds.
      */
     private static final String PINGS = """
             import os, select, socket, struct, sys, time
@@ -87,7 +84,7 @@ abstract class BalancerCluster {
             print(len(answered), "answered")
             """;
 
-    /** Opens connections until the first datagram comes that tells where one went, and prints who has answered, the datagram and its source. */
+    /** Opens connections until a trace report arrives, and prints the backend, the report and its source. */
     private static final String TRACED = """
             import socket
 
@@ -108,7 +105,7 @@ abstract class BalancerCluster {
                     pass
             """;
 
-    /** Sends a million bytes to whoever comes, in packets as long as they may be. */
+    /** Sends a million bytes to each client, in packets of maximum size. */
     private static final String SERVER = """
             import socket
 
@@ -120,7 +117,7 @@ abstract class BalancerCluster {
                 client.close()
             """;
 
-    /** Says how many bytes came by each of twelve connections at a time. */
+    /** Prints the number of bytes received on each of twelve concurrent connections. */
     private static final String CLIENTS = """
             import concurrent.futures, socket
 
@@ -133,7 +130,7 @@ abstract class BalancerCluster {
             """;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     static MaglevLab lab;
 
@@ -145,8 +142,8 @@ abstract class BalancerCluster {
     static void start(String more, MaglevLab.Wrapper wrapper) throws Exception {
         Optional<String> missing = MaglevLab.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        lab = new MaglevLab(folder, wrapper);
-        lab.start(MaglevLab.configuration(folder, more + MAGLEV), 3);
+        lab = new MaglevLab(directory, wrapper);
+        lab.start(MaglevLab.configuration(directory, more + MAGLEV), 3);
     }
 
     @AfterAll
@@ -164,9 +161,9 @@ abstract class BalancerCluster {
         lab.node(number).shell("carousel:cmapctl -d maglev." + key);
     }
 
-    /** Waits until these balancers have another table than one of before, the same on all. */
+    /** Waits until these balancers have the same table, different from the earlier one. */
     private static void awaitOther(String before, int... numbers) throws InterruptedException {
-        Await.untilHolds("there is another table", MaglevLab.PATIENCE, () -> {
+        Await.untilHolds("there is another table", MaglevLab.TIMEOUT, () -> {
             for (int number : numbers) {
                 assertNotEquals(before, lab.digest(number));
             }
@@ -175,7 +172,7 @@ abstract class BalancerCluster {
     }
 
     @Test
-    void whatIsSetOnOneNodeHoldsOnAllAndOnOneThatComesLate() throws Exception {
+    void replicatesChangeToAllNodesAndToLateJoiner() throws Exception {
         String before = lab.digest(1);
         set(2, "pool.web.backend.more.addr", "10.88.0.13");
         awaitOther(before, 1, 2, 3);
@@ -184,20 +181,20 @@ abstract class BalancerCluster {
         set(1, "pool.web.backend.more.weight", "3");
         awaitOther(between, 1, 2);
         lab.node(3).restart();
-        lab.node(3).awaitMembers(MaglevLab.PATIENCE, 1, 2, 3);
+        lab.node(3).awaitMembers(MaglevLab.TIMEOUT, 1, 2, 3);
         awaitOther(between, 1, 2, 3);
         delete(3, "pool.web.backend.more.addr");
         delete(3, "pool.web.backend.more.weight");
         lab.awaitBalancers(1, 2, 3);
         assertEquals(before, lab.digest(1), "the table is that of before");
 
-        String refusal =
+        String rejection =
                 assertThrows(IOException.class, () -> set(1, "hook", "true")).getMessage();
-        assertTrue(String.valueOf(refusal).contains("maglev.hook"), refusal);
+        assertTrue(String.valueOf(rejection).contains("maglev.hook"), rejection);
     }
 
     @Test
-    void minorityForwardsButChangesNothingBeforeThereIsQuorum() throws Exception {
+    void minorityForwardsButDefersChangesUntilQuorum() throws Exception {
         String before = lab.digest(3);
         MaglevLab.run(
                 "m3",
@@ -205,14 +202,14 @@ abstract class BalancerCluster {
                 "add table inet cut; add chain inet cut in { type filter hook input priority 0; };"
                         + " add chain inet cut out { type filter hook output priority 0; };"
                         + " add rule inet cut in udp dport 5405 drop; add rule inet cut out udp dport 5405 drop");
-        lab.node(3).awaitMembers(MaglevLab.PATIENCE, 3);
-        lab.node(1).awaitMembers(MaglevLab.PATIENCE, 1, 2);
+        lab.node(3).awaitMembers(MaglevLab.TIMEOUT, 3);
+        lab.node(1).awaitMembers(MaglevLab.TIMEOUT, 1, 2);
         MaglevLab.route(3);
         assertTrue(MaglevLab.answer(ADDRESS).startsWith("b"));
         set(3, "pool.web.backend.10.88.0.21.state", "disabled");
         Await.until(
                 "the minority says why it does not follow",
-                MaglevLab.PATIENCE,
+                MaglevLab.TIMEOUT,
                 () -> lab.node(3).shell("carousel:maglev").contains("Without quorum"));
         set(1, "pool.web.backend.more.addr", "10.88.0.13");
         awaitOther(before, 1, 2);
@@ -220,7 +217,7 @@ abstract class BalancerCluster {
         assertTrue(MaglevLab.answer(ADDRESS).startsWith("b"));
 
         MaglevLab.run("m3", "nft", "delete table inet cut");
-        Await.untilHolds("both wishes are fulfilled everywhere", MaglevLab.PATIENCE, () -> {
+        Await.untilHolds("both wishes are fulfilled everywhere", MaglevLab.TIMEOUT, () -> {
             for (int number = 1; number <= 3; number++) {
                 assertEquals(
                         List.of("10.88.0.11", "10.88.0.12", "10.88.0.13", "10.88.0.21", "10.88.0.13"),
@@ -234,21 +231,21 @@ abstract class BalancerCluster {
     }
 
     @Test
-    void backendIsDeadWhenMostBalancersDoNotReachIt() throws Exception {
+    void marksBackendDownByMajority() throws Exception {
         String backend = "10.88.0.12";
         cut(1, backend);
         Await.until(
                 "balancer 1 finds it dead",
-                MaglevLab.PATIENCE,
+                MaglevLab.TIMEOUT,
                 () -> lab.node(1).log().contains(backend + " is found dead"));
-        // behind what balancer 1 has told the others
+        // after balancer 1 has sent its results to the others
         String before = lab.digest(1);
         set(1, "pool.web.backend.more.addr", "10.88.0.13");
         awaitOther(before, 1, 2, 3);
         assertEquals(List.of("up", "up", "up", "up"), lab.states(3));
         delete(1, "pool.web.backend.more.addr");
         cut(2, backend);
-        Await.untilHolds("it is dead to all", MaglevLab.PATIENCE, () -> {
+        Await.untilHolds("it is dead to all", MaglevLab.TIMEOUT, () -> {
             for (int number = 1; number <= 3; number++) {
                 assertEquals(List.of("up", "down", "up"), lab.states(number));
             }
@@ -265,25 +262,25 @@ abstract class BalancerCluster {
     }
 
     @Test
-    void downloadsOutliveTheRestartOfAllBalancers() throws Exception {
+    void downloadsSurviveRestartOfAllBalancers() throws Exception {
         int[][] others = {{2, 3}, {1, 3}, {1, 2}};
         try (LongDownloads downloads = new LongDownloads(200)) {
-            downloads.assertAllGoOn("all balancers run");
+            downloads.assertAllContinue("all balancers run");
             for (int number = 1; number <= 3; number++) {
                 MaglevLab.route(others[number - 1]);
                 assertEquals(0, lab.node(number).stop(), lab.node(number)::log);
-                downloads.assertAllGoOn("balancer " + number + " is away");
+                downloads.assertAllContinue("balancer " + number + " is away");
                 lab.node(number).restart();
                 lab.awaitBalancers(1, 2, 3);
                 MaglevLab.route(1, 2, 3);
-                downloads.assertAllGoOn("balancer " + number + " is back");
+                downloads.assertAllContinue("balancer " + number + " is back");
             }
         }
     }
 
     @Test
     void changesOfTheTableLoseNoPacket() throws Exception {
-        try (Datagrams datagrams = new Datagrams(folder)) {
+        try (Datagrams datagrams = new Datagrams(directory)) {
             datagrams.assertNoneIsLost("nothing has changed");
             String before = lab.digest(1);
             set(1, "pool.web.backend.more.addr", "10.88.0.13");
@@ -300,7 +297,7 @@ abstract class BalancerCluster {
         lab.awaitBalancers(1, 2, 3);
     }
 
-    /** The router sends fragments where it likes; all of a datagram meet at one balancer that lives. */
+    /** The router spreads fragments freely. All fragments of a datagram are redirected to one running balancer. */
     @Test
     void fragmentsReachOneBackend() throws Exception {
         List<String> sources = new ArrayList<>();
@@ -319,7 +316,7 @@ abstract class BalancerCluster {
     }
 
     @Test
-    void routersMaySendPacketsByTunnels() throws Exception {
+    void acceptsTunnelledPacketsFromRouters() throws Exception {
         for (int number = 1; number <= 3; number++) {
             for (String kind : List.of("gre", "ipip", "gue", "gue-header")) {
                 awaitPings(40, kind, "10.99.0." + number, List.of("10.9.1.5"));
@@ -328,14 +325,14 @@ abstract class BalancerCluster {
     }
 
     @Test
-    void tracedClientIsToldWhereItsPacketsGo() throws Exception {
+    void sendsReportsToTracedClient() throws Exception {
         set(1, "tracer", "10.9.1.5");
-        String told = MaglevLab.run("client", "timeout", "40", "python3", "-c", TRACED)
+        String reported = MaglevLab.run("client", "timeout", "40", "python3", "-c", TRACED)
                 .strip();
         assertTrue(
-                told.matches(
-                        "b([1-3]) web: to 10\\.88\\.0\\.1\\1 of pool web, for its flow is (new|known) from 10\\.99\\.0\\.[1-3]"),
-                told);
+                reported.matches(
+                        "b([1-3]) web: to 10\\.88\\.0\\.1\\1 of pool web, (new|known) flow from 10\\.99\\.0\\.[1-3]"),
+                reported);
         delete(1, "tracer");
         lab.awaitAgreement(1, 2, 3);
     }
@@ -346,15 +343,15 @@ abstract class BalancerCluster {
         command.addAll(sources);
         Await.untilHolds(
                 "all pings are answered, " + kind,
-                MaglevLab.PATIENCE,
+                MaglevLab.TIMEOUT,
                 () -> assertEquals(
                         sources.size() + " answered",
                         MaglevLab.run("client", command.toArray(String[]::new)).strip()));
     }
 
-    /** A router on the way back tells the virtual address that packets are too long, and any balancer may get that. */
+    /** A router on the return path sends "packet too big" to the virtual address, and any balancer may receive it. */
     @Test
-    void backendsHearHowLongPacketsToClientsMayBe() throws Exception {
+    void forwardsPacketTooBigToBackends() throws Exception {
         List<Process> servers = new ArrayList<>();
         MaglevLab.run("router", "ip", "link", "set", "clients", "mtu", "1400");
         try {
@@ -362,7 +359,7 @@ abstract class BalancerCluster {
                 servers.add(MaglevLab.await(
                         "server is ready",
                         MaglevLab.command("b" + number, "python3", "-c", SERVER),
-                        folder.resolve("server" + number + ".log")));
+                        directory.resolve("server" + number + ".log")));
             }
             assertEquals(
                     "{1000000}",
@@ -375,25 +372,25 @@ abstract class BalancerCluster {
     }
 
     @Test
-    void backendThatComesGetsItsShareInSteps() throws Exception {
+    void raisesShareOfNewBackendInSteps() throws Exception {
         set(1, "pool.web.slow_start_ms", "600000");
         Await.until(
                 "all follow",
-                MaglevLab.PATIENCE,
+                MaglevLab.TIMEOUT,
                 () -> lab.node(2)
                         .shell("carousel:cmapctl -g maglev.pool.web.slow_start_ms")
                         .contains("600000"));
         set(2, "pool.web.backend.more.addr", "10.88.0.13");
         Await.untilHolds(
                 "it begins with a tenth",
-                MaglevLab.PATIENCE,
+                MaglevLab.TIMEOUT,
                 () -> assertEquals(List.of("10", "10", "10", "1"), lab.values(3, "state", "step")));
         set(3, "pool.web.slow_start_ms", "1000");
         set(3, "pool.web.backend.more.state", "disabled");
         Await.untilHolds(
-                "it is away", MaglevLab.PATIENCE, () -> assertTrue(lab.states(1).contains("down")));
+                "it is away", MaglevLab.TIMEOUT, () -> assertTrue(lab.states(1).contains("down")));
         delete(3, "pool.web.backend.more.state");
-        Await.untilHolds("it has its whole share", MaglevLab.PATIENCE, () -> {
+        Await.untilHolds("it has its whole share", MaglevLab.TIMEOUT, () -> {
             assertEquals(List.of("up", "up", "up", "up"), lab.states(1));
             assertEquals(List.of("10", "10", "10", "10"), lab.values(1, "state", "step"));
         });
@@ -403,7 +400,7 @@ abstract class BalancerCluster {
     }
 
     @Test
-    void countersAreStatistics() throws Exception {
+    void publishesCountersAsStatistics() throws Exception {
         for (int i = 0; i < 12; i++) {
             MaglevLab.answer(ADDRESS);
         }

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Datagrams of forty flows that go round by the virtual address of a {@link MaglevLab} and its backends, and are counted, until this is closed. */
+/** Sends forty UDP flows through the virtual address of a {@link MaglevLab} and counts the replies, until closed. */
 final class Datagrams implements AutoCloseable {
     private static final String ECHO = """
             import socket
@@ -23,8 +23,8 @@ final class Datagrams implements AutoCloseable {
             """;
 
     /**
-     * Sends some hundred a second, few enough at a time for all queues. At each line that it reads it waits for those under way, and tells how many of
-     * the last ones, five hundred at least, are lost.
+     * Sends a few hundred datagrams per second in small bursts. For each input line, it waits for those in flight and
+     * prints how many of the latest (at least 500) were lost.
      */
     private static final String PROGRAM = """
             import select, socket, sys, time
@@ -60,13 +60,13 @@ final class Datagrams implements AutoCloseable {
     private final Writer questions;
     private final BufferedReader answers;
 
-    /** @param folder for what the backends' programs say */
-    Datagrams(Path folder) throws IOException, InterruptedException {
+    /** Starts the traffic. The backends' output is written to the directory. */
+    Datagrams(Path directory) throws IOException, InterruptedException {
         for (int number = 1; number <= 3; number++) {
             processes.add(MaglevLab.await(
                     "echo is ready",
                     MaglevLab.command("b" + number, "python3", "-c", ECHO),
-                    folder.resolve("echo" + number + ".log")));
+                    directory.resolve("echo" + number + ".log")));
         }
         Process client = new ProcessBuilder(MaglevLab.command("client", "python3", "-c", PROGRAM))
                 .redirectErrorStream(true)
@@ -76,7 +76,7 @@ final class Datagrams implements AutoCloseable {
         answers = client.inputReader(StandardCharsets.UTF_8);
     }
 
-    /** Counts those since the last time. */
+    /** Checks the datagrams since the previous call. */
     void assertNoneIsLost(String when) throws IOException {
         questions.write("\n");
         questions.flush();

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Downloads from the virtual address of a {@link MaglevLab}, which go on until they are closed. */
+/** Downloads from the virtual address of a {@link MaglevLab} that continue until they are closed. */
 final class LongDownloads implements AutoCloseable {
-    /** Begins them. At each line that it reads it waits until all have got more, and counts them by the names that their pages begin with. */
+    /** Starts the downloads. For each input line, it waits until all have progressed and counts them by backend. */
     private static final String PROGRAM = """
             import collections, selectors, socket, sys, time
 
@@ -61,7 +61,7 @@ final class LongDownloads implements AutoCloseable {
     private final Writer questions;
     private final BufferedReader answers;
 
-    /** Begins so many. */
+    /** Starts this many downloads. */
     LongDownloads(int count) throws IOException {
         this.count = count;
         process = new ProcessBuilder(MaglevLab.command("client", "python3", "-c", PROGRAM, Integer.toString(count)))
@@ -71,8 +71,8 @@ final class LongDownloads implements AutoCloseable {
         answers = process.inputReader(StandardCharsets.UTF_8);
     }
 
-    /** Waits until each has got more since now, and counts them by the names of their backends. */
-    Map<String, Integer> goingOn(String when) throws IOException {
+    /** Waits until each download has progressed, and counts them by backend. */
+    Map<String, Integer> awaitProgress(String when) throws IOException {
         questions.write("\n");
         questions.flush();
         String answer = String.valueOf(answers.readLine());
@@ -85,9 +85,9 @@ final class LongDownloads implements AutoCloseable {
         return counts;
     }
 
-    /** Waits until each has got more since now; none may have ended. */
-    void assertAllGoOn(String when) throws IOException {
-        Map<String, Integer> counts = goingOn(when);
+    /** Waits until each download has progressed. Fails if any has ended. */
+    void assertAllContinue(String when) throws IOException {
+        Map<String, Integer> counts = awaitProgress(when);
         assertEquals(count, counts.values().stream().mapToInt(Integer::intValue).sum(), when + ": " + counts);
     }
 

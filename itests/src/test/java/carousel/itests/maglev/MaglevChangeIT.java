@@ -25,7 +25,7 @@ class MaglevChangeIT {
     private static final long LIMIT_MILLIS = 500;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private MaglevLab lab;
 
@@ -41,12 +41,12 @@ class MaglevChangeIT {
     }
 
     @Test
-    void changeHoldsOnAllNodesWithinHalfASecond() throws Exception {
+    void appliesChangeOnAllNodesWithinHalfASecond() throws Exception {
         Optional<String> missing = MaglevLab.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        lab = new MaglevLab(folder);
+        lab = new MaglevLab(directory);
         lab.start(
-                MaglevLab.configuration(folder, "pool {\nweb {\nbackends: 10.88.0.11 10.88.0.12 10.88.0.13\n}\n}\n"),
+                MaglevLab.configuration(directory, "pool {\nweb {\nbackends: 10.88.0.11 10.88.0.12 10.88.0.13\n}\n}\n"),
                 BALANCERS);
         StringBuilder keys = new StringBuilder();
         for (int number = 0; number < BACKENDS; number++) {
@@ -55,8 +55,8 @@ class MaglevChangeIT {
         for (int number = 0; number < ADDRESSES; number++) {
             keys.append("maglev.vip.v%1$d.addr str 192.0.2.%1$d\nmaglev.vip.v%1$d.pool str web\n".formatted(number));
         }
-        lab.node(1).shell("carousel:cmapctl -p " + Files.writeString(folder.resolve("keys"), keys));
-        Await.untilHolds("all have all", MaglevLab.PATIENCE, () -> {
+        lab.node(1).shell("carousel:cmapctl -p " + Files.writeString(directory.resolve("keys"), keys));
+        Await.untilHolds("all have all", MaglevLab.TIMEOUT, () -> {
             for (int number = 1; number <= BALANCERS; number++) {
                 assertEquals(BACKENDS + 3, lab.states(number).size());
                 assertEquals(ADDRESSES, lab.values(number, "state", "proto").size());
@@ -75,15 +75,15 @@ class MaglevChangeIT {
         }
         Arrays.sort(millis);
         System.out.println("milliseconds until a change held on all nodes: " + Arrays.toString(millis));
-        // the quickest is the product's time: what else the machine does only adds to it
+        // The minimum is the product's time, because other load on the machine only adds to it.
         assertTrue(millis[0] <= LIMIT_MILLIS, () -> "milliseconds: " + Arrays.toString(millis));
     }
 
-    /** Without the pauses of {@link Await}, for the time is measured. */
+    /** Polls without the delays of {@link Await}, because the time is measured. */
     private void awaitOther(int number, String before, long begin) throws Exception {
         while (lab.digest(number).equals(before)) {
             assertTrue(
-                    System.nanoTime() - begin < MaglevLab.PATIENCE.toNanos(),
+                    System.nanoTime() - begin < MaglevLab.TIMEOUT.toNanos(),
                     "balancer " + number + " does not follow: "
                             + lab.node(number).log());
         }

@@ -23,51 +23,51 @@ class MaglevDemoIT {
     private static final String DEMO = MaglevLab.COMMANDS.resolve("maglev-demo").toString();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @TempDir
     Path terminal;
 
     @Test
-    void downloadsAreWholeAndNothingIsLeftBehind() throws Exception {
+    void completesDownloadsAndCleansUp() throws Exception {
         Optional<String> missing = MaglevLab.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        UnpackedNode.unpack(Path.of(System.getProperty("full.archive")), folder);
-        ProgramRun demo = ProgramRun.of(folder, List.of(DEMO, folder.toString(), "--seconds", "15"), 120);
+        UnpackedNode.unpack(Path.of(System.getProperty("full.archive")), directory);
+        ProgramRun demo = ProgramRun.of(directory, List.of(DEMO, directory.toString(), "--seconds", "15"), 120);
         assertEquals(0, demo.status(), demo::toString);
-        List<String> said = demo.output().lines().toList();
-        String last = said.get(said.size() - 1);
+        List<String> printed = demo.output().lines().toList();
+        String last = printed.get(printed.size() - 1);
         assertTrue(
-                last.matches("balancers m1 m2 \\| new connections: b[1-3] .*whole [1-9][0-9]*, broken 0"),
+                last.matches("balancers m1 m2 \\| new connections: b[1-3] .*complete [1-9][0-9]*, broken 0"),
                 demo::toString);
-        ProgramRun places = ProgramRun.of(folder, List.of("ip", "netns", "list"));
+        ProgramRun places = ProgramRun.of(directory, List.of("ip", "netns", "list"));
         assertFalse(places.output().contains("demo"), places::toString);
     }
 
-    /** Presses a key, and waits until what is said from then on has such a part. */
+    /** Presses a key, and waits until the following output matches the pattern. */
     private static void press(Process demo, Path output, String key, String part) throws Exception {
         int before = Files.readString(output).length();
         demo.getOutputStream().write(key.getBytes(StandardCharsets.US_ASCII));
         demo.getOutputStream().flush();
-        Await.until("the demo answers to \"" + key + "\"", MaglevLab.PATIENCE, () -> {
-            String said = Files.readString(output).substring(before);
-            if (!Pattern.compile(part).matcher(said).find()) {
-                throw new IllegalStateException(said);
+        Await.until("the demo answers to \"" + key + "\"", MaglevLab.TIMEOUT, () -> {
+            String printed = Files.readString(output).substring(before);
+            if (!Pattern.compile(part).matcher(printed).find()) {
+                throw new IllegalStateException(printed);
             }
             return true;
         });
     }
 
     @Test
-    void keysKillAndHeal() throws Exception {
+    void keysKillAndRestartProcesses() throws Exception {
         Optional<String> missing = MaglevLab.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         Path script = Path.of("/usr/bin/script");
         assumeTrue(Files.isExecutable(script), "script(1) is not installed, which gives a program a terminal");
-        UnpackedNode.unpack(Path.of(System.getProperty("full.archive")), folder);
+        UnpackedNode.unpack(Path.of(System.getProperty("full.archive")), directory);
         Path output = terminal.resolve("output");
         ProcessBuilder builder = new ProcessBuilder(
-                script.toString(), "-q", "-e", "-f", "-c", "'" + DEMO + "' '" + folder + "'", "/dev/null");
+                script.toString(), "-q", "-e", "-f", "-c", "'" + DEMO + "' '" + directory + "'", "/dev/null");
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("SHELL", "/bin/sh");
         Process demo = builder.redirectErrorStream(true)
@@ -75,7 +75,7 @@ class MaglevDemoIT {
                 .start();
         try {
             press(demo, output, "", "balancers m1 m2 \\| new connections: b1 .*b2 .*b3 ");
-            press(demo, output, "m", "balancers m2 \\| .*whole [1-9][0-9]*, broken 0");
+            press(demo, output, "m", "balancers m2 \\| .*complete [1-9][0-9]*, broken 0");
             press(demo, output, "b", "(balancers m2 \\| new connections: b1 . times  b2 . times  \\| .*\\R){4}");
             press(demo, output, "h", "balancers m1 m2 \\| new connections: .*b3 ");
             demo.getOutputStream().write('q');

@@ -25,13 +25,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Packets through two balancers, with the configuration of the demo. Each test leaves everything as it was. */
+/** Tests two balancers with the demo's configuration. Each test restores the initial state. */
 class MaglevIT {
     private static final String BUNDLE = "carousel.service.maglev";
     private static final String ADDRESS = "192.0.2.10";
     private static final int DOWNLOADS = 60;
 
-    /** Opens so many connections one after another, and counts them by the names that pages begin with. */
+    /** Opens connections one after another, and counts them by backend. */
     private static final String CONNECTIONS = """
             import collections, socket, sys
 
@@ -47,7 +47,7 @@ class MaglevIT {
             """;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static MaglevLab lab;
 
@@ -55,7 +55,7 @@ class MaglevIT {
     static void start() throws Exception {
         Optional<String> missing = MaglevLab.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        lab = new MaglevLab(folder);
+        lab = new MaglevLab(directory);
         lab.start(MaglevLab.COMMANDS.resolve("maglev-demo.conf"), 2);
     }
 
@@ -66,7 +66,7 @@ class MaglevIT {
         }
     }
 
-    /** By chi-square: shares of two backends are as far apart as this allows not once in a million runs. */
+    /** A chi-square test that equal shares fail less than once in a million runs. */
     private static void assertEven(String first, String second) throws Exception {
         int connections = 600;
         String counts = MaglevLab.run("client", "python3", "-c", CONNECTIONS, Integer.toString(connections))
@@ -95,10 +95,10 @@ class MaglevIT {
     }
 
     @Test
-    void downloadsOutliveABalancerAndEndWithTheirBackendAlone() throws Exception {
+    void downloadsSurviveBalancerFailureAndBreakOnlyWithTheirBackend() throws Exception {
         assertEquals(Set.of("b1", "b2", "b3"), answers());
         try (LongDownloads downloads = new LongDownloads(DOWNLOADS)) {
-            Map<String, Integer> all = downloads.goingOn("nobody is dead");
+            Map<String, Integer> all = downloads.awaitProgress("nobody is dead");
             for (int number = 1; number <= 2; number++) {
                 assertTrue(
                         lab.values(number, "flows", "packets").stream().anyMatch(count -> !count.equals("0")),
@@ -106,19 +106,19 @@ class MaglevIT {
             }
             lab.node(1).kill();
             MaglevLab.route(2);
-            downloads.assertAllGoOn("a balancer is dead");
+            downloads.assertAllContinue("a balancer is dead");
             lab.node(1).restart();
             lab.awaitBalancers(1, 2);
             MaglevLab.route(1, 2);
-            downloads.assertAllGoOn("it is back");
+            downloads.assertAllContinue("it is back");
 
             lab.stopBackend(1);
             Await.untilHolds(
                     "the dead backend is found dead",
-                    MaglevLab.PATIENCE,
+                    MaglevLab.TIMEOUT,
                     () -> assertEquals(List.of("down", "up", "up"), lab.states(1)));
             all.remove("b1");
-            assertEquals(all, downloads.goingOn("a backend is dead"));
+            assertEquals(all, downloads.awaitProgress("a backend is dead"));
         }
         lab.awaitAgreement(1, 2);
         assertEven("b2", "b3");
@@ -127,37 +127,37 @@ class MaglevIT {
     }
 
     @Test
-    void tunnelsAndTheBundleItselfAreReplacedWhileDownloadsGoOn() throws Exception {
+    void downloadsSurviveTunnelChangeAndBundleUpdate() throws Exception {
         try (LongDownloads downloads = new LongDownloads(DOWNLOADS)) {
-            downloads.assertAllGoOn("nothing has changed");
+            downloads.assertAllContinue("nothing has changed");
             set("pool.web.encap", "str", "ipip");
-            Await.untilHolds("both have other tunnels", MaglevLab.PATIENCE, () -> {
+            Await.untilHolds("both have other tunnels", MaglevLab.TIMEOUT, () -> {
                 assertEquals(List.of("ipip", "ipip", "ipip"), lab.values(1, "state", "encap"));
                 assertEquals(List.of("ipip", "ipip", "ipip"), lab.values(2, "state", "encap"));
             });
-            downloads.assertAllGoOn("tunnels are others");
+            downloads.assertAllContinue("tunnels are others");
 
             Path jar = lab.bundle(BUNDLE);
-            Path newer = BundleVariant.of(jar, BUNDLE, "0.1.1", folder.resolve("newer.jar"));
+            Path newer = BundleVariant.of(jar, BUNDLE, "0.1.1", directory.resolve("newer.jar"));
             LoadBundle.deploy(lab.node(1));
             NodeBundles bundles = new NodeBundles(lab.node(1));
             bundles.take(List.of("update " + BUNDLE + " " + newer));
-            downloads.assertAllGoOn("the bundle is updated");
+            downloads.assertAllContinue("the bundle is updated");
             bundles.take(List.of("update " + BUNDLE + " " + jar));
             lab.awaitBalancers(1, 2);
-            downloads.assertAllGoOn("it is what it was");
+            downloads.assertAllContinue("it is what it was");
         }
         delete("pool.web.encap");
         lab.awaitAgreement(1, 2);
     }
 
     @Test
-    void clientsOfIpv6ReachBackendsByTunnelsOfIpv4() throws Exception {
+    void forwardsIpv6ClientsThroughIpv4Tunnels() throws Exception {
         set("vip.six.addr", "str", "2001:db8:f::10");
         set("vip.six.pool", "str", "web");
         Await.untilHolds(
                 "both balance both addresses",
-                MaglevLab.PATIENCE,
+                MaglevLab.TIMEOUT,
                 () -> assertEquals(
                         List.of(2, 2),
                         List.of(
@@ -173,7 +173,7 @@ class MaglevIT {
 
     /** Clients of both families, and connections that were there before. */
     @Test
-    void tunnelsOfIpv6CarryBoth() throws Exception {
+    void forwardsBothFamiliesThroughIpv6Tunnels() throws Exception {
         for (int number = 1; number <= 2; number++) {
             set("tunnel6." + number, "str", "2001:db8:99::" + number);
         }
@@ -183,7 +183,7 @@ class MaglevIT {
         set("check.far.type", "str", "icmp");
         set("vip.six.addr", "str", "2001:db8:f::10");
         set("vip.six.pool", "str", "far");
-        Await.untilHolds("all ends of tunnels are up", MaglevLab.PATIENCE, () -> {
+        Await.untilHolds("all ends of tunnels are up", MaglevLab.TIMEOUT, () -> {
             for (int number = 1; number <= 2; number++) {
                 assertEquals(Collections.nCopies(6, "up"), lab.states(number));
             }
@@ -210,7 +210,7 @@ class MaglevIT {
 
     /** {@code ./carousel maglev backend} on the machine of balancer 1. */
     @Test
-    void backendForTrialsServesAndLeavesNothingBehind() throws Exception {
+    void testBackendServesAndCleansUp() throws Exception {
         String tunnel = "10.88.0.14";
         Process backend = MaglevLab.await(
                 "is ready",
@@ -220,23 +220,23 @@ class MaglevIT {
                         lab.distribution().toString(),
                         tunnel,
                         ADDRESS),
-                folder.resolve("trial.log"));
+                directory.resolve("trial.log"));
         MaglevLab.run("m2", "ip", "route", "add", tunnel, "via", "10.77.0.1");
         set("pool.web.backend." + tunnel + ".weight", "u32", "10");
         Await.until(
                 "the backend for trials answers",
-                MaglevLab.PATIENCE,
+                MaglevLab.TIMEOUT,
                 () -> answers().contains(tunnel));
         delete("pool.web.backend." + tunnel + ".weight");
         lab.awaitBalancers(1, 2);
         backend.destroy();
-        assertTrue(backend.waitFor(MaglevLab.PATIENCE.toSeconds(), TimeUnit.SECONDS), "it does not end");
+        assertTrue(backend.waitFor(MaglevLab.TIMEOUT.toSeconds(), TimeUnit.SECONDS), "it does not end");
         assertFalse(MaglevLab.run("m1", "ip", "-o", "link").contains("backend"), "its device stays");
         MaglevLab.run("m2", "ip", "route", "del", tunnel);
     }
 
     @Test
-    void deviceGoesWithTheNodeUnlessItIsToStay() throws Exception {
+    void removesDeviceOnStopUnlessPersistent() throws Exception {
         assertEquals(0, lab.node(1).stop(), lab.node(1)::log);
         assertFalse(MaglevLab.run("m1", "ip", "-o", "link").contains(" maglev:"), "the device stays");
         lab.node(1).restart();
@@ -251,10 +251,10 @@ class MaglevIT {
         awaitDevice("persist off");
     }
 
-    private static void awaitDevice(String said) throws InterruptedException {
+    private static void awaitDevice(String printed) throws InterruptedException {
         Await.until(
-                "the device has " + said,
-                MaglevLab.PATIENCE,
-                () -> MaglevLab.run("m1", "ip", "-d", "link", "show", "maglev").contains(said));
+                "the device has " + printed,
+                MaglevLab.TIMEOUT,
+                () -> MaglevLab.run("m1", "ip", "-d", "link", "show", "maglev").contains(printed));
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Two balancers that forward by the kernel's program, and a third one to which the kernel refuses it. */
+/** Tests two balancers that use XDP, and a third whose kernel rejects the program. */
 class MaglevKernelIT extends BalancerCluster {
     private static final int REFUSED = 3;
 
@@ -26,11 +26,11 @@ class MaglevKernelIT extends BalancerCluster {
     static void start() throws Exception {
         start("interfaces: eth0\npersistent: yes\n", MaglevKernelIT::wrapper);
         String state = lab.node(1).shell("carousel:maglev");
-        assumeFalse(state.contains("xdp: The kernel refuses"), () -> "skipped: " + state);
+        assumeFalse(state.contains("xdp: The kernel rejected"), () -> "skipped: " + state);
     }
 
     private static List<String> wrapper(int number) throws IOException, InterruptedException {
-        Path pins = folder.resolve("bpf");
+        Path pins = directory.resolve("bpf");
         if (Files.notExists(pins)) {
             Files.createDirectory(pins);
             mount("mount", "-t", "bpf", "bpf", pins.toString());
@@ -41,7 +41,7 @@ class MaglevKernelIT extends BalancerCluster {
     }
 
     private static void mount(String... command) throws IOException, InterruptedException {
-        ProgramRun run = ProgramRun.of(folder, List.of(command));
+        ProgramRun run = ProgramRun.of(directory, List.of(command));
         if (run.status() != 0) {
             throw new IOException(run.toString());
         }
@@ -49,26 +49,26 @@ class MaglevKernelIT extends BalancerCluster {
 
     @AfterAll
     static void unmount() throws Exception {
-        Path pins = folder.resolve("bpf");
+        Path pins = directory.resolve("bpf");
         if (Files.exists(pins)) {
             mount("umount", "--lazy", pins.toString());
         }
     }
 
-    private static String way(int number) throws IOException {
-        return lab.node(number).shell("carousel:maglev way 10.9.1.5:51000 " + ADDRESS + ":80");
+    private static String lookup(int number) throws IOException {
+        return lab.node(number).shell("carousel:maglev lookup 10.9.1.5:51000 " + ADDRESS + ":80");
     }
 
     @Test
-    void whereTheKernelRefusesTheOtherPlaneForwards() throws Exception {
+    void fallsBackToTunWhenKernelRejectsXdp() throws Exception {
         String state = lab.node(REFUSED).shell("carousel:maglev");
         assertTrue(
                 state.contains(
-                        "xdp: The kernel refuses the balancer's program, Operation not permitted (1): run the node as root"),
+                        "xdp: The kernel rejected the XDP program: Operation not permitted (1). Run the node as root"),
                 state);
         MaglevLab.route(REFUSED);
         assertTrue(MaglevLab.answer(ADDRESS).startsWith("b"));
-        assertTrue(way(REFUSED).contains("decided by tun"), way(REFUSED));
+        assertTrue(lookup(REFUSED).contains("decided by tun"), lookup(REFUSED));
         MaglevLab.route(1, 2, 3);
     }
 
@@ -76,26 +76,26 @@ class MaglevKernelIT extends BalancerCluster {
     void noPacketIsLostWhileTheNodeIsKilledAndItsBundlesAreUpdated() throws Exception {
         MaglevLab.route(1);
         try (LongDownloads downloads = new LongDownloads(50);
-                Datagrams datagrams = new Datagrams(folder)) {
-            downloads.assertAllGoOn("the node runs");
+                Datagrams datagrams = new Datagrams(directory)) {
+            downloads.assertAllContinue("the node runs");
             datagrams.assertNoneIsLost("the node runs");
-            assertTrue(way(1).contains("decided by xdp"), way(1));
+            assertTrue(lookup(1).contains("decided by xdp"), lookup(1));
             lab.node(1).kill();
-            downloads.assertAllGoOn("the node is dead");
+            downloads.assertAllContinue("the node is dead");
             datagrams.assertNoneIsLost("the node is dead");
             lab.node(1).restart();
             lab.awaitBalancers(1, 2, 3);
-            downloads.assertAllGoOn("the node is back");
+            downloads.assertAllContinue("the node is back");
             datagrams.assertNoneIsLost("the node is back");
 
             LoadBundle.deploy(lab.node(1));
             NodeBundles bundles = new NodeBundles(lab.node(1));
             for (String name : List.of("carousel.service.maglev.xdp", "carousel.service.maglev")) {
                 Path jar = lab.bundle(name);
-                Path newer = BundleVariant.of(jar, name, "0.1.1", folder.resolve(name + ".jar"));
+                Path newer = BundleVariant.of(jar, name, "0.1.1", directory.resolve(name + ".jar"));
                 bundles.take(List.of("update " + name + " " + newer, "update " + name + " " + jar));
                 lab.awaitBalancers(1, 2, 3);
-                downloads.assertAllGoOn(name + " was updated");
+                downloads.assertAllContinue(name + " was updated");
                 datagrams.assertNoneIsLost(name + " was updated");
             }
         }

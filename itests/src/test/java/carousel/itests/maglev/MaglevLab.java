@@ -25,44 +25,44 @@ import java.util.stream.Stream;
 
 /** Balancers of one ring between a client and three backends, in network namespaces ({@code cnf/commands/maglev-lab}). */
 final class MaglevLab {
-    static final Duration PATIENCE = NamespaceRing.PATIENCE;
+    static final Duration TIMEOUT = NamespaceRing.PATIENCE;
     static final Path COMMANDS = Path.of(System.getProperty("carousel.program")).resolveSibling("cnf/commands");
 
     private static final String SCRIPT = COMMANDS.resolve("maglev-lab").toString();
     private static final String NAME = "maglev" + ProcessHandle.current().pid();
 
-    private final Path folder;
+    private final Path directory;
     private final Wrapper wrapper;
     private final Path distribution;
     private final Map<Integer, NodeProcess> nodes = new TreeMap<>();
     private final Map<Integer, Process> backends = new TreeMap<>();
 
-    /** What runs a balancer's program inside its network. Asked when the network is there. */
+    /** Supplies the command prefix for a balancer. Called after its network namespace exists. */
     interface Wrapper {
         List<String> of(int balancer) throws IOException, InterruptedException;
     }
 
-    /** Nothing runs yet; to be closed all the same when {@link #start} fails. */
-    MaglevLab(Path folder) {
-        this(folder, balancer -> List.of());
+    /** Creates a lab without starting it. Close it even if {@link #start} fails. */
+    MaglevLab(Path directory) {
+        this(directory, balancer -> List.of());
     }
 
-    /** The same with programs that run the balancers. */
-    MaglevLab(Path folder, Wrapper wrapper) {
-        this.folder = folder;
+    /** Creates a lab whose balancers run under a wrapper command. */
+    MaglevLab(Path directory, Wrapper wrapper) {
+        this.directory = directory;
         this.wrapper = wrapper;
-        distribution = folder.resolve("distribution");
+        distribution = directory.resolve("distribution");
     }
 
-    /** Why this cannot be done here, in a sentence; empty when it can. */
+    /** Returns why the lab cannot run on this machine, or an empty result if it can. */
     static Optional<String> missing() throws IOException, InterruptedException {
         return Files.exists(Path.of("/dev/net/tun"))
                 ? RealCluster.missingForNamespaces()
                 : Optional.of("there is no /dev/net/tun (modprobe tun)");
     }
 
-    /** A file for three balancers with what else is to be said in the section {@code maglev}. */
-    static Path configuration(Path folder, String maglev) throws IOException {
+    /** Writes a corosync.conf for three balancers with additional lines in the section {@code maglev}. */
+    static Path configuration(Path directory, String maglev) throws IOException {
         String nodes = IntStream.rangeClosed(1, 3)
                 .mapToObj("node {\nring0_addr: 10.77.0.%1$d\nname: m%1$d\nnodeid: %1$d\n}\n"::formatted)
                 .collect(Collectors.joining());
@@ -70,7 +70,7 @@ final class MaglevLab {
                 .mapToObj("%1$d: 10.99.0.%1$d\n"::formatted)
                 .collect(Collectors.joining());
         return Files.writeString(
-                folder.resolve("corosync.conf"),
+                directory.resolve("corosync.conf"),
                 "totem {\nversion: 2\ncluster_name: maglev\ntransport: knet\ntoken: 3000\n}\nnodelist {\n" + nodes
                         + "}\nquorum {\nprovider: corosync_votequorum\n}\nlogging {\nto_stderr: yes\n}\n"
                         + "maglev {\nmtu: 1600\ntunnel {\n" + tunnels + "}\n" + maglev + "}\n");
@@ -92,7 +92,7 @@ final class MaglevLab {
                     number,
                     new NodeProcess(
                             distribution,
-                            folder.resolve("m" + number),
+                            directory.resolve("m" + number),
                             prefix,
                             "-c",
                             configuration.toString(),
@@ -106,10 +106,10 @@ final class MaglevLab {
     void awaitBalancers(int... numbers) throws InterruptedException {
         Integer[] members = Arrays.stream(numbers).boxed().toArray(Integer[]::new);
         for (int number : numbers) {
-            node(number).awaitMembers(PATIENCE, members);
+            node(number).awaitMembers(TIMEOUT, members);
         }
         awaitAgreement(numbers);
-        Await.untilHolds("all backends are up", PATIENCE, () -> {
+        Await.untilHolds("all backends are up", TIMEOUT, () -> {
             for (int number : numbers) {
                 assertEquals(List.of("up", "up", "up"), states(number));
             }
@@ -118,7 +118,7 @@ final class MaglevLab {
 
     /** Waits until these nodes are at the same epoch with the same table. */
     void awaitAgreement(int... numbers) throws InterruptedException {
-        Await.untilHolds("all balancers agree", PATIENCE, () -> {
+        Await.untilHolds("all balancers agree", TIMEOUT, () -> {
             for (int number : numbers) {
                 assertEquals(epoch(numbers[0]), epoch(number));
                 assertEquals(digest(numbers[0]), digest(number));
@@ -144,16 +144,16 @@ final class MaglevLab {
         return List.of("nsenter", "--net=/run/netns/" + NAME + "-" + place);
     }
 
-    /** A command for a place: {@code client}, {@code router}, {@code m1} and so on, {@code b1} to {@code b3}. */
-    static List<String> command(String place, String... words) {
+    /** Returns a command for a namespace: {@code client}, {@code router}, {@code mN}, or {@code b1} to {@code b3}. */
+    static List<String> command(String place, String... arguments) {
         List<String> command = new ArrayList<>(inside(place));
-        command.addAll(List.of(words));
+        command.addAll(List.of(arguments));
         return command;
     }
 
     /** Runs a command that must succeed, and returns what it printed. */
-    static String run(String place, String... words) throws IOException, InterruptedException {
-        return run(command(place, words));
+    static String run(String place, String... arguments) throws IOException, InterruptedException {
+        return run(command(place, arguments));
     }
 
     Path distribution() {
@@ -173,7 +173,7 @@ final class MaglevLab {
         return nodes.get(number);
     }
 
-    /** Has the router send packets to these balancers alone. */
+    /** Makes the router send packets to these balancers only. */
     static void route(int... balancers) throws IOException, InterruptedException {
         script("balancers", balancers);
     }
@@ -188,24 +188,24 @@ final class MaglevLab {
                 "-Xmx128m",
                 "-cp",
                 distribution.resolve("bundles") + "/*",
-                "carousel.service.maglev.internal.plane.TestBackend",
+                COMMANDS.resolve("MaglevBackend.java").toString(),
                 "unwrap",
                 "b" + number);
-        backends.put(number, await("is ready", command, folder.resolve("b" + number + ".log")));
+        backends.put(number, await("is ready", command, directory.resolve("b" + number + ".log")));
     }
 
-    /** Starts a program that goes on, and waits until it has said something. */
-    static Process await(String said, List<String> command, Path log) throws IOException, InterruptedException {
+    /** Starts a long-running program, and waits until its output contains the string. */
+    static Process await(String printed, List<String> command, Path log) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
-        Await.until(command + " says \"" + said + "\"", PATIENCE, () -> {
+        Await.until(command + " says \"" + printed + "\"", TIMEOUT, () -> {
             String all = Files.readString(log);
             if (!process.isAlive()) {
                 throw new IllegalStateException("it ended: " + all);
             }
-            return all.contains(said);
+            return all.contains(printed);
         });
         return process;
     }
@@ -230,12 +230,12 @@ final class MaglevLab {
         return text.lines().filter(line -> line.matches("[^ ]+ [0-9]+")).toList();
     }
 
-    /** Which backend answers a new connection. */
+    /** Returns the backend that serves a new connection. */
     static String answer(String address) throws IOException, InterruptedException {
         return lines(get(address, 1)).get(0).replaceAll(" .*", "");
     }
 
-    /** What a node says in its shell with {@code --json}: all values of a field, in their order. */
+    /** Returns all values of a field in the JSON output of {@code carousel:maglev}, in order. */
     List<String> values(int number, String view, String field) throws IOException {
         return Pattern.compile("\"" + field + "\": \"?([^\",}]*)")
                 .matcher(node(number).shell("carousel:maglev " + view + " --json"))
@@ -252,12 +252,12 @@ final class MaglevLab {
         return values(number, "table", "digest").get(0);
     }
 
-    /** Of all backends, by their names. */
+    /** Returns the states of all backends, sorted by name. */
     List<String> states(int number) throws IOException {
         return values(number, "state", "state");
     }
 
-    /** Ends everything. */
+    /** Stops all processes and deletes the namespaces. */
     void close() throws IOException, InterruptedException {
         for (NodeProcess node : nodes.values()) {
             node.close();

@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The flow that {@code carousel:maglev way} looks up, such as {@code 10.9.1.5:51000 192.0.2.10:80 tcp}. IPv6 addresses
+ * The flow that {@code carousel:maglev lookup} looks up, such as {@code 10.9.1.5:51000 192.0.2.10:80 tcp}. IPv6 addresses
  * are in brackets.
  */
 record FlowQuery(InetAddress source, int sourcePort, InetAddress destination, int port, int protocol) {
@@ -35,7 +35,7 @@ record FlowQuery(InetAddress source, int sourcePort, InetAddress destination, in
         Matcher matcher = ENDPOINT.matcher(text);
         if (!matcher.matches()) {
             throw new IllegalArgumentException(
-                    "\"" + text + "\" is no address with a port, such as 10.9.1.5:51000 or [2001:db8::5]:51000.");
+                    "\"" + text + "\" is not an address with a port, such as 10.9.1.5:51000 or [2001:db8::5]:51000.");
         }
         return matcher;
     }

@@ -3,6 +3,7 @@ package carousel.service.maglev.internal;
 import carousel.api.maglev.Backend;
 import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.Pool;
+import carousel.text.TextTable;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,9 +27,9 @@ record FlowView(ForwardingState state, Map<String, Long> counters) {
                     for (int i = 0; i < COUNTERS.length; i++) {
                         cells[2 + i] = count(pool, backend, COUNTERS[i]);
                     }
-                    table.add(cells);
+                    table.row(cells);
                 }));
-        return table.text();
+        return table.toString();
     }
 
     Map<String, Object> json() {

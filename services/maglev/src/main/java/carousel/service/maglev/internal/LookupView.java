@@ -14,10 +14,8 @@ import java.util.Map;
 record LookupView(Verdict verdict, String plane, ForwardingState state) {
     String text() {
         if (verdict instanceof Verdict.Forwarded forwarded) {
-            String why = forwarded.known()
-                    ? "its flow is known"
-                    : "its flow is new: slot %s of the table".formatted(slot(forwarded));
-            return "%s: to %s of pool %s, for %s (hash %016x, decided by %s)"
+            String why = forwarded.known() ? "known flow" : "new flow, table slot %s".formatted(slot(forwarded));
+            return "%s: to %s of pool %s, %s (hash %016x, decided by %s)"
                     .formatted(
                             forwarded.address(),
                             forwarded.backend(),
@@ -30,11 +28,11 @@ record LookupView(Verdict verdict, String plane, ForwardingState state) {
             return "dropped: " + dropped.reason().text() + " (decided by " + plane + ")";
         }
         if (verdict instanceof Verdict.Answered) {
-            return "answered in the name of the address (decided by " + plane + ")";
+            return "answered by the balancer (decided by " + plane + ")";
         }
         return state.addresses().isEmpty()
-                ? "nowhere: this node forwards nothing"
-                : "nowhere: no data plane decides about it";
+                ? "not forwarded: this node serves no virtual address"
+                : "not forwarded: no data plane handles this packet";
     }
 
     private String slot(Verdict.Forwarded forwarded) {

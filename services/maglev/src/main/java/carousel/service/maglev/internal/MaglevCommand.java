@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import org.apache.felix.service.command.Descriptor;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -23,13 +24,16 @@ import org.osgi.service.component.annotations.Reference;
         property = {"osgi.command.scope=carousel", "osgi.command.function=maglev"})
 public final class MaglevCommand {
     private static final String USAGE = """
-            carousel:maglev [state]                        addresses, pools and backends, and what is wrong
-            carousel:maglev table                          the lookup table of each pool
-            carousel:maglev flows                          known flows, new ones and packets by backend
-            carousel:maglev way SOURCE DESTINATION [udp]   where a packet would go, and why: way 10.9.1.5:51000 192.0.2.10:80
-            carousel:maglev replay IN OUT                  what comes of the packets of a capture, as another capture
+            carousel:maglev [state]                          Shows the virtual addresses, backends and problems.
+            carousel:maglev table                            Shows a summary of each pool's lookup table.
+            carousel:maglev flows                            Shows the flow and packet counts of each backend.
+            carousel:maglev lookup SOURCE DESTINATION [udp]  Shows where a packet would be forwarded, and why.
+            carousel:maglev replay IN OUT                    Forwards the packets of one pcap file into another.
 
-            --json   for programs, with all but replay""";
+            --json   Prints JSON. Not available for replay.
+
+            Example: carousel:maglev lookup 10.9.1.5:51000 192.0.2.10:80
+            "way" is a deprecated alias of "lookup".""";
 
     private final Installer installer;
     private final MaglevService service;
@@ -45,7 +49,9 @@ public final class MaglevCommand {
     }
 
     /** Runs the command and returns its output. {@code USAGE} describes the arguments. */
-    public String maglev(String[] commandLine) throws IOException, InterruptedException, ExecutionException {
+    @Descriptor(USAGE)
+    public String maglev(@Descriptor("options") String[] commandLine)
+            throws IOException, InterruptedException, ExecutionException {
         MaglevArguments arguments = MaglevArguments.of(commandLine);
         String subcommand = arguments.operand(0, "state");
         int count = Math.max(1, arguments.operands().size());
@@ -54,20 +60,20 @@ public final class MaglevCommand {
         }
         boolean isValid = switch (subcommand) {
             case "state", "table", "flows" -> count == 1;
-            case "way" -> count == 3 || count == 4;
+            case "lookup", "way" -> count == 3 || count == 4;
             case "replay" -> count == 3 && !arguments.json();
             default -> false;
         };
         if (!isValid) {
-            throw new IllegalArgumentException("That is not understood. These are:\n" + USAGE);
+            throw new IllegalArgumentException("Invalid arguments. Usage:\n" + USAGE);
         }
         ForwardingState state = installer.current();
         Report report = service.report().get();
         if (state == null) {
             throw new IllegalStateException(
                     report.problem().isEmpty()
-                            ? "Nothing is balanced: there is no key maglev. in this node's map."
-                            : "None of this node's keys holds yet. " + report.problem());
+                            ? "The load balancer is not configured: this node has no maglev.* keys."
+                            : "The load balancer's configuration is not in effect yet. " + report.problem());
         }
         return switch (subcommand) {
             case "table" ->
@@ -76,7 +82,7 @@ public final class MaglevCommand {
                 FlowView view = new FlowView(state, installer.counters());
                 yield arguments.json() ? Json.line(view.json()) : view.text();
             }
-            case "way" -> {
+            case "lookup", "way" -> {
                 FlowQuery query = FlowQuery.parse(
                         arguments.operand(1, ""), arguments.operand(2, ""), arguments.operand(3, "tcp"));
                 LookupView view = lookup(query.packet(), state);

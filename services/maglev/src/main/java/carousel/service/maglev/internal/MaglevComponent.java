@@ -29,16 +29,19 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** The control side: gives the engine its service, and that the map, groups, quorum and data planes that there are. */
+/**
+ * Registers the load balancer's service and TUN data plane, and connects the service to cmap, CPG, quorum and all data
+ * planes.
+ */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = MaglevComponent.class, immediate = true)
 @Capability(namespace = ClusterService.NAMESPACE, attribute = "name=maglev")
 public final class MaglevComponent {
-    /** The plane that works everywhere decides what others leave. */
+    /** The TUN plane can handle every packet, so it ranks below all other planes. */
     private static final int TUN_RANKING = -100;
 
     private static final long STOP_TIMEOUT_SECONDS = 30;
 
-    /** How long the administrator's program may take for an address. */
+    /** The timeout for one run of the hook program. */
     private static final Duration HOOK_TIMEOUT = Duration.ofSeconds(10);
 
     private final ExecutorService thread = thread("maglev-tables");
@@ -50,7 +53,6 @@ public final class MaglevComponent {
     private final ServiceRegistration<ClusterService> registration;
     private final ServiceRegistration<DataPlane> plane;
 
-    /** Called by DS. */
     @Activate
     public MaglevComponent(BundleContext bundle) {
         plane = bundle.registerService(
@@ -66,7 +68,7 @@ public final class MaglevComponent {
         });
     }
 
-    /** Called by DS: withdraws addresses before packets are dropped, unless planes go on. */
+    /** Withdraws the addresses before forwarding stops, unless the planes are persistent. */
     @Deactivate
     void deactivate() throws InterruptedException {
         registration.unregister();

@@ -54,11 +54,11 @@ final class Replay {
         try {
             Path path = Path.of(text);
             if (!path.isAbsolute()) {
-                throw new IOException("\"" + text + "\" is no absolute path, such as /tmp/in.pcap.");
+                throw new IOException("\"" + text + "\" is not an absolute path, such as /tmp/in.pcap.");
             }
             return path;
         } catch (InvalidPathException e) {
-            throw new IOException("That is no name of a file: " + FileErrors.reason(e) + ".", e);
+            throw new IOException("Invalid file name: " + FileErrors.reason(e) + ".", e);
         }
     }
 

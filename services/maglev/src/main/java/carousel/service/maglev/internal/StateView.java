@@ -6,6 +6,7 @@ import carousel.api.maglev.ForwardingState;
 import carousel.api.maglev.Pool;
 import carousel.api.maglev.VirtualAddress;
 import carousel.service.maglev.internal.control.MaglevService.Report;
+import carousel.text.TextTable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,17 +19,18 @@ record StateView(ForwardingState state, Report report, Map<String, String> probl
     String text() {
         StringBuilder text = new StringBuilder("epoch " + state.epoch() + "\n");
         if (state.addresses().isEmpty()) {
-            text.append("This node forwards nothing: it has no key maglev.tunnel.ID, or there is no address.\n");
+            text.append(
+                    "This node does not forward packets: it has no maglev.tunnel.ID key, or no virtual address is configured.\n");
         }
         problems()
                 .forEach((plane, message) ->
                         text.append(plane).append(": ").append(message).append('\n'));
         if (!report.problem().isEmpty()) {
-            text.append("Not followed: ").append(report.problem()).append('\n');
+            text.append("Configuration not applied: ").append(report.problem()).append('\n');
         }
         TextTable addresses = new TextTable("ADDRESS", "PORT", "PROTOCOL", "NAME", "POOL", "PACKETS");
         for (VirtualAddress address : state.addresses()) {
-            addresses.add(
+            addresses.row(
                     AddressText.of(address.address()),
                     address.port() == 0 ? "any" : address.port(),
                     protocol(address),
@@ -41,10 +43,10 @@ record StateView(ForwardingState state, Report report, Map<String, String> probl
             int[] slots = slots(pool);
             for (int i = 0; i < slots.length; i++) {
                 Backend backend = pool.backends().get(i);
-                backends.add(pool.name(), backend.name(), stateOf(pool, backend), slots[i], encapsulation(backend));
+                backends.row(pool.name(), backend.name(), stateOf(pool, backend), slots[i], encapsulation(backend));
             }
         }
-        return text + "\n" + addresses.text() + "\n\n" + backends.text();
+        return text + "\n" + addresses + "\n\n" + backends;
     }
 
     private static String protocol(VirtualAddress address) {

@@ -1,6 +1,7 @@
 package carousel.service.maglev.internal;
 
 import carousel.service.maglev.internal.control.PoolReport;
+import carousel.text.TextTable;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -11,9 +12,8 @@ final class TableView {
     private TableView() {}
 
     static String text(Map<String, PoolReport> pools) {
-        TextTable table =
-                new TextTable("POOL", "SLOTS", "FEWEST", "MOST", "CHANGED", "FILLS", "MICROSECONDS", "DIGEST");
-        pools.forEach((name, pool) -> table.add(
+        TextTable table = new TextTable("POOL", "SLOTS", "MIN", "MAX", "CHANGED", "REBUILDS", "BUILD_US", "DIGEST");
+        pools.forEach((name, pool) -> table.row(
                 name,
                 pool.size(),
                 pool.minSlots(),
@@ -22,7 +22,7 @@ final class TableView {
                 pool.rebuilds(),
                 pool.buildMicros(),
                 pool.digest().substring(0, DIGEST_LENGTH)));
-        return table.text();
+        return table.toString();
     }
 
     static Map<String, Object> json(Map<String, PoolReport> pools) {

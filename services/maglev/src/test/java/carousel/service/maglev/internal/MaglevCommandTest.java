@@ -35,7 +35,7 @@ class MaglevCommandTest {
         return command.maglev(arguments);
     }
 
-    /** Lines with one blank between words. */
+    /** Runs the command and returns its lines with normalised spaces. */
     private List<String> lines(String... arguments) throws Exception {
         return run(arguments)
                 .lines()
@@ -70,7 +70,9 @@ class MaglevCommandTest {
         balancer.configure();
         balancer.set("mtu", "\u001b[31m9\n9");
         balancer.node.loop.advanceMillis(500);
-        assertEquals("Not followed: maglev.mtu is \"?[31m9?9\", expected a number from 576 to 65535.", lines().get(1));
+        assertEquals(
+                "Configuration not applied: maglev.mtu is \"?[31m9?9\", expected a number from 576 to 65535.",
+                lines().get(1));
     }
 
     @Test
@@ -78,15 +80,15 @@ class MaglevCommandTest {
         balancer.configure();
         String end = " (hash 04e6586fe4e287cd, decided by memory)";
         assertEquals(
-                "web: to 10.77.0.11 of pool web, for its flow is new: slot 63093 of the table" + end,
-                run("way", "10.9.1.5:51000", "192.0.2.10:80"));
+                "web: to 10.77.0.11 of pool web, new flow, table slot 63093" + end,
+                run("lookup", "10.9.1.5:51000", "192.0.2.10:80"));
         balancer.plane.accept(packet(51_000));
         assertEquals(
-                "web: to 10.77.0.11 of pool web, for its flow is known" + end,
-                run("way", "10.9.1.5:51000", "192.0.2.10:80", "tcp"));
+                "web: to 10.77.0.11 of pool web, known flow" + end,
+                run("lookup", "10.9.1.5:51000", "192.0.2.10:80", "tcp"));
         assertEquals(
                 "{\"plane\": \"memory\", \"outcome\": \"drop\", \"reason\": \"no_vip\"}",
-                run("way", "10.9.1.5:51000", "192.0.2.10:80", "udp", "--json"));
+                run("lookup", "10.9.1.5:51000", "192.0.2.10:80", "udp", "--json"));
     }
 
     @Test
@@ -104,7 +106,7 @@ class MaglevCommandTest {
     @Test
     void reportsMissingConfiguration() {
         assertEquals(
-                "Nothing is balanced: there is no key maglev. in this node's map.",
+                "The load balancer is not configured: this node has no maglev.* keys.",
                 assertThrows(IllegalStateException.class, () -> run()).getMessage());
     }
 
@@ -112,13 +114,13 @@ class MaglevCommandTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "stat | That is not understood. These are:",
-                "way 10.9.1.5:51000 | That is not understood. These are:",
-                "replay /in /out --json | That is not understood. These are:",
-                "way 10.9.1.5 192.0.2.10:80 | \"10.9.1.5\" is no address with a port, such as 10.9.1.5:51000 or [2001:db8::5]:51000.",
-                "way 10.9.1.5:65536 192.0.2.10:80 | The port is 65536, expected at most 65535.",
-                "way 10.9.1.5:1 192.0.2.10:80 icmp | The protocol is \"icmp\", expected tcp or udp.",
-                "way 10.9.1.5:1 [2001:db8::1]:80 | 10.9.1.5:1 and [2001:db8::1]:80 are of different address families.",
+                "stat | Invalid arguments. Usage:",
+                "lookup 10.9.1.5:51000 | Invalid arguments. Usage:",
+                "replay /in /out --json | Invalid arguments. Usage:",
+                "lookup 10.9.1.5 192.0.2.10:80 | \"10.9.1.5\" is not an address with a port, such as 10.9.1.5:51000 or [2001:db8::5]:51000.",
+                "lookup 10.9.1.5:65536 192.0.2.10:80 | The port is 65536, expected at most 65535.",
+                "lookup 10.9.1.5:1 192.0.2.10:80 icmp | The protocol is \"icmp\", expected tcp or udp.",
+                "lookup 10.9.1.5:1 [2001:db8::1]:80 | 10.9.1.5:1 and [2001:db8::1]:80 are of different address families.",
             })
     void reportsUsageErrors(String arguments, String expected) {
         balancer.configure();
@@ -127,7 +129,7 @@ class MaglevCommandTest {
         assertEquals(expected, String.valueOf(message).lines().findFirst().orElse(""));
     }
 
-    /** As {@code tcpdump} writes it, with one packet. */
+    /** Writes a pcap file with one packet. */
     private Path capture(ByteBuffer packet) throws IOException {
         int length = packet.remaining();
         ByteBuffer bytes = ByteBuffer.allocate(24 + 16 + length)
@@ -159,7 +161,7 @@ class MaglevCommandTest {
         balancer.configure();
         Path text = Files.writeString(directory.resolve("text"), "x".repeat(100));
         Path out = Files.writeString(directory.resolve("out.pcap"), "precious");
-        assertReplayFails("The file is no capture in the format pcap; ", text, out);
+        assertReplayFails("The file is not in pcap format; ", text, out);
         assertEquals("precious", Files.readString(out));
         assertReplayFails(
                 directory.resolve("none") + " cannot be read: No such file or directory.",
@@ -168,7 +170,7 @@ class MaglevCommandTest {
         Path nowhere = directory.resolve("none/out.pcap");
         assertReplayFails(nowhere + " cannot be written: No such file or directory.", text, nowhere);
         assertReplayFails(directory + " cannot be written: Is a directory.", text, directory);
-        assertReplayFails("\"in.pcap\" is no absolute path, such as /tmp/in.pcap.", Path.of("in.pcap"), out);
+        assertReplayFails("\"in.pcap\" is not an absolute path, such as /tmp/in.pcap.", Path.of("in.pcap"), out);
         try (Stream<Path> files = Files.list(directory)) {
             assertEquals(2, files.count(), "nothing is left behind");
         }
@@ -178,5 +180,12 @@ class MaglevCommandTest {
         String message = assertThrows(IOException.class, () -> run("replay", in.toString(), out.toString()))
                 .getMessage();
         assertTrue(String.valueOf(message).startsWith(expected), message);
+    }
+
+    @Test
+    void acceptsDeprecatedWayAsAliasOfLookup() throws Exception {
+        balancer.configure();
+
+        assertEquals(run("lookup", "10.9.1.5:51000", "192.0.2.10:80"), run("way", "10.9.1.5:51000", "192.0.2.10:80"));
     }
 }

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 
-/** The service of a node that is alone, with a plane in memory. */
+/** The maglev service of a single node, with a memory plane. */
 final class TestBalancer implements AutoCloseable {
     final FakeNode node = new FakeNode(1, KeyOnlyConfiguration.of(Path.of("corosync.conf"), Map.of())) {
         @Override

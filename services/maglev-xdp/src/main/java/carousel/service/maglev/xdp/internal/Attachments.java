@@ -119,13 +119,12 @@ final class Attachments {
     private static int indexOfEthernet(String name) throws IOException {
         int index = LibC.if_nametoindex(name);
         if (index == 0) {
-            throw new IOException("There is no network interface " + name + ": correct maglev.interfaces.");
+            throw new IOException("Network interface " + name + " does not exist. Correct maglev.interfaces.");
         }
         Path type = Path.of("/sys/class/net", name, "type");
         if (Files.isReadable(type) && !Files.readString(type).strip().equals(ETHERNET)) {
-            throw new IOException(
-                    "The packets of network interface " + name
-                            + " have no Ethernet headers, which the kernel's program needs: name another one in maglev.interfaces.");
+            throw new IOException("Network interface " + name
+                    + " does not use Ethernet, which the XDP program requires. Remove it from maglev.interfaces.");
         }
         return index;
     }
@@ -139,7 +138,7 @@ final class Attachments {
             result = create(program, index, GENERIC);
             if (result >= 0) {
                 LOG.info(
-                        "The driver of {} does not run the balancer's program ({}), so the kernel runs it behind the driver, which is slower.",
+                        "The driver of {} does not support native XDP ({}). Using generic XDP, which is slower.",
                         name,
                         failure.getMessage());
             }
@@ -153,10 +152,10 @@ final class Attachments {
             case LibC.EBUSY ->
                 new IOException(
                         "Network interface " + name
-                                + " has an XDP program of somebody else, which \"bpftool net\" shows: take that off, or name another interface in maglev.interfaces.");
+                                + " already has another XDP program (see \"bpftool net\"). Detach that program, or remove the interface from maglev.interfaces.");
             default ->
-                new IOException("Network interface " + name + " takes no XDP program, " + failure.getMessage()
-                        + ": name another one in maglev.interfaces.");
+                new IOException("Cannot attach the XDP program to " + name + ": " + failure.getMessage()
+                        + ". Remove the interface from maglev.interfaces.");
         };
     }
 

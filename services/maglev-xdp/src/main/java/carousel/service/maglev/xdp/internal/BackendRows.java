@@ -96,7 +96,7 @@ final class BackendRows {
             Integer known = next.containsKey(owner) ? next.get(owner) : byOwner.get(owner);
             int row = known == null ? referenced.nextClearBit(0) : known;
             if (row >= ROWS) {
-                throw new PlaneFullException(next.size() + 1, "backends, counted in each pool", ROWS);
+                throw new PlaneFullException(next.size() + 1, "backends in all pools", ROWS);
             }
             next.put(owner, row);
             referenced.set(row);
@@ -151,8 +151,9 @@ final class BackendRows {
         boolean isV4 = backend.address() instanceof Inet4Address;
         InetAddress source = isV4 ? settings.tunnel4() : settings.tunnel6();
         if (source == null) {
-            throw new IOException("Backend " + backend.name() + " has an address of IPv" + (isV4 ? 4 : 6)
-                    + ", and this node has no tunnel address of that kind.");
+            throw new IOException(
+                    "Backend " + backend.name() + " uses IPv" + (isV4 ? 4 : 6)
+                            + ", but this node has no tunnel address of that family. Set maglev.tunnel.ID or maglev.tunnel6.ID.");
         }
         return source;
     }

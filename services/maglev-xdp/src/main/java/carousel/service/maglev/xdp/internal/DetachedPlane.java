@@ -55,7 +55,7 @@ public final class DetachedPlane implements DataPlane, AutoCloseable {
         try {
             return Tracer.trace(running, packet);
         } catch (IOException e) {
-            throw new IllegalStateException("The kernel cannot tell a packet's way: " + e.getMessage(), e);
+            throw new IllegalStateException("Cannot trace the packet through the XDP program: " + e.getMessage(), e);
         }
     }
 

@@ -19,7 +19,7 @@ final class Digest {
             }
             return ByteBuffer.wrap(digest.digest());
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every Java has SHA-512.", e);
+            throw new IllegalStateException("Every JVM must support SHA-512.", e);
         }
     }
 

@@ -143,8 +143,8 @@ final class EpochImage {
                 return row;
             }
         }
-        throw new IOException("The kernel's program has no room for the virtual address " + address.name()
-                + ": take out some, or give maglev.hash_key another value.");
+        throw new IOException("The XDP program's address table has no free row for the virtual address "
+                + address.name() + ". Remove some addresses, or change maglev.hash_key.");
     }
 
     /** See {@code product} in hash.h. */

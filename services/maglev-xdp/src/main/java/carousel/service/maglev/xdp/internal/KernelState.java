@@ -76,9 +76,9 @@ final class KernelState implements AutoCloseable {
         long wanted =
                 usedPools(state).stream().mapToLong(pool -> pool.table().size()).sum() * SPARE_FACTOR;
         if (wanted > MAX_SLOTS) {
-            throw new IOException(
-                    "The tables of all pools have " + wanted / SPARE_FACTOR + " slots, and the kernel's program holds "
-                            + MAX_SLOTS / SPARE_FACTOR + ": make them smaller by maglev.table_size.");
+            throw new IOException("The tables of all pools have " + wanted / SPARE_FACTOR
+                    + " slots, but the XDP program supports at most " + MAX_SLOTS / SPARE_FACTOR
+                    + ". Reduce maglev.table_size.");
         }
         return Math.max(MIN_SLOTS, Integer.highestOneBit((int) wanted) * 2);
     }

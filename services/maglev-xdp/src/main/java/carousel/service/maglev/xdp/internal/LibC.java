@@ -29,7 +29,7 @@ final class LibC {
     static synchronized void load() {
         if (!loaded) {
             if (!Platform.isLinux() || Native.POINTER_SIZE != POINTER_BYTES) {
-                throw new UnsatisfiedLinkError("only 64-bit Linux has it");
+                throw new UnsatisfiedLinkError("XDP requires 64-bit Linux");
             }
             Native.register(LibC.class, NativeLibrary.getProcess());
             loaded = true;

@@ -41,7 +41,7 @@ final class Pins {
         if (!Files.isDirectory(fileSystem)
                 || !Files.getFileStore(fileSystem).type().equals("bpf")) {
             throw new IOException(fileSystem
-                    + " is no BPF file system, where the balancer's program outlives a restart: mount one by \"mount -t bpf bpf "
+                    + " is not a BPF file system, which maglev.persistent requires. Mount one with \"mount -t bpf bpf "
                     + fileSystem + "\".");
         }
         Path maps = directory.resolve(MAPS_PREFIX + LAYOUT);

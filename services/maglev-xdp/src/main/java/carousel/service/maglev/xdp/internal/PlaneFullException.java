@@ -7,7 +7,7 @@ final class PlaneFullException extends IOException {
     private static final long serialVersionUID = 1;
 
     PlaneFullException(int required, String what, int limit) {
-        super(required + " " + what + ", and the kernel's program holds " + limit
-                + ": take out some, or leave the interfaces to the plane in user space.");
+        super("The configuration has " + required + " " + what + ", but the XDP program supports at most " + limit
+                + ". Remove some, or delete maglev.interfaces to forward in user space.");
     }
 }

@@ -74,8 +74,8 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
             throw withRemedy(e);
         } catch (FileSystemException e) {
             throw new IOException(
-                    "The balancer's program cannot be kept in " + e.getFile()
-                            + ": run the node as root, or give its user a folder of that name.",
+                    "Cannot pin the XDP program in " + e.getFile()
+                            + ". Run the node as root, or create that directory for the node's user.",
                     e);
         }
     }
@@ -129,7 +129,7 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
                 : new Attachments(maps == null ? null : pinDirectory, vethPeersReady);
         try {
             if (!next.install(state)) {
-                throw new IllegalStateException("A new program has room for its first state.");
+                throw new IllegalStateException("The state does not fit into the program that was sized for it.");
             }
             if (!sharesPinDirectory) {
                 detachAndUnpin(pinDirectory, maps); // two programs cannot share an interface
@@ -158,9 +158,9 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
             LibBpf.load();
         } catch (LinkageError e) {
             throw new IOException(
-                    "The balancer's program cannot be given to the kernel, because libbpf cannot be called ("
+                    "Cannot load the XDP program, because libbpf is not available ("
                             + String.valueOf(e.getMessage()).lines().findFirst().orElse("")
-                            + "): install the package libbpf1.",
+                            + "). Install the package libbpf1.",
                     e);
         }
     }
@@ -196,12 +196,12 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
 
     static IOException withRemedy(SystemCallException e) {
         String remedy = switch (e.errno()) {
-            case LibC.EPERM -> "run the node as root, or with the capabilities CAP_BPF, CAP_NET_ADMIN and CAP_PERFMON.";
-            case LibC.ENOMEM -> "give the node more memory, or make maglev.connections smaller.";
-            case LibC.EINVAL, LibC.ENOSYS -> "it needs Linux 5.11 or newer, with BPF.";
-            default -> "the plane in user space goes on.";
+            case LibC.EPERM -> "Run the node as root, or with the capabilities CAP_BPF, CAP_NET_ADMIN and CAP_PERFMON.";
+            case LibC.ENOMEM -> "Give the node more memory, or reduce maglev.connections.";
+            case LibC.EINVAL, LibC.ENOSYS -> "It requires Linux 5.11 or newer with BPF support.";
+            default -> "Packets are forwarded in user space instead.";
         };
-        return new IOException("The kernel refuses the balancer's program, " + e.getMessage() + ": " + remedy, e);
+        return new IOException("The kernel rejected the XDP program: " + e.getMessage() + ". " + remedy, e);
     }
 
     @Override
@@ -214,7 +214,7 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
         try {
             return kernel == null ? Map.of() : Counters.of(kernel);
         } catch (IOException e) {
-            LOG.warn("The kernel's counters cannot be read: {}", e.getMessage());
+            LOG.warn("Cannot read the XDP program's counters: {}", e.getMessage());
             return Map.of();
         }
     }
@@ -224,7 +224,7 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
         try {
             return kernel == null ? new Verdict.Passed() : Tracer.trace(kernel, packet);
         } catch (IOException e) {
-            LOG.warn("The kernel cannot tell a packet's way: {}", e.getMessage());
+            LOG.warn("Cannot trace the packet through the XDP program: {}", e.getMessage());
             return new Verdict.Passed();
         }
     }

@@ -77,7 +77,7 @@ class BackendRowsTest {
             }
         });
         assertEquals(
-                "16385 backends, counted in each pool, and the kernel's program holds 16384: take out some, or leave the interfaces to the plane in user space.",
+                "The configuration has 16385 backends in all pools, but the XDP program supports at most 16384. Remove some, or delete maglev.interfaces to forward in user space.",
                 failure.getMessage());
     }
 }

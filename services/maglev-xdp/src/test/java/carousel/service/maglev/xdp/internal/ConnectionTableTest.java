@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Tidies up what the program has remembered, by a later clock. */
+/** Sweeps the XDP program's connection entries with a later clock. */
 class ConnectionTableTest {
     private static final String BACKEND = "10.77.0.11";
 

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Which backend a flow has while tables and backends change. */
+/** Tests which backend a flow uses while tables and backends change. */
 class ConnectionTrackingTest {
     private static final String FIRST = "10.77.0.11";
     private static final String SECOND = "10.77.0.12";

@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Which packets are dropped, which are left to others, and which service the rest is for. */
+/** Tests which packets are dropped or passed on, and which service gets the others. */
 class DecisionsTest {
     private static final String CLIENT = "10.9.1.5";
     private static final String BACKEND = "10.77.0.11";

@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Hashes of the reference, and some that another implementation of SipHash has made. */
+/** Checks flow hashes against test vectors and an independent SipHash implementation. */
 class FlowKeysTest {
     @ParameterizedTest
     @CsvSource({

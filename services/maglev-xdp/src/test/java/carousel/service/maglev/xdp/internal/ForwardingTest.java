@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What packets look like when they leave, and which do not. Bytes are those of the reference's samples, with the flag "do not fragment". */
+/** Checks forwarded packets against test vectors with the "don't fragment" flag. */
 class ForwardingTest {
     private static final String SYN =
             "45000028123440003f065c840a090105c000020ac738005000000001000000005002faf020500000";

@@ -14,8 +14,8 @@ import java.util.HexFormat;
 import java.util.Map;
 
 /**
- * The program in this machine's kernel, without a network interface. It is told the way to all backends. Loading it takes long, so tests with the same
- * room for connections share one, and each finds it without connections and counts.
+ * Loads the XDP program without an interface, with next hops for all backends. Loading is slow, so tests with the same
+ * connection capacity share a program, which is reset for each test.
  */
 final class Kernel {
     private static final int ADDRESS_BYTES = 64;
@@ -33,7 +33,7 @@ final class Kernel {
         connections = new ConnectionTable(table);
     }
 
-    /** The program with a state; skips the test where none can be loaded. */
+    /** Returns the program with this state. Skips the test if BPF programs cannot be loaded. */
     static Kernel with(ForwardingState first) throws IOException {
         int buckets = first.settings().connections() / ConnectionTable.CONNECTIONS_PER_BUCKET;
         Kernel kernel = LOADED.get(buckets);
@@ -66,7 +66,7 @@ final class Kernel {
         NextHops.markAllReachable(state);
     }
 
-    /** Takes away what tests before have left. */
+    /** Clears the connections and counters of earlier tests. */
     private void forget() throws IOException {
         XdpProgram program = state.program();
         assertEquals(0, connections.sweep(row -> false, System.nanoTime()), "connections that are left");
@@ -83,7 +83,7 @@ final class Kernel {
         program.clear("processors", 0, PROCESSOR_BYTES);
     }
 
-    /** Moves back the time when each flow was seen, which is in units of 2^32 ns. */
+    /** Ages all flows. Their timestamps are in units of 2^32 ns. */
     void age(Duration time) {
         long seenBits = 0x1ffL << 16;
         long older = (time.toNanos() >> 32) << 16;

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Gives the same packets to the program and to the plane in memory, while backends and tables change: what the program decides, it decides like the
- * other one, to the last byte. Packets are those of some hundred flows, and every other one is broken. {@code -Dcarousel.maglev.packets=20000000} tries
- * more than a build has time for, {@code -Dcarousel.maglev.seed} tries others.
+ * Sends the same packets to the XDP program and the memory plane while backends and tables change, and requires
+ * identical output. The packets belong to a few hundred flows, and half of them are corrupted. Set {@code
+ * -Dcarousel.maglev.packets=20000000} for a longer run, and {@code -Dcarousel.maglev.seed} for other packets.
  */
 class OracleTest {
     private static final int PACKETS = Integer.getInteger("carousel.maglev.packets", 200_000);
@@ -35,7 +35,7 @@ class OracleTest {
     /** Tracing takes longer than forwarding. */
     private static final int PACKETS_OF_A_TRACE = 8;
 
-    /** Then both planes begin anew with the next seed, before a flow is old enough to be forgotten by one and not by the other. */
+    /** Both planes restart with the next seed after this time, before a flow can expire in only one of them. */
     private static final int PACKETS_OF_A_LIFE = 10_000;
 
     private static final int FLOWS = 300;
@@ -100,7 +100,7 @@ class OracleTest {
         return result.action() == TestRun.TX ? List.of(Tracer.packet(result.frame())) : List.of();
     }
 
-    /** What the program said before the packet came, with what became of it. */
+    /** Compares the trace of a packet with its actual outcome. */
     private static void compare(String name, Verdict verdict, TestRun.Result result, @Nullable DropReason dropped) {
         switch (result.action()) {
             case TestRun.PASS -> assertEquals(new Verdict.Passed(), verdict, name);
@@ -117,7 +117,7 @@ class OracleTest {
         return packets.stream().map(OracleTest::hex).toList();
     }
 
-    /** Without identification and checksum of an outer IPv4 header that may be cut to pieces: the former is a counter then. */
+    /** Masks the identification and checksum of a fragmentable outer IPv4 header, because the id is a counter. */
     private static String hex(ByteBuffer packet) {
         byte[] bytes = new byte[packet.remaining()];
         packet.get(packet.position(), bytes);
@@ -127,7 +127,7 @@ class OracleTest {
         return HexFormat.of().formatHex(bytes);
     }
 
-    /** Whether nothing has to be decided, or the program has a reason to leave it to the next plane. */
+    /** Returns whether the packet is for another address, or one that the program must pass to the next plane. */
     private static boolean isForOthers(ByteBuffer packet, MemoryPlane oracle) {
         if (packet.capacity() < 20) {
             return true;
@@ -185,7 +185,7 @@ class OracleTest {
                 .address("time6", States.WEB6, 17, 123, "some", FlowKey.FIVE_TUPLE)
                 .address("web6", States.WEB6, 6, 443, "all", FlowKey.FIVE_TUPLE)
                 .address("dns6", States.WEB6, 17, 53, "some", FlowKey.SOURCE);
-        states.connections = 1 << 18; // so that neither plane runs out of places
+        states.connections = 1 << 18; // so that neither connection table fills up
         states.newFlowsPerSecond = Integer.MAX_VALUE;
         for (String pool : List.of("all", "some")) {
             List<String> up = new ArrayList<>();

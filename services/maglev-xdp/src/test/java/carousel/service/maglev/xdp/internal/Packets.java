@@ -32,7 +32,7 @@ final class Packets {
         return ip(from, to, 17, datagram.putShort((short) (8 + dataBytes)));
     }
 
-    /** Around all bytes of the payload. */
+    /** Prepends an IP header to the whole payload. */
     static ByteBuffer ip(String from, String to, int protocol, ByteBuffer payload) {
         byte[] source = address(from).getAddress();
         byte[] destination = address(to).getAddress();
@@ -54,7 +54,7 @@ final class Packets {
         return sealed(packet.put(payload.duplicate().clear()).clear());
     }
 
-    /** With the right sum of an IPv4 header of 20 bytes. */
+    /** Sets the checksum of a 20-byte IPv4 header. */
     static ByteBuffer sealed(ByteBuffer packet) {
         packet.putShort(10, (short) 0);
         int sum = 0;

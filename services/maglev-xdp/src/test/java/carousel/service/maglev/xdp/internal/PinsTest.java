@@ -36,7 +36,7 @@ class PinsTest {
         Pins.remove(own);
         assertFalse(Files.exists(own));
         assertTrue(Files.exists(file));
-        Pins.remove(own); // is no failure when it is not there
+        Pins.remove(own); // succeeds for a missing directory
     }
 
     @Test
@@ -45,7 +45,7 @@ class PinsTest {
                 assertThrows(IOException.class, () -> Pins.maps(directory, Pins.directory(directory, "maglev")));
         assertEquals(
                 directory
-                        + " is no BPF file system, where the balancer's program outlives a restart: mount one by \"mount -t bpf bpf "
+                        + " is not a BPF file system, which maglev.persistent requires. Mount one with \"mount -t bpf bpf "
                         + directory + "\".",
                 failure.getMessage());
     }

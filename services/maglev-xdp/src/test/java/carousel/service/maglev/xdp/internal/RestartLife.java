@@ -6,11 +6,11 @@ import carousel.api.maglev.VirtualAddress.FlowKey;
 import java.nio.file.Files;
 import java.util.List;
 
-/** A process that drives the program until it is killed, or until it is told to take it off. */
+/** A process that controls the XDP program until it is killed or instructed to detach it. */
 final class RestartLife {
     private static final String BACKEND = "10.77.0.11";
 
-    /** Behind a network interface that the program is not at. */
+    /** Routed through an interface that the program is not attached to. */
     private static final String OTHER_BACKEND = "10.78.0.11";
 
     private RestartLife() {}

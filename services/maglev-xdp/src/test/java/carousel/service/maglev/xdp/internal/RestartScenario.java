@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs in the network that {@link RestartTest} makes: has packets sent, and starts and ends {@link RestartLife lives} meanwhile. */
+/** Runs in the network of {@link RestartTest}. Starts and kills {@link RestartLife} processes while packets flow. */
 final class RestartScenario {
     private static final int LIVES = 3;
 
@@ -34,7 +34,7 @@ final class RestartScenario {
             life.destroyForcibly().waitFor(); // SIGKILL
             life = start(java(RestartLife.class));
         }
-        Process second = start(java(RestartLife.class)); // takes it over from one that lives
+        Process second = start(java(RestartLife.class)); // takes over from a running process
         life.destroyForcibly().waitFor();
         packets.getOutputStream().close();
         packets.inputReader().lines().forEach(System.out::println);

@@ -8,7 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 
-/** Sends datagrams to the virtual address until its input ends, few enough at a time for all queues, and says how many came back. */
+/**
+ * Sends datagrams to the virtual address until its input closes, and prints how many returned. Bursts are small enough
+ * for all queues.
+ */
 final class RestartSender {
     private static final int BETWEEN_NANOS = 200_000;
     private static final int TIMEOUT_MILLIS = 5000;
@@ -47,14 +50,14 @@ final class RestartSender {
     private static void awaitEnd() {
         try {
             while (System.in.read() >= 0) {
-                // nothing is said
+                // the input has no content
             }
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    /** Packets that came in by the wire. */
+    /** Returns the number of packets received on the link. */
     private static long received() throws IOException {
         for (String line : Files.readAllLines(Path.of("/proc/net/dev"))) {
             if (line.strip().startsWith("client:")) {

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Kills the process that drives the program while packets flow, and starts others. Client and balancer have network namespaces of their own and a wire
- * between them; what is sent to a backend comes back on it and is counted at its end.
+ * Kills and replaces the process that controls the XDP program while packets flow. Client and balancer are in linked
+ * network namespaces. Packets for backends return on that link and are counted there.
  */
 class RestartTest {
     private static final String NETWORK = """

@@ -86,7 +86,7 @@ final class States {
         return table(pool, new LookupTable(slots));
     }
 
-    /** Gives the pool a last resort, which has nobody either. */
+    /** Gives the pool an empty fallback pool. */
     States lastResort(String pool, String other) {
         lastResorts.put(pool, other);
         backends.computeIfAbsent(other, name -> new ArrayList<>());

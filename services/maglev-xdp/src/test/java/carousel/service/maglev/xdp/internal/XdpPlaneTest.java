@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the plane says when it cannot follow. Nothing is attached to a network interface here. */
+/** Tests the errors of a failed installation. Nothing is attached to a network interface. */
 class XdpPlaneTest {
     @TempDir
     Path directory;
@@ -32,7 +32,7 @@ class XdpPlaneTest {
     @Test
     void reportsMissingInterface() throws IOException {
         assertEquals(
-                "There is no network interface no-such-one: correct maglev.interfaces.",
+                "Network interface no-such-one does not exist. Correct maglev.interfaces.",
                 failure(List.of("no-such-one", "lo")));
     }
 
@@ -41,7 +41,7 @@ class XdpPlaneTest {
         states.persistent = true;
         assertEquals(
                 directory
-                        + " is no BPF file system, where the balancer's program outlives a restart: mount one by \"mount -t bpf bpf "
+                        + " is not a BPF file system, which maglev.persistent requires. Mount one with \"mount -t bpf bpf "
                         + directory + "\".",
                 failure(List.of("lo")));
     }

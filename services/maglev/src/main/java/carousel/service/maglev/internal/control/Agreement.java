@@ -22,22 +22,22 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps all members of the group at the same state: every one applies the same messages and changes of membership in the same order. When members come,
- * each tells what it has, and the newest configuration wins. To be used on the loop.
+ * Replicates the balancers' state. Every member applies the same messages and membership changes in the same order.
+ * When members join, all members send their state and the newest configuration wins. Use only on the loop.
  */
 final class Agreement {
-    /** Steps in which a backend that comes gets its whole share. */
+    /** The number of slow start steps in which a new backend reaches its full share. */
     static final int STEPS = 10;
 
     /**
-     * How far the epoch goes on when members come or go: further than messages can take it that reach one node alone while the ring breaks. So what the
-     * others decide afterwards is newer than all that this one has.
+     * The epoch increment for a membership change. It exceeds the number of messages that a single node can still
+     * receive while the ring breaks, so later decisions of the other nodes are always newer than that node's state.
      */
     private static final long EPOCHS_PER_VIEW = 1000;
 
     /**
-     * Of a cluster that has changed something, then of one that had quorum, then of a node whose file is in order. Else of who has served longest: a node
-     * that starts alone may have quorum, too, and its hash key would move all flows.
+     * Orders states by configuration version, then by whether they have valid keys, then by age. Age matters because a
+     * node that starts alone may be quorate too, and adopting its hash key would move all flows.
      */
     private static final Comparator<Map.Entry<GroupMember, State>> NEWEST = Comparator.comparingLong(
                     (Map.Entry<GroupMember, State> entry) -> entry.getValue().version())
@@ -45,12 +45,12 @@ final class Agreement {
             .thenComparingLong(entry -> entry.getValue().ageMillis())
             .thenComparing(Map.Entry.comparingByKey(Comparator.reverseOrder()));
 
-    /** Told of what was agreed on. */
+    /** Receives the agreed state. */
     interface Listener {
-        /** Something has changed. */
+        /** Called after each change of the agreed state. */
         void agreed(AgreedState now);
 
-        /** A change was proposed and not made, since others came first: wishes are to be looked at again. */
+        /** Called when a proposal was discarded because another change came first. It may be proposed again. */
         void proposalDiscarded();
     }
 
@@ -59,10 +59,10 @@ final class Agreement {
     private final Listener listener;
     private AgreedState agreed;
 
-    /** Since when these keys, or those they have come from, serve. */
+    /** When these keys, or the keys that they were derived from, first took effect. */
     private long sinceNanos;
 
-    /** What the keys say that were agreed on, or those before when this version does not know them. */
+    /** The parsed agreed keys, or the last valid configuration if this release cannot parse them. */
     private Configuration configuration;
 
     private boolean isConfigurationValid = true;
@@ -77,14 +77,16 @@ final class Agreement {
 
     private HealthResults localResults = HealthResults.NONE;
 
-    /** Null but while members' states are awaited. */
+    /** The states received so far during a state exchange; otherwise null. */
     private @Nullable Map<GroupMember, State> states;
 
     /**
-     * @param keys what this node would begin with if it were the first
-     * @param nanoTime for the age of what is agreed on
-     * @param group takes messages to all members, this one included
-     * @throws InvalidConfigurationException when the keys do not go together
+     * Creates the state of a node that has not joined the group yet.
+     *
+     * @param keys the configuration to use if this node is the first member
+     * @param nanoTime the clock for the age of the configuration
+     * @param group multicasts a message to all members, including this one
+     * @throws InvalidConfigurationException if the keys are invalid
      */
     Agreement(SortedMap<String, String> keys, LongSupplier nanoTime, Consumer<ByteBuffer> group, Listener listener)
             throws InvalidConfigurationException {
@@ -104,27 +106,27 @@ final class Agreement {
         return configuration;
     }
 
-    /** Whether the configuration is what the keys say. */
+    /** Returns whether this release could parse the agreed keys. */
     boolean isConfigurationValid() {
         return isConfigurationValid;
     }
 
-    /** Whether changes may be proposed: the members know what they have. */
+    /** Returns whether the state exchange is complete, so that changes may be proposed. */
     boolean isSettled() {
         return states == null && !members.isEmpty();
     }
 
-    /** Whether this one speaks for all where one is enough. */
+    /** Returns whether the node proposes the changes that only one member needs to propose. */
     boolean isLeader(int nodeId) {
         return votes.isFirst(nodeId);
     }
 
-    /** Proposes other values for keys; empty ones take them away. None at all make the keys of a file those of the cluster. */
+    /** Proposes changes; an empty value deletes its key. An empty map adopts the keys of this node's file. */
     void propose(SortedMap<String, Optional<String>> changes) {
         group.accept(BalancerMessages.encode(new Change(view(), changes)));
     }
 
-    /** Tells the others what this node has found out. */
+    /** Sends this node's health check results to the group. */
     void report(HealthResults results) {
         localResults = results;
         if (!members.isEmpty()) {
@@ -132,12 +134,12 @@ final class Agreement {
         }
     }
 
-    /** Proposes next steps of backends that have come. */
+    /** Proposes the next slow start steps. */
     void proposeSteps(SortedMap<String, Integer> steps) {
         group.accept(BalancerMessages.encode(new Steps(steps)));
     }
 
-    /** Waits no longer for members that say nothing; false when all have. */
+    /** Ends the state exchange without the members that are silent. Returns false if it has already ended. */
     boolean settle() {
         boolean isWaiting = states != null;
         if (isWaiting) {
@@ -188,7 +190,7 @@ final class Agreement {
         return TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - sinceNanos);
     }
 
-    /** Who leaves the group for good knows of no members. */
+    /** Clears the membership after this node has left the group. */
     void left() {
         members = List.of();
         viewMembers = List.of();
@@ -196,7 +198,7 @@ final class Agreement {
         votes.retainOnly(List.of());
     }
 
-    /** The same number for the same members on every Java. */
+    /** Returns a hash of the members that is the same on every JVM. */
     private int view() {
         int view = 1;
         for (GroupMember member : viewMembers) {
@@ -205,7 +207,7 @@ final class Agreement {
         return view;
     }
 
-    /** A message of a member; others' bytes are passed over. */
+    /** Applies a message. Ignores malformed messages and senders that are not participants. */
     void delivered(GroupMember sender, ByteBuffer bytes) {
         Optional<Message> message = BalancerMessages.decode(bytes);
         if (message.isEmpty() || !members.contains(sender)) {
@@ -227,7 +229,7 @@ final class Agreement {
         } else if (message.get() instanceof Settle settle && settle.view() == view() && !awaited.isEmpty()) {
             settle(awaited);
         }
-        // changes and steps were for other members: whoever wants them proposes them again
+        // Changes and steps were proposed to an earlier membership. Their senders propose them again.
     }
 
     private static State with(State state, HealthResults results) {
@@ -246,7 +248,7 @@ final class Agreement {
             configuration = ConfigurationParser.parse(newest.keys());
             isConfigurationValid = true;
         } catch (InvalidConfigurationException e) {
-            isConfigurationValid = false; // the listener finds the same keys in its map, and says what is wrong
+            isConfigurationValid = false; // the listener reports the error when it reads the same keys from its map
         }
         publish(new AgreedState(
                 epoch + EPOCHS_PER_VIEW, newest.version(), newest.keys(), newest.steps(), votes.dead(), votes.nodes()));
@@ -266,7 +268,7 @@ final class Agreement {
         }
     }
 
-    /** Passes over what was proposed twice, or of a backend that has gone meanwhile. */
+    /** Applies steps. Ignores duplicates and backends that have been removed. */
     private void apply(Steps next) {
         SortedMap<String, Integer> steps = new TreeMap<>(agreed.steps());
         next.steps().forEach((backend, step) -> steps.replace(backend, step - 1, step));
@@ -276,7 +278,7 @@ final class Agreement {
         }
     }
 
-    /** Leaves alone what was proposed to other members: quorum may have gone with them. */
+    /** Applies a change, unless it was proposed to an earlier membership: quorum may have been lost since. */
     private void apply(Change change) {
         if (change.view() != view()) {
             listener.proposalDiscarded();
@@ -306,7 +308,7 @@ final class Agreement {
         }
     }
 
-    /** Who is dead may have changed. */
+    /** Recounts the health votes and publishes the result if it has changed. */
     private void recountVotes() {
         Set<String> dead = votes.dead();
         Set<Integer> nodes = votes.nodes();

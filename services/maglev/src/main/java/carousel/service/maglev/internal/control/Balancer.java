@@ -14,6 +14,7 @@ import carousel.api.cpg.JoinRequest;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.service.maglev.internal.control.Configuration.PoolSettings;
+import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.List;
@@ -29,23 +30,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's part in the group, from its first key {@code maglev.} on: brings the wishes in its map to the others, and what all agree on to map, health
- * checks and data planes. To be used on the loop.
+ * This node's member of the balancer group, which it joins when the first {@code maglev.*} key appears. It proposes
+ * local key changes to the group, and applies the agreed state to the map, the health checks and the data planes. Use
+ * only on the loop.
  */
 final class Balancer implements InternalGroupListener, Agreement.Listener {
     static final String GROUP = InternalGroup.LOAD_BALANCER.groupName();
 
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
-    /** Keys that are set one after another become one change. */
+    /** Keys that are set within this time of each other are proposed as one change. */
     private static final long BATCH_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Planes that do not follow try again after so many. */
+    /** The number of polls between two retries of a failed data plane. */
     private static final int POLLS_PER_RETRY = 10;
 
-    /** How long states are awaited. A participant on a node of release 0.2.0 may be a silent client. */
+    /** The timeout of a state exchange. A participant on a node of release 0.2.0 may be a silent client. */
     private static final long STATE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final String HASH_KEY = "hash_key";
@@ -71,12 +73,14 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
     private String problem = "";
     private int pollCount;
 
-    /** The group still tells of what comes before this node's leaving. */
+    /** Needed because the group still delivers the events that precede this node's leave. */
     private boolean isStopped;
 
     /**
-     * @param isQuorate whether the configuration may be changed; may be asked on the loop
-     * @param ownHashKey for the first node of a cluster, 32 hexadecimal digits that nobody can guess
+     * Creates a balancer, and joins the group if the map has keys.
+     *
+     * @param isQuorate supplies whether the configuration may be changed; called on the loop
+     * @param ownHashKey supplies 32 random hexadecimal digits, used if the cluster has no hash key yet
      */
     Balancer(
             int nodeId,
@@ -108,7 +112,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         }
     }
 
-    /** Joins the group, for the first time or again: what was agreed on and found out before still counts. */
+    /** Joins or rejoins the group. A rejoin keeps the agreed state and the health check results. */
     private void join() {
         if (agreement == null) {
             agreement = createAgreement();
@@ -117,7 +121,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
             session = cpg.join(JoinRequest.of(GROUP).onLoop(loop), this);
             pollTimer.start(POLL_INTERVAL_NANOS);
         } catch (CorosyncException e) {
-            LOG.debug("The process groups are just going; with others comes another balancer", e);
+            LOG.debug("Cannot join the balancer group, because the CPG service is stopping", e);
         }
     }
 
@@ -134,17 +138,14 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         try {
             return new Agreement(written, loop::nanoTime, this::send, this);
         } catch (InvalidConfigurationException impossible) {
-            throw new IllegalStateException("no keys are no problem", impossible);
+            throw new IllegalStateException("An empty configuration must be valid.", impossible);
         }
     }
 
     private void send(ByteBuffer message) {
         CpgSession group = session;
         if (group != null) {
-            var unused = group.multicast(message).exceptionally(failure -> {
-                LOG.debug("A message to the other balancers was not sent", failure);
-                return null;
-            });
+            Futures.logFailureAtDebug(group.multicast(message), LOG, "Sending a message to the other balancers");
         }
     }
 
@@ -178,7 +179,8 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         Agreement current = agreement;
         CpgSession group = session;
         if (current != null && group != null) {
-            var unused = group.multicastToObservers(current.publicState()); // no balancer depends on it
+            Futures.logFailureAtDebug(
+                    group.multicastToObservers(current.publicState()), LOG, "Sending the state to observers");
         }
     }
 
@@ -186,7 +188,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
     public void sessionEnded(String reason) {
         Agreement current = agreement;
         if (current != null && !isStopped) {
-            LOG.warn("This node goes on alone for a moment: {}", reason);
+            LOG.warn("This node lost its membership in the balancer group and will rejoin: {}", reason);
             current.left();
             session = null;
             proposal.start(POLL_INTERVAL_NANOS);
@@ -200,7 +202,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         }
     }
 
-    /** Brings what somebody wrote into the map to the others, when it goes together. */
+    /** Proposes the local changes of the map to the group, if the resulting configuration is valid. */
     private void propose() {
         Agreement current = agreement;
         SortedMap<String, String> desired = keys.read();
@@ -211,7 +213,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
             return;
         }
         if (!current.isSettled()) {
-            return; // agreed() comes back to it
+            return; // agreed() schedules another attempt
         }
         AgreedState agreed = current.agreed();
         String hashKey = agreed.keys().get(HASH_KEY);
@@ -236,7 +238,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         }
         if (!changes.isEmpty()) {
             reportProblem(
-                    "Without quorum the configuration stays as it is; the change is made when there is quorum again.");
+                    "Without quorum, the maglev configuration cannot change. The change will be applied when quorum returns.");
         }
         proposal.start(POLL_INTERVAL_NANOS);
     }
@@ -244,11 +246,11 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
     private void reportProblem(String message) {
         if (!message.equals(problem)) {
             problem = message;
-            LOG.error("{} What was there before stays.", message);
+            LOG.error("{} The previous configuration remains in effect.", message);
         }
     }
 
-    /** Wishes are looked for soon, however much else is agreed on until then. */
+    /** Schedules a proposal. A running timer is not restarted, so frequent events cannot postpone it. */
     @Override
     public void proposalDiscarded() {
         if (!proposal.isRunning()) {
@@ -286,7 +288,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         }
     }
 
-    /** Asks backends at once that routers called unreachable since the last look, and has tried again what has failed. */
+    /** Retries failed hooks and planes, and checks the backends that routers have reported unreachable. */
     private void poll() {
         pollTimer.start(POLL_INTERVAL_NANOS);
         installer.announcer().retryFailed();
@@ -294,11 +296,11 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
             installer.retry();
         }
         installer.readCounters(counters -> {
-            var unused = loop.tryExecute(() -> health.checkUnreachableBackends(counters));
+            loop.tryExecute(() -> health.checkUnreachableBackends(counters));
         });
     }
 
-    /** What is agreed on; null before the first key. */
+    /** Returns the agreed state, or null before the first key is set. */
     @Nullable
     AgreedState agreed() {
         Agreement current = agreement;
@@ -309,7 +311,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         return health;
     }
 
-    /** Shares that are wished for, by {@link SlowStart#name}. */
+    /** Returns the configured weights, by {@link SlowStart#name}. */
     Map<String, Integer> weights() {
         Map<String, Integer> weights = new TreeMap<>();
         Agreement current = agreement;
@@ -321,7 +323,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         return weights;
     }
 
-    /** Why what stands in the map is not what is forwarded by; empty when it is. */
+    /** Returns why the keys in the map are not in effect, or an empty string if they are. */
     String problem() {
         return problem.isEmpty() && startupGate.isWaiting() ? StartupGate.WAITING : problem;
     }

@@ -16,16 +16,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What members of the group tell each other. Big endian; a text is its length in four bytes and UTF-8, a list its count in four bytes and its
- * parts.
+ * Encodes and decodes the messages of the balancer group. Numbers are big endian. A string is a 4-byte length and UTF-8
+ * bytes. A list is a 4-byte count and its elements.
  *
  * <pre>
- * version 1, kind 1 (state)    view i32, epoch i64, version i64, age i64, keys (text, text), steps (text, i32), findings
- *            kind 2 (change)   view i32, keys (text, present u8, text if present)
- *            kind 3 (health)   findings
- *            kind 4 (steps)    backends (text, i32)
+ * version 1, kind 1 (state)    view i32, epoch i64, version i64, age i64, keys (string, string),
+ *                              steps (string, i32), results
+ *            kind 2 (change)   view i32, keys (string, present u8, string if present)
+ *            kind 3 (health)   results
+ *            kind 4 (steps)    backends (string, i32)
  *            kind 5 (settle)   view i32
- *            findings          dead (text), complete u8
+ *            results           dead (string), complete u8
  * </pre>
  */
 final class BalancerMessages {
@@ -43,11 +44,11 @@ final class BalancerMessages {
     sealed interface Message {}
 
     /**
-     * All that a member has, when the group has grown.
+     * A member's complete state, sent when members have joined.
      *
-     * @param view the members it was sent to
-     * @param ageMillis how long the keys have served
-     * @param results the sender's own
+     * @param view the hash of the membership that it was sent to
+     * @param ageMillis how long the keys have been in effect
+     * @param results the sender's health check results
      */
     record State(
             int view,
@@ -60,22 +61,22 @@ final class BalancerMessages {
             implements Message {}
 
     /**
-     * Keys that are to have other values, or none.
+     * A proposal to set or delete keys.
      *
-     * @param view the members that it was proposed to
+     * @param view the hash of the membership that it was proposed to
      */
     record Change(int view, SortedMap<String, Optional<String>> keys) implements Message {}
 
-    /** The sender has found out something else than before. */
+    /** The sender's changed health check results. */
     record Health(HealthResults results) implements Message {}
 
-    /** Backends that have come get a larger share. */
+    /** The next steps of backends in slow start. */
     record Steps(SortedMap<String, Integer> steps) implements Message {}
 
     /**
-     * Members that have not told their state by now do not balance.
+     * Ends the state exchange. Members that have not sent their state do not count as balancers.
      *
-     * @param view the members whose states were awaited
+     * @param view the hash of the membership whose states were awaited
      */
     record Settle(int view) implements Message {}
 
@@ -129,7 +130,7 @@ final class BalancerMessages {
             output.writeByte(kind);
             body.write(output);
         } catch (IOException e) {
-            throw new UncheckedIOException("memory does not fail", e);
+            throw new UncheckedIOException("Writing to a byte array failed.", e);
         }
         return ByteBuffer.wrap(bytes.toByteArray());
     }
@@ -178,7 +179,7 @@ final class BalancerMessages {
                 case HEALTH -> new Health(results(input));
                 case STEPS -> new Steps(steps(input));
                 case SETTLE -> new Settle(input.readInt());
-                default -> throw new IOException("an unknown kind");
+                default -> throw new IOException("unknown message kind");
             };
             return input.available() == 0 ? Optional.of(decoded) : Optional.empty();
         } catch (IOException e) {
@@ -189,7 +190,7 @@ final class BalancerMessages {
     private static String text(DataInputStream input) throws IOException {
         int length = input.readInt();
         if (length < 0 || length > Math.min(input.available(), MAX_TEXT_BYTES)) {
-            throw new IOException("a text of " + length + " bytes");
+            throw new IOException("invalid string length of " + length + " bytes");
         }
         return new String(input.readNBytes(length), StandardCharsets.UTF_8);
     }
@@ -206,7 +207,7 @@ final class BalancerMessages {
         return strings;
     }
 
-    /** Of backends by pool and name. */
+    /** Reads slow start steps, by {@code POOL/BACKEND}. */
     private static SortedMap<String, Integer> steps(DataInputStream input) throws IOException {
         SortedMap<String, Integer> steps = new TreeMap<>();
         for (int left = input.readInt(); left > 0; left--) {

@@ -31,7 +31,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a configuration of keys, or says in one sentence what is wrong. Nothing is taken of keys that do not go together. */
+/** Parses and validates the {@code maglev.*} keys. A single invalid key rejects the whole configuration. */
 final class ConfigurationParser {
     private static final int MAX_NUMBER = 999_999_999;
     private static final int MAX_PORT = 65_535;
@@ -43,7 +43,7 @@ final class ConfigurationParser {
     private static final String NAME_RULE = "a name of at most 64 letters, digits, _ and -";
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
-    /** What Linux calls network devices. */
+    /** Linux limits the name of a network device to 15 characters. */
     private static final Pattern DEVICE = Pattern.compile("[A-Za-z0-9_-]{1,15}");
 
     private static final Pattern INTERFACE = Pattern.compile("[^\\p{Cntrl}/]{1,15}");
@@ -58,7 +58,7 @@ final class ConfigurationParser {
         this.keys = keys;
     }
 
-    /** @param values without the prefix {@code maglev.} */
+    /** Parses keys that are given without the prefix {@code maglev.}. */
     static Configuration parse(SortedMap<String, String> values) throws InvalidConfigurationException {
         KeyReader keys = new KeyReader(values);
         Configuration configuration = new ConfigurationParser(keys).parse();
@@ -97,7 +97,7 @@ final class ConfigurationParser {
                 throw KeyReader.invalid(
                         "vip." + address.name() + ".addr",
                         AddressText.of(address.address()),
-                        "an address that is no end of a tunnel");
+                        "an address that is not a tunnel address");
             }
         }
         return new Configuration(
@@ -138,7 +138,7 @@ final class ConfigurationParser {
     private int tableSize(String key, int defaultSize) throws InvalidConfigurationException {
         int size = keys.number(key, defaultSize, MaglevTable.MIN_SIZE, MaglevTable.MAX_SIZE);
         if (!MaglevTable.isValidSize(size)) {
-            throw KeyReader.invalid(key, Integer.toString(size), "a prime, for instance 65537 or 655373");
+            throw KeyReader.invalid(key, Integer.toString(size), "a prime, such as 65537 or 655373");
         }
         return size;
     }
@@ -162,7 +162,7 @@ final class ConfigurationParser {
         return tunnels;
     }
 
-    /** A node that cannot reach one backend would take no table at all. */
+    /** Requires a tunnel address for each backend's family, because a data plane would reject the whole state. */
     private static void checkTunnels(
             Collection<PoolSettings> pools, Map<Integer, Inet4Address> tunnels4, Map<Integer, Inet6Address> tunnels6)
             throws InvalidConfigurationException {
@@ -193,7 +193,7 @@ final class ConfigurationParser {
         CheckType type = keys.choice(prefix + "type", CheckType.TCP, CheckType.class);
         int port = type == CheckType.ICMP ? 0 : keys.number(prefix + "port", 0, 1, MAX_PORT);
         String path = keys.text(
-                prefix + "path", "/", PATH, "a path of at most 1024 characters that begins with / and has no blank");
+                prefix + "path", "/", PATH, "a path of at most 1024 characters that begins with / and has no spaces");
         return new Check(
                 name,
                 type,
@@ -230,7 +230,7 @@ final class ConfigurationParser {
         for (int i = 1; i < backends.size(); i++) {
             if (backends.get(i).name().equals(backends.get(i - 1).name())) {
                 throw new InvalidConfigurationException("The pool " + name + " has the backend "
-                        + backends.get(i).name() + " twice; name it once.");
+                        + backends.get(i).name() + " twice; remove one entry.");
             }
         }
         if (backends.size() > size) {
@@ -243,10 +243,12 @@ final class ConfigurationParser {
                 backends,
                 checkOf(prefix, name, checks),
                 keys.number(prefix + "slow_start_ms", 0, 0, MAX_INTERVAL_MILLIS),
-                keys.has(prefix + "last_resort") ? keys.text(prefix + "last_resort", "") : null);
+                keys.has(prefix + MapKeys.REPLICATED_FALLBACK)
+                        ? keys.text(prefix + MapKeys.REPLICATED_FALLBACK, "")
+                        : null);
     }
 
-    /** Only GRE says that a packet has been sent on before. */
+    /** Requires GRE for fallback pools, because only GRE can mark a packet as already redirected. */
     private static void checkFallbacks(Map<String, PoolSettings> pools) throws InvalidConfigurationException {
         for (PoolSettings pool : pools.values()) {
             String name = pool.fallback();
@@ -258,9 +260,9 @@ final class ConfigurationParser {
                     || other.equals(pool)
                     || other.backends().stream().anyMatch(backend -> backend.encapsulation() != Encapsulation.GRE)) {
                 throw KeyReader.invalid(
-                        "pool." + pool.name() + ".last_resort",
+                        "pool." + pool.name() + ".fallback (or last_resort)",
                         name,
-                        "another pool, whose backends all have the encap gre");
+                        "the name of another pool whose backends all use encap gre");
             }
         }
     }

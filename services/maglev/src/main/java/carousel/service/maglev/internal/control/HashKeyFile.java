@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The hash key that this node brings into a cluster that has none: the same at each start, since data planes that have gone on meanwhile know their flows
- * by it.
+ * Stores the hash key that this node proposes to a cluster without one. The key must survive restarts, because
+ * persistent data planes identify their flows by it.
  */
 final class HashKeyFile {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
@@ -57,9 +57,11 @@ final class HashKeyFile {
             if (KEY.matcher(key).matches()) {
                 return key;
             }
-            LOG.warn("{} is not 32 hexadecimal digits and is written anew; flows may move.", file);
+            LOG.warn(
+                    "{} does not contain 32 hexadecimal digits. A new hash key will be generated, so flows may move.",
+                    file);
         } catch (NoSuchFileException e) {
-            LOG.debug("{} is not there yet", file);
+            LOG.debug("{} does not exist yet", file);
         } catch (IOException e) {
             LOG.warn("{} cannot be read, so flows may move: {}", file, FileErrors.reason(e));
         }
@@ -75,10 +77,7 @@ final class HashKeyFile {
             Files.writeString(newFile, key + "\n");
             Files.move(newFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            LOG.warn(
-                    "{} cannot be written, so flows may move when this node starts again: {}",
-                    file,
-                    FileErrors.reason(e));
+            LOG.warn("{} cannot be written, so flows may move when this node restarts: {}", file, FileErrors.reason(e));
         }
     }
 }

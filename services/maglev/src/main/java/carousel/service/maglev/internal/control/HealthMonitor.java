@@ -97,7 +97,7 @@ final class HealthMonitor {
                 isDead = !isAlive;
                 contraryResults = 0;
                 LOG.info(
-                        "{} is found {} by the check {}",
+                        "Backend {} was found {} by the health check {}",
                         probe.address().getHostAddress(),
                         isAlive ? "alive" : "dead",
                         check.name());

@@ -127,7 +127,7 @@ public final class Installer {
         } catch (IOException | RuntimeException | LinkageError e) {
             String message = String.valueOf(e.getMessage());
             if (!message.equals(problems.put(plane.name(), message))) {
-                LOG.error("The data plane {} does not follow: {}", plane.name(), message);
+                LOG.error("Cannot update the data plane {}: {}", plane.name(), message);
             }
         }
     }
@@ -237,7 +237,8 @@ public final class Installer {
                 }
             } catch (TimeoutException | ExecutionException e) {
                 LOG.error(
-                        "Addresses may not be withdrawn: maglev.hook has not ended within {} s.", HOOK_TIMEOUT_SECONDS);
+                        "maglev.hook did not exit within {} s. Routers may still send packets to this node.",
+                        HOOK_TIMEOUT_SECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

@@ -10,16 +10,16 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.regex.Pattern;
 
-/** Reads values out of keys, and knows which keys nobody asked for. */
+/** Reads typed values from keys, and records which keys were read so that unknown keys can be rejected. */
 final class KeyReader {
     private static final String PREFIX = "maglev.";
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
 
-    /** What a map takes for a key (services reference 5.1): a member of the group may say anything. */
+    /** The valid cmap key names (services reference 5.1). Keys from other group members are not trusted. */
     private static final Pattern KEY =
             Pattern.compile("[a-zA-Z0-9._/:-]{1," + (Icmap.MAX_KEY_LENGTH - PREFIX.length()) + "}");
 
-    /** With an IPv4 address in its end. */
+    /** The length of an IPv6 literal that ends in an IPv4 address. */
     private static final int MAX_ADDRESS_LENGTH = 45;
 
     private static final int MAX_SHOWN_LENGTH = 80;
@@ -27,7 +27,7 @@ final class KeyReader {
     private final SortedMap<String, String> values;
     private final Set<String> read = new HashSet<>();
 
-    /** @param values without the prefix {@code maglev.} */
+    /** Reads keys that are given without the prefix {@code maglev.}. */
     KeyReader(SortedMap<String, String> values) {
         this.values = values;
     }
@@ -48,7 +48,7 @@ final class KeyReader {
         throw invalid(key, text, "a number from " + min + " to " + max);
     }
 
-    /** A text that fits a pattern. */
+    /** Returns a string that must match the pattern. */
     String text(String key, String defaultValue, Pattern pattern, String expected)
             throws InvalidConfigurationException {
         String text = text(key, defaultValue);
@@ -66,7 +66,7 @@ final class KeyReader {
         throw invalid(key, text, "yes or no");
     }
 
-    /** One of an enumeration's constants, written small. */
+    /** Returns the enum constant whose lower-case name is the value. */
     <E extends Enum<E>> E choice(String key, E defaultValue, Class<E> kind) throws InvalidConfigurationException {
         String text = text(key, name(defaultValue));
         StringBuilder expected = new StringBuilder();
@@ -83,7 +83,7 @@ final class KeyReader {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** An address in numbers: names would be looked up at each node for itself. */
+    /** Returns an IP address. Host names are rejected, because nodes could resolve them differently. */
     InetAddress address(String key, String defaultValue) throws InvalidConfigurationException {
         return literal(key, text(key, defaultValue));
     }
@@ -94,12 +94,14 @@ final class KeyReader {
                 return AddressLiteral.parse(text);
             }
         } catch (IllegalArgumentException e) {
-            // said below
+            // reported below
         }
         throw invalid(key, text, "an IP address");
     }
 
-    /** The names behind a prefix: of {@code vip.web.port} and {@code vip.web.addr} it is {@code web}. What is after a name has no dot. */
+    /**
+     * Returns the section names under a prefix, such as {@code web} for {@code vip.web.port}. Names may contain dots.
+     */
     Set<String> names(String prefix) {
         Set<String> names = new LinkedHashSet<>();
         for (String key : values.tailMap(prefix).keySet()) {
@@ -114,7 +116,7 @@ final class KeyReader {
         return names;
     }
 
-    /** The last words of keys directly below a prefix. */
+    /** Returns all keys that start with the prefix, without that prefix. */
     Set<String> suffixes(String prefix) {
         Set<String> suffixes = new LinkedHashSet<>();
         for (String key : values.tailMap(prefix).keySet()) {
@@ -134,12 +136,12 @@ final class KeyReader {
         return values.containsKey(key);
     }
 
-    /** Refuses a key that nobody has asked for: it is mistyped. */
+    /** Rejects any key that the parser has not read, because it is probably mistyped. */
     void checkAllRead() throws InvalidConfigurationException {
         for (String key : values.keySet()) {
             if (!read.contains(key) || !isWellFormed(key)) {
                 throw new InvalidConfigurationException(
-                        "The key " + PREFIX + printable(key) + " is unknown; docs/maglev.md lists all.");
+                        "The key " + PREFIX + printable(key) + " is unknown; see docs/maglev.md for the valid keys.");
             }
         }
     }
@@ -149,7 +151,7 @@ final class KeyReader {
                 PREFIX + printable(key) + " is \"" + printable(value) + "\", expected " + expected + ".");
     }
 
-    /** One line that cannot steer a terminal. */
+    /** Returns the string as one short line without terminal control characters. */
     private static String printable(String text) {
         String line = text.replaceAll("\\p{Cntrl}", "?");
         return line.length() > MAX_SHOWN_LENGTH ? line.substring(0, MAX_SHOWN_LENGTH) + "..." : line;

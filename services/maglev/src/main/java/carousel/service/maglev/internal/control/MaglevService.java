@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Balances while there are a node, a map and process groups; each may come and go, on any thread. It sends no messages of its own, for the
- * balancers are a process group.
+ * Runs a balancer while the node, cmap and CPG are all available. Each may be bound or unbound on any thread. The
+ * service has no ring messages of its own, because the balancers communicate through a process group.
  */
 public final class MaglevService implements LocalService {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
@@ -58,13 +58,13 @@ public final class MaglevService implements LocalService {
         this.disk = disk;
     }
 
-    /** There is a map. */
+    /** Sets the cmap service. */
     public void bindMap(Icmap newMap) {
         map = newMap;
         restartOnLoop();
     }
 
-    /** A map has gone, perhaps behind the coming of another. */
+    /** Removes the cmap service, unless it has already been replaced. */
     public void unbindMap(Icmap oldMap) {
         if (oldMap.equals(map)) {
             map = null;
@@ -72,13 +72,13 @@ public final class MaglevService implements LocalService {
         }
     }
 
-    /** There are process groups. */
+    /** Sets the CPG service. */
     public void bindCpg(Cpg newCpg) {
         cpg = newCpg;
         restartOnLoop();
     }
 
-    /** Process groups have gone, perhaps behind the coming of others. */
+    /** Removes the CPG service, unless it has already been replaced. */
     public void unbindCpg(Cpg oldCpg) {
         if (oldCpg.equals(cpg)) {
             cpg = null;
@@ -86,12 +86,12 @@ public final class MaglevService implements LocalService {
         }
     }
 
-    /** There is somebody who knows of quorum. */
+    /** Sets the quorum service. */
     public void bindQuorum(Quorum newQuorum) {
         quorum = newQuorum;
     }
 
-    /** Without anybody who knows of quorum the configuration may be changed. */
+    /** Removes the quorum service. Without one, configuration changes are always allowed. */
     public void unbindQuorum(Quorum oldQuorum) {
         if (oldQuorum.equals(quorum)) {
             quorum = null;
@@ -101,7 +101,7 @@ public final class MaglevService implements LocalService {
     private void restartOnLoop() {
         ServiceContext node = context;
         if (node != null) {
-            var unused = node.loop().tryExecute(this::restart);
+            node.loop().tryExecute(this::restart);
         }
     }
 
@@ -116,10 +116,12 @@ public final class MaglevService implements LocalService {
         }
         try {
             prober = new NetworkProber(task -> {
-                var unused = node.loop().tryExecute(task);
+                node.loop().tryExecute(task);
             });
         } catch (IOException e) {
-            LOG.error("Backends cannot be asked, and nothing is balanced; restart the node: {}", e.getMessage());
+            LOG.error(
+                    "The load balancer is disabled, because its health checks cannot start: {}. Restart the node.",
+                    e.getMessage());
             return;
         }
         balancer = new Balancer(node.nodeId(), node.loop(), keys, groups, this::isQuorate, hashKey, installer, prober);
@@ -133,7 +135,7 @@ public final class MaglevService implements LocalService {
     private void readHashKey(ServiceContext node, Path stateDirectory) {
         HashKeyFile file = new HashKeyFile(stateDirectory, disk);
         String fresh = newHashKey();
-        var unused = node.loop().tryExecute(() -> {
+        node.loop().tryExecute(() -> {
             if (node.equals(context)) {
                 ownHashKey = () -> file.key(() -> fresh);
                 restart();
@@ -165,7 +167,7 @@ public final class MaglevService implements LocalService {
         }
     }
 
-    /** What the balancer says of itself; empty values while there is none, or the node's loop does not get to it within some seconds. */
+    /** Returns the balancer's status. It is empty if no balancer runs or the loop does not respond within 5 s. */
     public CompletableFuture<Report> report() {
         CompletableFuture<Report> result = new CompletableFuture<>();
         ServiceContext node = context;
@@ -189,13 +191,13 @@ public final class MaglevService implements LocalService {
     }
 
     /**
-     * How the control side stands.
+     * The status of the control plane.
      *
-     * @param problem why the map's keys are not followed; empty when they are
-     * @param steps backends that get less than their share yet, by pool and name with a slash between, of ten
-     * @param dead names of checks with addresses that most nodes find dead
-     * @param probes to this node, by the same names
-     * @param weights of backends, named as the steps are
+     * @param problem why the keys in the map are not in effect; empty if they are
+     * @param steps the current step, out of ten, of each backend in slow start, by {@code POOL/BACKEND}
+     * @param dead the names of the probes that a majority of the nodes finds dead
+     * @param probes this node's health check statistics, by probe name
+     * @param weights the configured weights, by {@code POOL/BACKEND}
      */
     public record Report(
             String problem,

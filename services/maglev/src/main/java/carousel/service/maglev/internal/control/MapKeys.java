@@ -8,13 +8,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** The keys {@code maglev.} of this node's map, by which people say what they want and see what all have. */
+/** The {@code maglev.*} keys in this node's map. Users write their changes there and read the agreed configuration. */
 final class MapKeys {
     static final String PREFIX = "maglev.";
 
     /** The key that names a program, which runs as root. It is never sent to other nodes or accepted from them. */
     static final String HOOK = "hook";
+
+    /**
+     * Nodes of release 0.2.0 reject a configuration with an unknown key. The key {@code pool.POOL.fallback} is
+     * therefore replicated under its deprecated name, {@code pool.POOL.last_resort}.
+     */
+    static final String REPLICATED_FALLBACK = "last_resort";
+
+    private static final Pattern FALLBACK_KEY = Pattern.compile("(pool\\.[^.]+\\.)fallback");
+    private static final Pattern REPLICATED_FALLBACK_KEY = Pattern.compile("(pool\\.[^.]+\\.)" + REPLICATED_FALLBACK);
 
     private final Icmap map;
 
@@ -30,15 +41,33 @@ final class MapKeys {
                 && value.getBytes(StandardCharsets.UTF_8).length <= Icmap.MAX_VALUE_BYTES;
     }
 
-    /** All that the nodes agree on, without the prefix. */
+    /** Returns the keys that the nodes replicate, without the prefix. */
     SortedMap<String, String> read() {
+        Map<String, String> keys = new HashMap<>();
+        map.entries(PREFIX).forEach((key, value) -> keys.put(key, value.toString()));
+        return replicated(keys);
+    }
+
+    /** Selects the replicated keys from a map or file, and gives them the names that they have in the group. */
+    static SortedMap<String, String> replicated(Map<String, String> all) {
         SortedMap<String, String> keys = new TreeMap<>();
-        map.entries(PREFIX).forEach((key, value) -> keys.put(key.substring(PREFIX.length()), value.toString()));
+        all.forEach((key, value) -> {
+            if (!key.startsWith(PREFIX)) {
+                return;
+            }
+            String name = key.substring(PREFIX.length());
+            Matcher fallback = FALLBACK_KEY.matcher(name);
+            if (fallback.matches()) {
+                keys.put(fallback.group(1) + REPLICATED_FALLBACK, value); // overrides the deprecated key
+            } else {
+                keys.putIfAbsent(name, value);
+            }
+        });
         keys.remove(HOOK);
         return keys;
     }
 
-    /** What has to change to make one set of keys the other. */
+    /** Returns the changes that turn one set of keys into the other. An empty value is a deletion. */
     static SortedMap<String, Optional<String>> difference(
             SortedMap<String, String> from, SortedMap<String, String> to) {
         SortedMap<String, Optional<String>> changes = new TreeMap<>();
@@ -51,17 +80,33 @@ final class MapKeys {
         return changes;
     }
 
-    /** Writes what the nodes have changed, and leaves alone what somebody is about to change here. */
+    /** Writes only the keys that the group has changed, so that pending local changes of other keys are kept. */
     void applyChanges(SortedMap<String, String> before, SortedMap<String, String> agreed) {
         Map<String, CmapValue> values = new HashMap<>();
         difference(before, agreed).forEach((key, value) -> {
-            CmapValue present = map.get(PREFIX + key);
+            String localKey = localKey(key);
+            if (!localKey.equals(PREFIX + key)) {
+                map.delete(PREFIX + key); // a stale value must not reappear when the current key is deleted
+            }
+            CmapValue present = map.get(localKey);
             if (value.isEmpty()) {
-                map.delete(PREFIX + key);
+                map.delete(localKey);
             } else if (present == null || !present.toString().equals(value.get())) {
-                values.put(PREFIX + key, CmapValue.of(value.get()));
+                values.put(localKey, CmapValue.of(value.get()));
             }
         });
         map.setAll(values);
+    }
+
+    /** Returns the map's key for a replicated key. A fallback keeps its deprecated name unless the map has the new one. */
+    private String localKey(String key) {
+        Matcher deprecated = REPLICATED_FALLBACK_KEY.matcher(key);
+        if (deprecated.matches()) {
+            String current = PREFIX + deprecated.group(1) + "fallback";
+            if (map.get(current) != null) {
+                return current;
+            }
+        }
+        return PREFIX + key;
     }
 }

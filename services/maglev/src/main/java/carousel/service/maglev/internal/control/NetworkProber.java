@@ -56,7 +56,7 @@ final class NetworkProber implements Prober, AutoCloseable {
         try {
             pings.execute(() -> onLoop.accept(isReachable(probe)));
         } catch (RejectedExecutionException e) {
-            LOG.debug("Health checks have ended", e);
+            LOG.debug("Health checks have stopped", e);
         }
     }
 
@@ -90,7 +90,9 @@ final class NetworkProber implements Prober, AutoCloseable {
             }
             open().forEach(HealthCheckAttempt::abandon);
         } catch (IOException e) {
-            LOG.error("Backends are not asked any more, and stay what they are; restart the node: {}", e.getMessage());
+            LOG.error(
+                    "Health checks have stopped, so backends keep their current state: {}. Restart the node.",
+                    e.getMessage());
         }
     }
 

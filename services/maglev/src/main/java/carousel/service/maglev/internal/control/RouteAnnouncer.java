@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a program of the administrator tell routers which addresses this node serves: {@code PROGRAM announce|withdraw ADDRESS}. What fails is tried again.
- * The program may hang, so it has a thread of its own.
+ * Runs the administrator's hook, {@code PROGRAM announce|withdraw ADDRESS}, so that routers learn which addresses this
+ * node serves. Failed runs are retried. The hook may hang, so it runs on its own thread.
  */
 public final class RouteAnnouncer {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
@@ -31,7 +31,7 @@ public final class RouteAnnouncer {
     private volatile String requestedProgram = "";
     private volatile Set<InetAddress> served = Set.of();
 
-    // The thread's.
+    // Confined to the hook thread.
 
     private String program = "";
     private final Set<InetAddress> announced = new HashSet<>();
@@ -39,9 +39,11 @@ public final class RouteAnnouncer {
     private long lastAttemptNanos;
 
     /**
-     * @param thread runs one task after another; what it is given may block
-     * @param nanoTime for the pause before another try
-     * @param timeout how long the program may run
+     * Creates an announcer without a hook.
+     *
+     * @param thread runs tasks one at a time; the tasks may block
+     * @param nanoTime the clock for the retry delay
+     * @param timeout the maximum duration of one run of the hook
      */
     public RouteAnnouncer(Executor thread, LongSupplier nanoTime, Duration timeout) {
         this.thread = thread;
@@ -49,7 +51,7 @@ public final class RouteAnnouncer {
         this.timeout = timeout;
     }
 
-    /** Another program says it from now on; empty for none. */
+    /** Replaces the hook program. An empty string disables it. */
     void setHook(String newProgram) {
         if (!newProgram.equals(requestedProgram)) {
             requestedProgram = newProgram;
@@ -57,7 +59,7 @@ public final class RouteAnnouncer {
         }
     }
 
-    /** This node serves these addresses now. */
+    /** Sets the addresses that this node serves. */
     void setAddresses(Set<InetAddress> addresses) {
         if (!addresses.equals(served)) {
             served = Set.copyOf(addresses);
@@ -65,7 +67,7 @@ public final class RouteAnnouncer {
         }
     }
 
-    /** Tries again what has failed, not too often. */
+    /** Retries failed runs, at most once per retry delay. */
     void retryFailed() {
         execute(() -> {
             if (isFailing && nanoTime.getAsLong() - lastAttemptNanos >= RETRY_DELAY_NANOS) {
@@ -74,7 +76,7 @@ public final class RouteAnnouncer {
         });
     }
 
-    /** Withdraws everything; the result says whether there was anything that routers knew of. */
+    /** Withdraws all addresses. The result is whether any address had been announced. */
     CompletableFuture<Boolean> withdrawAll() {
         CompletableFuture<Boolean> end = new CompletableFuture<>();
         execute(() -> {
@@ -99,7 +101,7 @@ public final class RouteAnnouncer {
         lastAttemptNanos = nanoTime.getAsLong();
         String requested = requestedProgram;
         if (!requested.equals(program)) {
-            announced.forEach(address -> runHook("withdraw", address)); // by the program that has announced them
+            announced.forEach(address -> runHook("withdraw", address)); // with the hook that announced them
             announced.clear();
             program = requested;
         }
@@ -120,12 +122,12 @@ public final class RouteAnnouncer {
         String problem = run(command);
         if (!problem.isEmpty()) {
             isFailing = true;
-            LOG.error("maglev.hook: \"{}\" {}.", String.join(" ", command), problem);
+            LOG.error("maglev.hook failed: \"{}\" {}.", String.join(" ", command), problem);
         }
         return problem.isEmpty();
     }
 
-    /** Why the command has failed; empty when it has not. */
+    /** Runs the command. Returns why it failed, or an empty string on success. */
     private String run(List<String> command) {
         try {
             Process process = ChildProcesses.builder(command)
@@ -135,16 +137,16 @@ public final class RouteAnnouncer {
                     .start();
             if (process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 int status = process.exitValue();
-                return status == 0 ? "" : "ended with status " + status + "; run it by hand to see why";
+                return status == 0 ? "" : "exited with status " + status + ". Run it manually to see its output";
             }
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
-            return "did not end within " + timeout.toSeconds() + " s and was killed";
+            return "did not exit within " + timeout.toSeconds() + " s and was killed";
         } catch (IOException e) {
-            return "does not run: " + e.getMessage();
+            return "could not be started: " + e.getMessage();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return "was not awaited, because the node ends";
+            return "was interrupted, because the node is stopping";
         }
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class StartupGate {
     /** The problem reported while the planes are left unchanged. */
     static final String WAITING =
-            "There is no quorum yet, so data planes go on with what they had before this node started, for ten seconds at most.";
+            "Waiting up to 10 s for quorum. Until then, persistent data planes keep the state from before this node started.";
 
     private static final long QUORUM_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 

@@ -148,7 +148,7 @@ final class StateFactory {
             digest.update(bytes.flip());
             return HexFormat.of().formatHex(digest.digest());
         } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java has SHA-256", e);
+            throw new AssertionError("Every JVM must support SHA-256.", e);
         }
     }
 

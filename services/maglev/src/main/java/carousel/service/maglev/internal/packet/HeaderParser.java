@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Parses the IP header and enough of the transport header to identify the flow. Trims any bytes after the packet. */
-final class HeaderParser {
+public final class HeaderParser {
     static final int V4_BYTES = 20;
     static final int V6_BYTES = 40;
 
@@ -22,7 +22,7 @@ final class HeaderParser {
     /**
      * Parses the packet between start and end. Returns null for a valid packet or fragment, otherwise the drop reason.
      */
-    static @Nullable DropReason read(PacketContext packet) {
+    public static @Nullable DropReason read(PacketContext packet) {
         if (packet.length() < 1) {
             return DropReason.SHORT;
         }

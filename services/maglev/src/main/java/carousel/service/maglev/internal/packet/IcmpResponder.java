@@ -6,7 +6,7 @@ import carousel.service.maglev.internal.packet.ip.Protocol;
 import java.nio.ByteBuffer;
 
 /** Builds the ICMP messages that the balancer sends to clients from a virtual address. */
-final class IcmpResponder {
+public final class IcmpResponder {
     private static final int TIME_TO_LIVE = 64;
     private static final int ICMP_BYTES = 8;
     private static final int CHECKSUM = 2;
@@ -55,7 +55,7 @@ final class IcmpResponder {
     }
 
     /** Turns an echo request into its reply in place, and sends it. */
-    void echo(PacketContext packet, PacketSender sender) {
+    public void echo(PacketContext packet, PacketSender sender) {
         ByteBuffer bytes = packet.bytes;
         Flow flow = packet.flow;
         int start = packet.start;

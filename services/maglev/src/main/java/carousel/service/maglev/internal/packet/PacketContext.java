@@ -36,10 +36,10 @@ public final class PacketContext {
     }
 
     /** Holds the packet between start and end, with {@link Encapsulator#HEADROOM} free bytes before it. */
-    ByteBuffer bytes = EMPTY;
+    public ByteBuffer bytes = EMPTY;
 
-    int start;
-    int end;
+    public int start;
+    public int end;
     public long nowNanos;
 
     /** The length on arrival, before any decapsulation or encapsulation. */
@@ -55,12 +55,12 @@ public final class PacketContext {
     public final Flow flow = new Flow();
 
     /** The offset of the transport header. */
-    int transport;
+    public int transport;
 
     public int tcpFlags;
     int trafficClass;
     boolean dontFragment;
-    boolean isFragment;
+    public boolean isFragment;
     boolean isFirstFragment;
 
     /** The protocol that all fragments of the datagram share. For IPv6 it is the one in the fragment header. */
@@ -80,13 +80,13 @@ public final class PacketContext {
     public long hash;
     public boolean isKnown;
 
-    /** The selection's {@code moment} when {@link BackendSelector#prepare} looked up the flow. */
+    /** The selector's cache version when {@link BackendSelector#prepare} looked up the flow. */
     public long cacheVersion;
 
     @Nullable
     DropReason reason;
 
-    void reset(ByteBuffer packet, int from, int to, long now) {
+    public void reset(ByteBuffer packet, int from, int to, long now) {
         bytes = packet;
         start = from;
         end = to;

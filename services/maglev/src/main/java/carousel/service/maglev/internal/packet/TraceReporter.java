@@ -36,7 +36,7 @@ final class TraceReporter {
         InetAddress from = client.getAddress() instanceof Inet4Address ? settings.tunnel4() : settings.tunnel6();
         if (from != null) {
             String text = service.address().name() + ": to " + target.backend.name() + " of pool " + target.pool
-                    + ", for its flow is " + (packet.isKnown ? "known" : "new") + "\n";
+                    + (packet.isKnown ? ", known flow\n" : ", new flow\n");
             int end = write(from.getAddress(), client, text.getBytes(StandardCharsets.UTF_8));
             sender.send(message, 0, end);
         }

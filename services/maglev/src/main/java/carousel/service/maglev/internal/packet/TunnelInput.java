@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Decapsulates the packets that routers and other balancers send through tunnels. */
-final class TunnelInput {
+public final class TunnelInput {
     private static final int HAS_CHECKSUM = 0x8000;
     private static final int HAS_ROUTING = 0x4800;
     private static final int HAS_KEY = 0x2000;
@@ -22,7 +22,7 @@ final class TunnelInput {
     /**
      * Removes the outer headers and parses the inner packet. Returns null if it is valid, otherwise the drop reason.
      */
-    static @Nullable DropReason decapsulate(PacketContext packet, int guePort) {
+    public static @Nullable DropReason decapsulate(PacketContext packet, int guePort) {
         if (packet.isFragment) {
             return DropReason.OUTER_FRAGMENT;
         }

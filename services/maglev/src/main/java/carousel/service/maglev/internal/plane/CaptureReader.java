@@ -44,7 +44,7 @@ final class CaptureReader {
         this.input = input;
         ByteBuffer header = read(FILE_HEADER_BYTES);
         if (header == null) {
-            throw new IOException("The file is empty; expected a capture in the format pcap.");
+            throw new IOException("The file is empty; expected a capture in pcap format.");
         }
         int magic = header.getInt(0);
         boolean isBigEndian = magic == MICROSECONDS || magic == NANOSECONDS;
@@ -52,12 +52,12 @@ final class CaptureReader {
         magic = header.order(order).getInt(0);
         if (magic != MICROSECONDS && magic != NANOSECONDS) {
             throw new IOException(
-                    "The file is no capture in the format pcap; \"tcpdump -r FILE -w NEW\" makes one of a pcapng.");
+                    "The file is not in pcap format; convert a pcapng file with \"tcpdump -r FILE -w NEW\".");
         }
         nanosPerUnit = magic == NANOSECONDS ? 1 : NANOS_PER_MICRO;
         link = header.getInt(20) & 0xffff;
         if (link != ETHERNET && link != RAW && link != BSD_RAW && link != IPV4 && link != IPV6) {
-            throw new IOException("The capture is of links of type " + link + ", expected Ethernet (1) or IP (101).");
+            throw new IOException("The capture has link type " + link + ", expected Ethernet (1) or IP (101).");
         }
     }
 
@@ -77,7 +77,7 @@ final class CaptureReader {
             }
             ByteBuffer frame = read(length);
             if (frame == null && length > 0) {
-                throw new EOFException("The capture ends within a packet.");
+                throw new EOFException("The capture is truncated in the middle of a packet.");
             }
             long nanos = (header.getInt(0) & 0xffff_ffffL) * MICROS_PER_SECOND * NANOS_PER_MICRO
                     + (header.getInt(4) & 0xffff_ffffL) * nanosPerUnit;
@@ -110,7 +110,7 @@ final class CaptureReader {
             return null;
         }
         if (bytes.length < length) {
-            throw new EOFException("The capture ends within a packet.");
+            throw new EOFException("The capture is truncated in the middle of a packet.");
         }
         return ByteBuffer.wrap(bytes);
     }

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Has the kernel send packets for virtual and tunnel addresses to a device, by the program {@code ip} of iproute2. */
+/** Routes the virtual addresses and tunnel addresses to a device, using the program {@code ip} from iproute2. */
 final class Routes {
     private static final long TIMEOUT_SECONDS = 10;
 
@@ -28,9 +28,9 @@ final class Routes {
     }
 
     /**
-     * Sets the device up, and its routes to those of a state.
+     * Brings the device up and updates its routes to match the state.
      *
-     * @throws IOException with what {@code ip} says
+     * @throws IOException with the output of {@code ip} if it fails
      */
     void apply(ForwardingState state) throws IOException {
         Set<InetAddress> wanted = new LinkedHashSet<>();
@@ -62,7 +62,7 @@ final class Routes {
                     .redirectErrorStream(true)
                     .start();
         } catch (IOException e) {
-            throw new IOException("The program ip does not run; install iproute2.", e);
+            throw new IOException("Cannot run the program ip. Install iproute2.", e);
         }
         try (OutputStream input = process.getOutputStream()) {
             input.write(commands.getBytes(StandardCharsets.US_ASCII));
@@ -70,16 +70,16 @@ final class Routes {
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         try {
             if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
-                throw new IOException(
-                        "Routes to the device cannot be set: " + output.strip().replace('\n', ' '));
+                throw new IOException("Cannot set the routes to the TUN device: "
+                        + output.strip().replace('\n', ' '));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("Interrupted while routes were set.", e);
+            throw new IOException("Interrupted while setting routes.", e);
         }
     }
 
-    /** What is written to the device has to be forwarded; what comes in from the network is the administrator's matter. */
+    /** Enables forwarding on this device only. The administrator must enable it on the ingress interfaces. */
     private void enableForwarding(Set<InetAddress> wanted) throws IOException {
         Path settings = Path.of("/proc/sys/net");
         Files.writeString(settings.resolve("ipv4/conf").resolve(device).resolve("forwarding"), "1");

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.IntFunction;
 
 /** A TUN device. One thread reads and waits; any thread may call {@link #wake} and {@link #close}. */
-final class TunDevice implements AutoCloseable {
+public final class TunDevice implements AutoCloseable {
     private static final int READ_WRITE = 2;
     private static final int NON_BLOCKING = 0x800;
     private static final int CLOSE_ON_EXEC = 0x80000;
@@ -73,6 +73,12 @@ final class TunDevice implements AutoCloseable {
         return new TunDevice(descriptor, calls.apply(descriptor), wakeupDescriptor);
     }
 
+    /** Creates a device that is removed when it is closed, for programs outside a node. */
+    public static TunDevice openTemporary(String name) throws IOException {
+        LibC.load();
+        return open(name, false, PacketCalls.ByJna::new);
+    }
+
     private static long address(Memory memory) {
         return Pointer.nativeValue(memory);
     }
@@ -82,36 +88,36 @@ final class TunDevice implements AutoCloseable {
         LibC.close(descriptor);
         String remedy = switch (errno) {
             case LibC.EPERM -> "run the node as root or with CAP_NET_ADMIN.";
-            case LibC.EBUSY -> "another program uses it: end that, or give this node another maglev.device.";
+            case LibC.EBUSY -> "another process uses it. Stop that process, or change maglev.device.";
             default -> "see the kernel's log.";
         };
-        return new IOException("The device " + name + " cannot be made (" + LibC.strerror(errno) + "); " + remedy);
+        return new IOException("Cannot create the TUN device " + name + " (" + LibC.strerror(errno) + "); " + remedy);
     }
 
     /** Sets whether the device remains after it is closed. */
     synchronized void persist(boolean persistent) throws IOException {
         if (!isClosed && LibC.ioctl(descriptor, SET_PERSISTENT, persistent ? 1 : 0) < 0) {
-            throw new IOException("The device cannot be made to " + (persistent ? "stay" : "go") + ": "
+            throw new IOException("Cannot make the TUN device " + (persistent ? "persistent" : "temporary") + ": "
                     + LibC.strerror(Native.getLastError()));
         }
     }
 
     /** Reads a packet to a memory address. Returns its length, or 0 if none is available. */
-    int read(long address, int capacityBytes) throws IOException {
+    public int read(long address, int capacityBytes) throws IOException {
         try {
             return calls.read(address, capacityBytes);
         } catch (IOException e) {
-            throw new IOException("The device cannot be read: " + e.getMessage(), e);
+            throw new IOException("Cannot read from the TUN device: " + e.getMessage(), e);
         }
     }
 
     /** Writes a packet for the kernel to route. Returns false if the kernel rejects it. */
-    boolean write(long address, int length) {
+    public boolean write(long address, int length) {
         return calls.write(address, length);
     }
 
     /** Blocks until a packet arrives, {@link #wake} is called, or the timeout expires. */
-    void await(int timeoutMillis) {
+    public void await(int timeoutMillis) {
         LibC.poll(address(polled), 2, timeoutMillis);
     }
 

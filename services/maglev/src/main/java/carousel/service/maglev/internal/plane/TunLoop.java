@@ -70,7 +70,7 @@ final class TunLoop {
                 }
             }
         } catch (IOException e) {
-            LOG.error("No packets are forwarded any more: {}", e.getMessage());
+            LOG.error("The TUN data plane has stopped forwarding: {}", e.getMessage());
         } finally {
             device.close();
         }

@@ -69,11 +69,13 @@ public final class TunPlane implements DataPlane, AutoCloseable {
             LibC.load();
         } catch (UnsatisfiedLinkError | NoClassDefFoundError e) {
             throw new IOException(
-                    "JNA cannot load its native library (" + e.getMessage() + "); see java.io.tmpdir.", e);
+                    "JNA cannot load its native library (" + e.getMessage()
+                            + "). Check that java.io.tmpdir is writable and not mounted noexec.",
+                    e);
         }
         TunLoop opened = new TunLoop(TunDevice.open(name, persistent, PacketCalls::fastest), forwarder, nanoTime);
         opened.start();
-        LOG.info("Forwarding by the device {}", name);
+        LOG.info("Forwarding packets through the TUN device {}", name);
         return opened;
     }
 

@@ -28,7 +28,7 @@ final class UnreadPackets {
                     .mapToLong(line -> count(line.substring(device.length() + 1)))
                     .sum();
         } catch (IOException e) {
-            LOG.debug("The kernel does not tell of packets that were not read", e);
+            LOG.debug("Cannot read the drop counters of the TUN device", e);
             return 0;
         }
     }

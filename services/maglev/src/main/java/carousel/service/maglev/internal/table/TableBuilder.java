@@ -25,7 +25,7 @@ final class TableBuilder {
     private long round = 1;
     private int backend;
 
-    /** Prepares an empty table. {@code heaviest} is the largest weight and must be positive. */
+    /** Prepares an empty table. {@code maxWeight} is the largest weight and must be positive. */
     TableBuilder(List<String> names, int[] weights, int maxWeight, int size) {
         this.weights = weights;
         this.maxWeight = maxWeight;

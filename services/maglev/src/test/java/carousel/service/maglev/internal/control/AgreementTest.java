@@ -14,11 +14,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Members of a group whose messages the test brings to the others when it likes. */
+/** Tests group members whose messages are delivered manually. */
 class AgreementTest {
     private static final Set<String> DEAD = Set.of("web 10.77.0.11");
 
-    /** A member, what it has said, and how often it was told that others came first. */
+    /** A member with its sent messages and the number of its discarded proposals. */
     private static final class Member implements Agreement.Listener {
         final GroupMember id;
         final List<ByteBuffer> sent = new ArrayList<>();
@@ -32,7 +32,7 @@ class AgreementTest {
 
         @Override
         public void agreed(AgreedState now) {
-            // the test looks itself
+            // the tests read the state directly
         }
 
         @Override
@@ -65,7 +65,7 @@ class AgreementTest {
         return ids;
     }
 
-    /** Everybody hears what these members have said, and what they say to that. */
+    /** Delivers these members' messages to each other until none is left. */
     private static void deliver(Member... members) {
         for (boolean isQuiet = false; !isQuiet; ) {
             isQuiet = true;
@@ -96,7 +96,7 @@ class AgreementTest {
         assertEquals("1300", second.mtu());
     }
 
-    /** Messages may still reach a node that the others have lost. They are many, and none of them counts beside one that was made with quorum. */
+    /** An isolated node may still receive messages. However many they are, a change made with quorum is newer. */
     @Test
     void prefersChangeMadeAfterPartition() throws InvalidConfigurationException {
         Member first = new Member(1, "1500");
@@ -118,7 +118,7 @@ class AgreementTest {
         assertEquals(first.agreement.agreed(), lost.agreement.agreed());
     }
 
-    /** If nobody has decided anything meanwhile, it is not lost either. */
+    /** Such a change is kept if no other change was made meanwhile. */
     @Test
     void adoptsChangeThatOnlyOneMemberReceived() throws InvalidConfigurationException {
         Member first = new Member(1, "1500");

@@ -38,7 +38,7 @@ class BalancerMessagesTest {
                 assertEquals(Optional.of(message), BalancerMessages.decode(BalancerMessages.encode(message))));
     }
 
-    /** Anybody may join a process group and say anything. */
+    /** Any client may join a process group and send any bytes. */
     @Test
     void ignoresMalformedMessages() {
         Random random = new Random(5);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Balancers that agree on configuration and health, in virtual time. */
@@ -44,7 +45,7 @@ class ClusterTest {
         assertEquals(1, backends.size());
     }
 
-    /** Keys that are set one by one do not go together before the last. */
+    /** When keys are set one by one, the configuration is invalid until the last is set. */
     @Test
     void ignoresIncompleteChange() {
         cluster.start();
@@ -135,7 +136,7 @@ class ClusterTest {
         cluster.assertAllEqual();
     }
 
-    /** With the death of a node its vote is gone: one of two is no majority, but of one it is. */
+    /** A dead node's vote no longer counts. One of two is not a majority, but one of one is. */
     @Test
     void countsOnlyVotesOfCurrentMembers() {
         cluster.start();
@@ -173,7 +174,7 @@ class ClusterTest {
         assertEquals(epoch, node(1).state().epoch(), "it has its whole share");
     }
 
-    /** They have gone on while the node was away, by what the others may have changed meanwhile. */
+    /** They kept forwarding while the node was down, possibly with a newer configuration than its file. */
     @Test
     void leavesPersistentPlanesUnchangedUntilQuorum() {
         Map<String, String> keys = TestCluster.keys();
@@ -207,8 +208,7 @@ class ClusterTest {
         Node node = cluster.add(1, keys);
         loop.advanceMillis(1000);
         assertEquals(
-                "maglev.table_size is \"65536\", expected a prime, for instance 65537 or 655373.",
-                node.balancer.problem());
+                "maglev.table_size is \"65536\", expected a prime, such as 65537 or 655373.", node.balancer.problem());
         node.set("table_size", "16381");
         loop.advanceMillis(1000);
         assertEquals("", node.balancer.problem());
@@ -249,5 +249,39 @@ class ClusterTest {
         }
         loop.advanceMillis(1500);
         assertEquals(Backend.State.DOWN, node(1).backend("10.77.0.11"));
+    }
+
+    private void assertFallbackOnAllNodes(@Nullable String expected) {
+        loop.advanceMillis(500);
+        for (Node node : nodes.values()) {
+            assertEquals("", node.balancer.problem());
+            assertEquals(expected, node.pool().fallback());
+            Map<String, String> replicated =
+                    Objects.requireNonNull(node.balancer.agreed()).keys();
+            assertEquals(expected, replicated.get("pool.web.last_resort"));
+            assertFalse(replicated.containsKey("pool.web.fallback"), "release 0.2.0 would reject this key");
+        }
+    }
+
+    @Test
+    void replicatesFallbackUnderItsDeprecatedName() {
+        cluster.start();
+        node(1).set("pool.a.backends", "10.98.0.1");
+        node(1).set("pool.b.backends", "10.98.0.2");
+
+        node(1).set("pool.web.fallback", "a");
+        assertFallbackOnAllNodes("a");
+        assertNull(node(1).map.get("maglev.pool.web.last_resort"));
+
+        node(2).set("pool.web.last_resort", "b");
+        assertFallbackOnAllNodes("b");
+        assertEquals("b", String.valueOf(node(1).map.get("maglev.pool.web.fallback")));
+
+        node(3).set("pool.web.fallback", "a");
+        assertFallbackOnAllNodes("a");
+
+        node(3).map.delete("maglev.pool.web.fallback");
+        assertFallbackOnAllNodes(null);
+        assertNull(node(1).map.get("maglev.pool.web.fallback"));
     }
 }

@@ -113,8 +113,8 @@ class ConfigurationParserTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "table_size: 65536 | maglev.table_size is \"65536\", expected a prime, for instance 65537 or 655373.",
-                "vip.web.adr: 1.2.3.4 | The key maglev.vip.web.adr is unknown; docs/maglev.md lists all.",
+                "table_size: 65536 | maglev.table_size is \"65536\", expected a prime, such as 65537 or 655373.",
+                "vip.web.adr: 1.2.3.4 | The key maglev.vip.web.adr is unknown; see docs/maglev.md for the valid keys.",
                 "vip.web.addr: www | maglev.vip.web.addr is \"www\", expected an IP address.",
                 "vip.web.addr: 300.1.1.1 | maglev.vip.web.addr is \"300.1.1.1\", expected an IP address.",
                 "vip.web.port: 65536 | maglev.vip.web.port is \"65536\", expected a number from 0 to 65535.",
@@ -122,7 +122,7 @@ class ConfigurationParserTest {
                 "vip.web.pool: other | maglev.vip.web.pool is \"other\", expected a pool that has backends.",
                 "vip.web.key: four | maglev.vip.web.key is \"four\", expected one of five-tuple, three-tuple, source, source-port.",
                 "pool.web.backend.b.weight: -1 | maglev.pool.web.backend.b.weight is \"-1\", expected a number from 0 to 65535.",
-                "pool.web.backend.10.77.0.11.weight: 2 | The pool web has the backend 10.77.0.11 twice; name it once.",
+                "pool.web.backend.10.77.0.11.weight: 2 | The pool web has the backend 10.77.0.11 twice; remove one entry.",
                 "pool.web.check: none-such | maglev.pool.web.check is \"none-such\", expected none or the name of a section in maglev.check.",
                 "check.web.type: tcp | maglev.check.web.port is \"0\", expected a number from 1 to 65535.",
                 "hash_key: 0011 | maglev.hash_key is invalid, expected 32 hexadecimal digits.",
@@ -130,14 +130,14 @@ class ConfigurationParserTest {
                 "connections: 1000000 | maglev.connections is \"1000000\", expected a power of two.",
                 "tunnel.a: 1.2.3.4 | maglev.tunnel.a is \"1.2.3.4\", expected the id of a node and an IPv4 address.",
                 "tunnel.4294967296: 1.2.3.4 | maglev.tunnel.4294967296 is \"1.2.3.4\", expected the id of a node and an IPv4 address.",
-                "tunnel.1: 192.0.2.10 | maglev.vip.web.addr is \"192.0.2.10\", expected an address that is no end of a tunnel.",
+                "tunnel.1: 192.0.2.10 | maglev.vip.web.addr is \"192.0.2.10\", expected an address that is not a tunnel address.",
                 "interfaces: eth0 ../eth1 | maglev.interfaces is \"../eth1\", expected names of network interfaces.",
                 "pool.a/b.backends: 1.2.3.4 | maglev.pool.a/b is \"a/b\", expected a name of at most 64 letters, digits, _ and -.",
-                "pool.web.backend.ü.addr: 1.2.3.4 | The key maglev.pool.web.backend.ü.addr is unknown; docs/maglev.md lists all.",
+                "pool.web.backend.ü.addr: 1.2.3.4 | The key maglev.pool.web.backend.ü.addr is unknown; see docs/maglev.md for the valid keys.",
                 "pool.web.slow_start_ms: 3600001 | maglev.pool.web.slow_start_ms is \"3600001\", expected a number from 0 to 3600000.",
-                "pool.web.last_resort: web | maglev.pool.web.last_resort is \"web\", expected another pool, whose backends all have the encap gre.",
-                "pool.web.last_resort: none | maglev.pool.web.last_resort is \"none\", expected another pool, whose backends all have the encap gre.",
-                "hook: /bin/true | The key maglev.hook is unknown; docs/maglev.md lists all.",
+                "pool.web.last_resort: web | maglev.pool.web.fallback (or last_resort) is \"web\", expected the name of another pool whose backends all use encap gre.",
+                "pool.web.last_resort: none | maglev.pool.web.fallback (or last_resort) is \"none\", expected the name of another pool whose backends all use encap gre.",
+                "hook: /bin/true | The key maglev.hook is unknown; see docs/maglev.md for the valid keys.",
             })
     void reportsInvalidKey(String line, String expected) {
         SortedMap<String, String> keys = keys(WEB);

@@ -26,25 +26,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
-/** One process group over nodes whose ring can be parted: each part delivers everything in one order. */
+/** A process group on a ring that can be partitioned. Each partition delivers its messages in one order. */
 public final class FakeGroupNetwork {
     private final ManualLoop loop;
     private final TreeMap<Integer, Session> sessions = new TreeMap<>();
 
-    /** The part each node is in. */
+    /** The partition of each node. */
     private final Map<Integer, Integer> partitions = new TreeMap<>();
 
-    /** Nobody is in the group. */
+    /** Creates an empty group. */
     public FakeGroupNetwork(ManualLoop loop) {
         this.loop = loop;
     }
 
-    /** The service of a node. */
+    /** Returns a node's CPG service. */
     public Cpg at(int nodeId) {
         return new Groups(nodeId);
     }
 
-    /** Nodes that are named, also those that come later, are in a part of their own; all others in one. */
+    /** Puts these nodes, even if they join later, into one partition, and all others into another. */
     void partition(Set<Integer> others) {
         Map<Integer, List<GroupMember>> before = new TreeMap<>();
         sessions.forEach((node, session) -> before.put(node, members(node)));
@@ -54,12 +54,12 @@ public final class FakeGroupNetwork {
                 notifyChange(node, before.getOrDefault(node, List.of()), Reason.NODEDOWN, Reason.NODEUP));
     }
 
-    /** The node's process is gone. */
+    /** Simulates a crash of the node. */
     void kill(int nodeId) {
         change(() -> sessions.remove(nodeId), Reason.NODEDOWN);
     }
 
-    /** The node's session is over without having been closed. */
+    /** Ends the node's session without a call of close. */
     void endSession(int nodeId) {
         GroupListener listener = listener(nodeId);
         change(() -> sessions.remove(nodeId), Reason.LEAVE);
@@ -155,7 +155,7 @@ public final class FakeGroupNetwork {
             return CompletableFuture.completedFuture(null);
         }
 
-        /** Ordered when it is taken; whoever is in the sender's part then hears it. */
+        /** Delivers the message to the members that are in the sender's partition when the loop processes it. */
         @Override
         public CompletableFuture<Void> multicast(ByteBuffer message) {
             loop.execute(() -> {

@@ -60,7 +60,7 @@ class GroupTest {
         cluster.start();
         cluster.node(1).set("hook", "/own");
         loop.advanceMillis(200);
-        cluster.isQuorate = false; // so that no balancer corrects the keys before the test looks
+        cluster.isQuorate = false; // so that no balancer corrects the keys before the test reads them
         SortedMap<String, String> keys = new TreeMap<>(TestCluster.keys());
         keys.putAll(Map.of("hook", "/foreign", "no key", "1", "long", "x".repeat(20_000), "mtu", "1400"));
         cluster.network.joinAndRespond(
@@ -80,7 +80,7 @@ class GroupTest {
         assertTrue(agreed != null && !agreed.keys().containsKey("hook"), "it is not passed on to old nodes either");
     }
 
-    /** A node that starts alone has many events before it finds the others; its file counts nothing all the same. */
+    /** A node that starts alone sees many events before it merges, but its file must still lose. */
     @Test
     void fileOfJoiningNodeDoesNotOverrideCluster() {
         cluster.start();
@@ -103,7 +103,7 @@ class GroupTest {
         cluster.assertAllEqual();
     }
 
-    /** The node that was to propose it may be gone. */
+    /** The node that should propose the step may have left. */
     @Test
     void repeatsStepUntilAgreed() throws InvalidConfigurationException {
         SortedMap<String, String> keys = new TreeMap<>(TestCluster.keys());
@@ -123,7 +123,7 @@ class GroupTest {
         assertEquals(0, loop.runningTimers());
     }
 
-    /** It is run as root, and others may write keys. */
+    /** The hook runs as root, and other users may write keys. */
     @Test
     void doesNotReplicateHook() {
         cluster.start();
@@ -146,7 +146,7 @@ class GroupTest {
         assertEquals(rebuilds, rebuilds(), "no table was filled again");
     }
 
-    /** While it is asked for the first time, one node's opinion of another backend is no majority. */
+    /** During the new backend's first check, one node's vote on another backend must not become a majority. */
     @Test
     void addingBackendDoesNotAffectOthers() {
         cluster.start();
@@ -159,7 +159,7 @@ class GroupTest {
         assertEquals(Backend.State.UP, cluster.node(1).backend("10.77.0.12"));
     }
 
-    /** Each of two nodes may have quorum alone; flows of the one that has served stay where they are. */
+    /** Each of two nodes may be quorate alone. The flows of the older one must not move. */
     @Test
     void keepsOlderHashKeyOnMerge() {
         TestCluster.Node first = cluster.add(1, TestCluster.keys());
@@ -176,7 +176,7 @@ class GroupTest {
         cluster.assertAllEqual();
     }
 
-    /** What it has found out and agreed on does not go with its session. */
+    /** The health results and the agreed state survive the session. */
     @Test
     void rejoinsAfterSessionEnds() {
         TestCluster.Node node = cluster.add(1, TestCluster.keys());
@@ -194,7 +194,7 @@ class GroupTest {
         assertEquals(1400, node.state().settings().mtuBytes());
     }
 
-    /** A thousand that were cut off together come back together. */
+    /** Backends that were disconnected together also return together. */
     @Test
     void batchesSlowStartSteps() {
         cluster.start();

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** The test answers for the backends. */
+/** The tests supply the results of the checks. */
 class HealthMonitorTest {
     private static final String FIRST = "web 10.77.0.11";
 
@@ -37,7 +37,7 @@ class HealthMonitorTest {
         return ConfigurationParser.parse(keys);
     }
 
-    /** One interval passes, and the backend answers. */
+    /** Completes the pending check and advances by one interval. */
     private void completeCheck(boolean isAlive) {
         assertEquals(1, pending.size(), "an address is asked once for all pools");
         pending.remove().accept(isAlive);

@@ -23,7 +23,7 @@ class InstallerTest {
     private final Installer installer =
             new Installer(Runnable::run, new RouteAnnouncer(Runnable::run, () -> 0, Duration.ofSeconds(10)));
 
-    /** Writes down how many addresses it is to forward for. */
+    /** Records the number of addresses in each installed state. */
     private final class Plane implements DataPlane {
         private final String name;
         String problem = "";
@@ -71,7 +71,7 @@ class InstallerTest {
                 1, new AgreedState(1, 1, keys, new TreeMap<>(), Set.of(), Set.of(1)), ConfigurationParser.parse(keys));
     }
 
-    /** Else one might pass on packets to another that does not know their address. */
+    /** Otherwise a plane could pass packets to one that does not know their address yet. */
     @Test
     void installsInLowestRankedPlaneFirst() throws InvalidConfigurationException {
         installer.add(new Plane("older"), 10, 1);
@@ -100,7 +100,7 @@ class InstallerTest {
         assertEquals(Map.of(), installer.problems());
     }
 
-    /** Routers are to send packets here only if somebody takes them. */
+    /** Routers must send packets here only while a plane can forward them. */
     @Test
     void addressIsAnnouncedWhileSomePlaneForwards() throws InvalidConfigurationException {
         Plane bad = new Plane("bad");
@@ -117,7 +117,7 @@ class InstallerTest {
         assertTrue(installer.announcer().withdrawAll().join());
     }
 
-    /** Somebody loads the kernel's module that was missing. */
+    /** For example, the administrator loads a missing kernel module. */
     @Test
     void retriesFailedPlane() throws InvalidConfigurationException {
         Plane bad = new Plane("bad");

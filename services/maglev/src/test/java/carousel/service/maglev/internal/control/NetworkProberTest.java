@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Asks servers on loopback that each test makes for itself. */
+/** Checks servers that each test starts on loopback. */
 class NetworkProberTest {
     private static final int LONG_MILLIS = 20_000;
     private static final int SHORT_MILLIS = 200;
@@ -59,7 +59,7 @@ class NetworkProberTest {
         return new ServerSocket(0, 5, LOOPBACK);
     }
 
-    /** Answers one request; the result has its lines. */
+    /** Responds to one request, and returns its lines. */
     private static CompletableFuture<List<String>> serve(ServerSocket server, String response) {
         return CompletableFuture.supplyAsync(() -> {
             List<String> request = new CopyOnWriteArrayList<>();
@@ -87,7 +87,7 @@ class NetworkProberTest {
     @Test
     void failsImmediatelyWhenConnectionIsRefused() throws IOException {
         try (Socket bound = new Socket()) {
-            bound.bind(new InetSocketAddress(LOOPBACK, 0)); // the port is the test's, and nobody listens
+            bound.bind(new InetSocketAddress(LOOPBACK, 0)); // reserves the port without listening
             assertFalse(
                     probe(CheckType.TCP, bound.getLocalPort(), LONG_MILLIS * 10).join());
             assertFalse(probe(CheckType.HTTP, bound.getLocalPort(), LONG_MILLIS * 10)
@@ -122,7 +122,7 @@ class NetworkProberTest {
         }
     }
 
-    /** The connection is made by the kernel, and nobody ever answers. */
+    /** The kernel accepts the connection, but the server never responds. */
     @Test
     void failsAfterTimeout() throws IOException {
         try (ServerSocket server = server();
@@ -147,17 +147,17 @@ class NetworkProberTest {
         }
     }
 
-    /** Refused by the kernel of the backend, which says so by ICMP. */
+    /** The backend's kernel responds with an ICMP error. */
     @Test
     void failsImmediatelyOnClosedUdpPort() throws IOException {
         try (DatagramSocket other = new DatagramSocket(0, LOOPBACK)) {
-            other.connect(LOOPBACK, other.getLocalPort()); // hears nobody but itself
+            other.connect(LOOPBACK, other.getLocalPort()); // rejects datagrams from any other port
             assertFalse(
                     probe(CheckType.UDP, other.getLocalPort(), LONG_MILLIS * 10).join());
         }
     }
 
-    /** Without the right to ping, Java asks a port that is not the test's. */
+    /** Without the capability, Java would connect to the echo port, which the test does not own. */
     @Test
     void succeedsOnPingReply() throws IOException {
         long rights = Files.readAllLines(Path.of("/proc/self/status")).stream()
@@ -168,7 +168,7 @@ class NetworkProberTest {
         assertTrue(probe(CheckType.ICMP, 0, LONG_MILLIS).join());
     }
 
-    /** One that is refused when it has hardly begun is not told again when its time is over. */
+    /** A check that fails immediately is not reported again at its timeout. */
     @Test
     void reportsEachResultOnce() throws IOException {
         List<Boolean> results = new CopyOnWriteArrayList<>();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Programs that write down what they are told. */
+/** Uses hook scripts that log their arguments. */
 class RouteAnnouncerTest {
     private static final InetAddress WEB = Packets.address("192.0.2.10");
     private static final InetAddress SIX = Packets.address("2001:db8:f:0:0:0:0:10");
@@ -35,7 +35,7 @@ class RouteAnnouncerTest {
         log = Files.createFile(directory.resolve("log"));
     }
 
-    /** A program with this line behind the one that writes. */
+    /** Creates a hook that logs its arguments and then runs this line. */
     private String program(String name, String line) throws IOException {
         Path program = directory.resolve(name);
         Files.writeString(program, "#!/bin/sh\necho \"" + name + "$#: $*\" >> " + log + "\n" + line + "\n");
@@ -77,7 +77,7 @@ class RouteAnnouncerTest {
                 hookCalls());
     }
 
-    /** A routing daemon may start behind the node. */
+    /** A routing daemon may start after the node. */
     @Test
     void retriesFailedHook() throws IOException {
         announcer.setHook(program("a", "test -e " + directory.resolve("daemon")));
@@ -110,7 +110,7 @@ class RouteAnnouncerTest {
         assertFalse(withShortTimeout.withdrawAll().join(), "it was never announced");
     }
 
-    /** A dead process that nobody has waited for is still there, without a command line. */
+    /** A zombie process still exists, but has no command line. */
     private static boolean runs(String process) {
         try {
             return !Files.readString(Path.of("/proc", process, "cmdline")).isEmpty();
@@ -119,7 +119,7 @@ class RouteAnnouncerTest {
         }
     }
 
-    /** The name is a file's, whatever is in it: no shell reads it. */
+    /** The hook is a file name and is never interpreted by a shell. */
     @Test
     void doesNotPassHookToShell() throws IOException {
         announcer.setHook("touch " + directory.resolve("made") + "; true");

@@ -72,7 +72,7 @@ final class TestCluster {
         }
     }
 
-    /** What the files of all nodes say. */
+    /** Returns the keys in every node's file. */
     static Map<String, String> keys() {
         return new TreeMap<>(Map.of(
                 "tunnel.1", "10.99.0.1",
@@ -90,7 +90,7 @@ final class TestCluster {
         return node;
     }
 
-    /** Three nodes that know each other. */
+    /** Starts three nodes and lets them agree. */
     void start() {
         for (int id = 1; id <= 3; id++) {
             add(id, keys());
@@ -102,7 +102,7 @@ final class TestCluster {
         return Objects.requireNonNull(nodes.get(id));
     }
 
-    /** The node's process is gone. */
+    /** Simulates a crash of the node. */
     void kill(int id) {
         network.kill(id);
         node(id).balancer.stop();

@@ -8,7 +8,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-/** A packet leaves no garbage, so that no collection holds up those behind it. */
+/** Forwarding must not allocate, because a garbage collection would delay packets. */
 class AllocationTest {
     private static final int PACKETS = 1_000_000;
     private static final int FLOWS = 500;

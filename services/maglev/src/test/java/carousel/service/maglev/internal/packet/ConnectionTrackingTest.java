@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Flows that are known, and what becomes of them when backends and tables change. */
+/** Tests tracked flows while backends and tables change. */
 class ConnectionTrackingTest {
     private static final int CLIENTS = 200;
 
@@ -90,7 +90,7 @@ class ConnectionTrackingTest {
         assertEquals(after, all(Packets.ACK), "they do not move back");
     }
 
-    /** A number that a removed backend had is given to another one in time. */
+    /** The id of a removed backend is eventually reused. */
     @Test
     void removedBackendIsForgotten() throws IOException {
         Map<Integer, String> before = all(Packets.SYN);
@@ -113,7 +113,7 @@ class ConnectionTrackingTest {
         assertEquals(before, all(Packets.SYN));
     }
 
-    /** The table has changed meanwhile: only a flow that is still known goes where it went. */
+    /** After a table change, only a flow that is still tracked keeps its backend. */
     @ParameterizedTest
     @CsvSource({"SYN, 60", "ACK, 900", "FIN, 10", "UDP, 60"})
     void expiresIdleFlows(String kind, int lifetimeSeconds) throws IOException {
@@ -183,7 +183,7 @@ class ConnectionTrackingTest {
                 0, plane.flows().values().stream().mapToInt(Integer::intValue).sum());
     }
 
-    /** With the source alone in the hash, flows to two services have the same one. */
+    /** If only the source is hashed, flows to two services have the same hash. */
     @Test
     void separatesFlowsOfServicesWithEqualHash() throws IOException {
         states.addresses.clear();

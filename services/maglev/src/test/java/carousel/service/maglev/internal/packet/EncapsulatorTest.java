@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is around a packet when it leaves. The expected bytes come from an independent packet library. */
+/** Tests the outer headers. The expected bytes come from an independent packet library. */
 class EncapsulatorTest {
     private static final String SYN =
             "45000028123440003f065c840a090105c000020ac738005000000001000000005002faf020500000";
@@ -79,7 +79,7 @@ class EncapsulatorTest {
         }
     }
 
-    /** A router may wrap a packet in any way; it leaves in ours. */
+    /** A router may use any encapsulation. The packet leaves with the backend's. */
     @Test
     void acceptsAllValidGreFields() throws IOException {
         plane.install(States.usual(Encapsulation.GRE).build());

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Two clusters with the same address, each of which is the other's last resort. */
+/** Tests two clusters with the same virtual address that are each other's fallback. */
 class FallbackPoolTest {
     private static final String HERE = "10.99.0.1";
     private static final String THERE = "10.99.1.1";

@@ -14,11 +14,11 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The short way of recent flows changes nothing: beside a forwarder that forgets them before each packet, as it does with each state. */
+/** Compares a forwarder with one whose flow cache is cleared before each packet. The results must be equal. */
 class FlowCachingTest {
     private static final int[] FLAGS = {Packets.SYN, Packets.SYN | Packets.ACK, Packets.FIN | Packets.ACK, Packets.RST};
 
-    /** Within a second, and beyond the life of closed connections, datagrams and open connections. */
+    /** Delays below one second, and beyond the lifetimes of closed connections, datagram flows and open connections. */
     private static final long[] DELAYS_MILLIS = {300, 700, 6_000, 40_000, 500_000};
 
     private static final List<Backend.State> STATES = List.of(Backend.State.values());

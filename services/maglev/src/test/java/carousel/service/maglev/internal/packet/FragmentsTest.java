@@ -23,7 +23,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Datagrams in pieces, in any order, at one balancer and at several. */
+/** Tests fragmented datagrams in any order, with one balancer and with several. */
 class FragmentsTest {
     private long nowNanos = 1_000_000_000_000L;
     private final MemoryPlane plane = new MemoryPlane(() -> nowNanos);
@@ -47,7 +47,7 @@ class FragmentsTest {
         return plane.counters().getOrDefault(name, 0L);
     }
 
-    /** Routers spread tunnels by that port, and pieces that take different ways overtake each other. */
+    /** Routers choose a path by that port, and fragments on different paths would be reordered. */
     @Test
     void allFragmentsUseOuterPortOfTheirFlow() throws IOException {
         plane.install(States.usual(Encapsulation.GUE).build());
@@ -148,7 +148,7 @@ class FragmentsTest {
         assertEquals(DropReason.NO_BACKEND, plane.accept(fragments.get(1)).dropped());
     }
 
-    /** The router sends each piece to another node; they hand them to the one that owns the pair of addresses, once. */
+    /** The router spreads the fragments over the nodes. Each is redirected once, to the owner of its address pair. */
     @Test
     void redirectsFragmentsToOneBalancer() throws IOException {
         List<MemoryPlane> planes = new ArrayList<>();
@@ -193,7 +193,7 @@ class FragmentsTest {
         assertTrue(planes.get(0).counters().containsKey("vip.dns.frag_redirect"));
     }
 
-    /** Too long for one packet, to an address that takes nothing but TCP. */
+    /** The ping is fragmented, and its virtual address accepts only TCP. */
     @Test
     void sendsFragmentedPingToSameBackend() throws IOException {
         states.addresses.clear();

@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Errors that concern a flow reach its backend, pings are answered, and too long packets are told of. */
+/** Tests ICMP errors about flows, pings, and oversized packets. */
 class IcmpTest {
     private static final String ROUTER = "10.1.1.1";
 
@@ -112,7 +112,7 @@ class IcmpTest {
         assertEquals(1, plane.accept(six).packets().size());
     }
 
-    /** A packet that may be cut travels in pieces of the outer one, which the backend puts together. */
+    /** If the inner packet allows it, the outer packet is fragmented and the backend reassembles it. */
     @Test
     void fragmentsOversizedPackets() throws IOException {
         ByteBuffer packet = Packets.udp("10.9.1.5", 1, States.VIP, 53, 4000);

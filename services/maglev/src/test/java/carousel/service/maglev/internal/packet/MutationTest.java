@@ -15,7 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Packets of any content harm nothing. {@code -Dcarousel.maglev.mutations=10000000} tries more than a build has time for. */
+/** Tests randomly corrupted packets. Set {@code -Dcarousel.maglev.mutations=10000000} for a longer run. */
 class MutationTest {
     private static final int BUFFER_BYTES = 2048;
     private static final List<ByteBuffer> SEEDS = seeds();
@@ -51,7 +51,7 @@ class MutationTest {
                                 "3c00000000000000" + "0600000000000000" + "0001005000000000000000005002000000000000")));
     }
 
-    /** Puts a packet behind the room's headroom; answers where it ends. */
+    /** Writes a mutated packet after the buffer's headroom, and returns its end offset. */
     private static int mutate(Random random, ByteBuffer buffer) {
         ByteBuffer seed = SEEDS.get(random.nextInt(SEEDS.size()));
         int length = seed.capacity();

@@ -5,7 +5,7 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
-/** Packets of tests, from their IP header on. Checksums are reckoned here once more, by another way than the product's. */
+/** Builds test packets, starting at the IP header. The checksum code is independent of the product's. */
 public final class Packets {
     static final int SYN = 0x02;
     static final int RST = 0x04;
@@ -63,7 +63,7 @@ public final class Packets {
         return ip(source, destination, isV6 ? 58 : 1, message);
     }
 
-    /** What a router says of a tunnel packet that has no way to its backend. */
+    /** Builds a router's ICMP error for a tunnel packet whose backend is unreachable. */
     public static ByteBuffer unreachable(String router, ByteBuffer wrapped) {
         byte[] source = new byte[4];
         wrapped.get(12, source);
@@ -72,7 +72,7 @@ public final class Packets {
         return icmp(router, balancer, 3, 1, 0, wrapped.duplicate().limit(28));
     }
 
-    /** Around all bytes of the payload. */
+    /** Prepends an IP header to the whole payload. */
     static ByteBuffer ip(String source, String destination, int protocol, ByteBuffer payload) {
         byte[] from = address(source).getAddress();
         byte[] to = address(destination).getAddress();
@@ -91,13 +91,13 @@ public final class Packets {
         return withChecksum(packet.clear());
     }
 
-    /** With the right header checksum, after a change. */
+    /** Recomputes the header checksum. */
     static ByteBuffer withChecksum(ByteBuffer packet) {
         packet.putShort(10, (short) 0);
         return packet.putShort(10, (short) ~sum(packet, 0, (packet.get(0) & 15) * 4, 0));
     }
 
-    /** Pieces of a packet with at most so many bytes behind the header. */
+    /** Returns the fragment with the payload bytes between two offsets. */
     static ByteBuffer fragment(ByteBuffer packet, int identification, int from, int to) {
         int length = packet.capacity() - 20;
         int end = Math.min(to, length);

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The client that is traced, and no other one, is told where its packets go. */
+/** Tests that only the traced client receives reports. */
 class TraceReporterTest {
     private long nowNanos = 1_000_000_000_000L;
     private final MemoryPlane plane = new MemoryPlane(() -> nowNanos);
@@ -35,14 +35,14 @@ class TraceReporterTest {
         List<ByteBuffer> sent = plane.accept(packet).packets();
         assertEquals(2, sent.size());
         ByteBuffer report = sent.get(1);
-        assertEquals("web: to 10.77.0.11 of pool all, for its flow is new\n", text(report, 20));
+        assertEquals("web: to 10.77.0.11 of pool all, new flow\n", text(report, 20));
         assertEquals(0x0a63_0001, report.getInt(12), "the tunnel's address");
         assertEquals(0x0a09_0105, report.getInt(16));
         assertEquals(7010, report.getShort(22));
         assertEquals(0xffff, Packets.sum(report, 0, 20, 0));
         assertEquals(0xffff, Packets.sum(report, 12, report.capacity(), 17 + report.capacity() - 20));
         assertEquals(
-                "web: to 10.77.0.11 of pool all, for its flow is known\n",
+                "web: to 10.77.0.11 of pool all, known flow\n",
                 text(plane.accept(packet).packets().get(1), 20));
         ByteBuffer other = Packets.tcp("10.9.1.6", 51_000, States.VIP, 80, Packets.SYN);
         assertEquals(1, plane.accept(other).packets().size());

@@ -14,7 +14,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 
-/** Runs in a network namespace of its own: sends datagrams to a virtual address, and takes them where backends would be. Argument: the calls that the plane has to use. */
+/**
+ * Runs in a private network namespace. Sends datagrams to a virtual address and receives them as the backends. The
+ * argument names the {@link PacketCalls} that the plane must use.
+ */
 final class TunProgram {
     private static final int DATAGRAMS = 200;
 

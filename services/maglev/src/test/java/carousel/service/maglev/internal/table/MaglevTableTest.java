@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Shares, and what moves when backends come and go. The tables themselves are held against vectors by "carousel verify maglev". */
+/** Tests shares and slot movement. "carousel verify maglev" checks whole tables against test vectors. */
 class MaglevTableTest {
     private static List<String> names(int count) {
         return IntStream.range(0, count)
@@ -107,7 +107,7 @@ class MaglevTableTest {
         assertEquals(251, shares(MaglevTable.fill(names(1), ones(1), 251), 1)[0]);
     }
 
-    /** The largest size against the rule as it is written, in numbers that are wide enough. */
+    /** Checks the largest table against a literal implementation of the algorithm with 64-bit numbers. */
     @Test
     void largestTableMatchesReferenceAlgorithm() {
         int size = MaglevTable.MAX_SIZE;

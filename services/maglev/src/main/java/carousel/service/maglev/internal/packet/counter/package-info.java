@@ -1,3 +1,4 @@
+/** The packet, byte, event and drop counters of the user-space data planes. */
 @NullMarked
 package carousel.service.maglev.internal.packet.counter;
 

@@ -23,8 +23,8 @@ public final class AddressLiteral {
                 return InetAddress.getByName(text);
             }
         } catch (UnknownHostException e) {
-            throw new IllegalArgumentException("\"" + text + "\" is no IP address.", e);
+            throw new IllegalArgumentException("\"" + text + "\" is not an IP address.", e);
         }
-        throw new IllegalArgumentException("\"" + text + "\" is no IP address.");
+        throw new IllegalArgumentException("\"" + text + "\" is not an IP address.");
     }
 }

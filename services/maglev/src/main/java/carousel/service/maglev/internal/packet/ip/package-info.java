@@ -1,3 +1,4 @@
+/** IP addresses, flows, protocol numbers, checksums and the flow hash. */
 @NullMarked
 package carousel.service.maglev.internal.packet.ip;
 

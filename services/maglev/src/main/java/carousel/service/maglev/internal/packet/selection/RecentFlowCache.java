@@ -36,7 +36,7 @@ final class RecentFlowCache {
     }
 
     /**
-     * Sets the packet's service, hash and target from the entry cached at the same {@code moment}. Returns false on a
+     * Sets the packet's service, hash and target from the entry cached at the same {@code cacheVersion}. Returns false on a
      * miss.
      */
     boolean lookup(PacketContext packet, long cacheVersion) {

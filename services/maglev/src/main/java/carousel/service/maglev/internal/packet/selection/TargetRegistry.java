@@ -63,8 +63,9 @@ public final class TargetRegistry {
             Key key = new Key(pool, backend.name(), backend.address(), backend.encapsulation());
             InetAddress source = backend.address() instanceof Inet4Address ? settings.tunnel4() : settings.tunnel6();
             if (source == null) {
-                throw new IllegalArgumentException("Backend " + backend.name() + " of pool " + pool
-                        + " has an address of a family without a tunnel address; set one.");
+                throw new IllegalArgumentException(
+                        "Backend " + backend.name() + " of pool " + pool
+                                + " is unreachable, because this node has no tunnel address of its family. Set maglev.tunnel.ID or maglev.tunnel6.ID.");
             }
             Encapsulator encapsulation =
                     new Encapsulator(backend.encapsulation(), source, backend.address(), settings.guePort());

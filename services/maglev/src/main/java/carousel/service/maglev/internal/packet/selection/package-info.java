@@ -1,3 +1,4 @@
+/** Backend selection: the compiled forwarding state and the table of tracked flows. */
 @NullMarked
 package carousel.service.maglev.internal.packet.selection;
 
