@@ -3,7 +3,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>carousel</groupId><artifactId>carousel</artifactId><version>0.3.0</version><relativePath>../..</relativePath></parent>
-  <!-- For the class path of programs that run under a node. It has no dependencies, and is no bundle. -->
+  <!-- A plain jar without dependencies, for the class path of supervised applications. -->
   <artifactId>carousel-sam-client</artifactId>
   <name>Carousel SAM Client</name>
   <properties><japicmp.skip>false</japicmp.skip></properties>

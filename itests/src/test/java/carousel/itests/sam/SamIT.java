@@ -26,10 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Applications of a node's corosync.conf: they come with it, follow its reloads, outlast updates of their supervisor, and never outlive it. */
+/** Tests the applications in a node's corosync.conf across starts, reloads, supervisor updates and stops. */
 @Timeout(180)
 class SamIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern APPLICATION = Pattern.compile(
             "\"name\": \"([^\"]+)\", \"state\": \"([^\"]+)\", \"instance\": (\\d+), \"process_id\": (\\d+)");
 
@@ -54,20 +54,20 @@ class SamIT {
             """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private NodeProcess node;
 
-    /** What {@code carousel:sam} says of one. */
+    /** One application in the output of {@code carousel:sam}. */
     record Application(String state, int instance, long processId) {}
 
     @BeforeEach
     void start() throws IOException, InterruptedException {
-        node = LoneNode.start(folder, section(APPLICATIONS));
+        node = LoneNode.start(directory, section(APPLICATIONS));
     }
 
     private void configure(String applications) throws IOException {
-        LoneNode.configure(folder, section(applications));
+        LoneNode.configure(directory, section(applications));
     }
 
     private static String section(String applications) {
@@ -98,7 +98,7 @@ class SamIT {
     }
 
     private Map<String, Application> awaitRunning(String... names) throws InterruptedException, IOException {
-        Await.until(List.of(names) + " run", PATIENCE, () -> {
+        Await.until(List.of(names) + " run", TIMEOUT, () -> {
             Map<String, Application> present = applications();
             for (String name : names) {
                 if (!present.containsKey(name) || !present.get(name).state().equals("running")) {
@@ -117,18 +117,18 @@ class SamIT {
     private static void awaitEnd(Map<String, Application> applications) throws InterruptedException {
         Await.until(
                 "no application is left",
-                PATIENCE,
+                TIMEOUT,
                 () -> applications.values().stream()
                         .noneMatch(application -> application.processId() > 0 && isAlive(application.processId())));
     }
 
     @Test
     @Essential
-    void reloadTouchesOnlyWhatIsDifferent() throws Exception {
+    void reloadAffectsOnlyChangedApplications() throws Exception {
         Map<String, Application> before = awaitRunning("stays", "changes", "goes");
         assertEquals(new Application("failed", 0, 0), before.get("wrong"));
-        String refusal = "The application wrong is not run so: there is no program no-such-program in ";
-        Await.until("the refusal is told", PATIENCE, () -> node.log().contains(refusal));
+        String rejection = "The settings of application wrong are rejected: there is no program no-such-program in ";
+        Await.until("the refusal is told", TIMEOUT, () -> node.log().contains(rejection));
         configure(APPLICATIONS
                 .replace("sleep 1002", "sleep 1004")
                 .replace("name: goes", "name: comes")
@@ -138,26 +138,26 @@ class SamIT {
         assertEquals(before.get("stays"), after.get("stays"));
         Await.until(
                 "the changed one has its next instance",
-                PATIENCE,
+                TIMEOUT,
                 () -> applications().get("changes").instance() == 2);
         assertFalse(isAlive(before.get("changes").processId()));
         Await.until(
                 "the one that is not configured any more is gone",
-                PATIENCE,
+                TIMEOUT,
                 () -> !applications().containsKey("goes"));
         assertFalse(isAlive(before.get("goes").processId()));
-        // what is wrong now leaves the running one as it is
+        // invalid new settings leave the running application unchanged
         configure(APPLICATIONS.replace("sleep 1001", "/no/such/program"));
         node.shell("carousel:reload");
         Await.until(
                 "the next refusal is told",
-                PATIENCE,
+                TIMEOUT,
                 () -> node.log().contains("there is no program /no/such/program."));
         assertEquals(before.get("stays"), applications().get("stays"));
     }
 
     @Test
-    void shellStartsStopsAndFailsThem() throws Exception {
+    void shellStartsStopsAndFailsApplications() throws Exception {
         awaitRunning("stays", "changes", "goes");
         assertEquals("stays is stopped", node.shell("carousel:sam stop stays"));
         assertEquals(new Application("stopped", 1, 0), applications().get("stays"));
@@ -173,7 +173,7 @@ class SamIT {
     }
 
     @Test
-    void updateOfTheirSupervisorLeavesThemAlone() throws Exception {
+    void applicationsSurviveSupervisorUpdate() throws Exception {
         Map<String, Application> before = awaitRunning("stays", "changes", "goes");
         for (int i = 0; i < 3; i++) {
             node.shell("felix:update carousel.service.sam "
@@ -183,12 +183,12 @@ class SamIT {
         ProcessHandle.of(before.get("stays").processId()).orElseThrow().destroyForcibly();
         Await.until(
                 "it is watched as before",
-                PATIENCE,
+                TIMEOUT,
                 () -> applications().get("stays").instance() == 2);
     }
 
     @Test
-    void aHundredEndWithTheNodeThatIsKilled() throws Exception {
+    void killsHundredApplicationsWhenNodeIsKilled() throws Exception {
         String[] names =
                 IntStream.range(0, 100).mapToObj(number -> "number" + number).toArray(String[]::new);
         configure(Stream.of(names)
@@ -201,7 +201,7 @@ class SamIT {
     }
 
     @Test
-    void theyEndWithTheNodeThatStops() throws Exception {
+    void stopsApplicationsWhenNodeStops() throws Exception {
         Map<String, Application> before = awaitRunning("stays", "changes", "goes");
         assertEquals(0, node.stop(), () -> node.log());
         assertTrue(before.values().stream().noneMatch(application -> isAlive(application.processId())));

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The same application on libsam at a daemon and on the Java client at a node: {@code corosync-cmapctl} sees the same keys, the same states, the same order. */
+/**
+ * Runs the same application with libsam on a daemon and with the Java client on a node. {@code corosync-cmapctl} must
+ * see the same keys and states in the same order.
+ */
 @Timeout(180)
 class SamParityIT {
     private static final int DAEMON = 1;
@@ -37,7 +40,7 @@ class SamParityIT {
             Pattern.compile("(create|modify|delete)> resources\\.process\\.(\\d+)\\.(\\w+) .*= (.*)");
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static NamespaceRing ring;
     private static Clients clients;
@@ -48,9 +51,9 @@ class SamParityIT {
     static void start() throws IOException, InterruptedException {
         Optional<String> missing = NamespaceRing.missing(1).or(RealCluster::missingLibraries);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        ring = new NamespaceRing(folder, 1, 1, "--token", "3000", "--sched-rr", "no");
-        clients = new Clients(ring, folder);
-        program = folder.resolve("sampeer");
+        ring = new NamespaceRing(directory, 1, 1, "--token", "3000", "--sched-rr", "no");
+        clients = new Clients(ring, directory);
+        program = directory.resolve("sampeer");
         Path sources = Path.of(System.getProperty("native.dir"));
         build(
                 "cc",
@@ -67,13 +70,13 @@ class SamParityIT {
                 "-cp",
                 client.toString(),
                 "-d",
-                folder.toString(),
+                directory.toString(),
                 sources.resolve("SamPeer.java").toString());
         configuration = Files.readString(ring.configuration(NODE));
     }
 
     private static void build(String... command) throws IOException, InterruptedException {
-        assertEquals(new ProgramRun(0, "", ""), ProgramRun.of(folder, List.of(command)));
+        assertEquals(new ProgramRun(0, "", ""), ProgramRun.of(directory, List.of(command)));
     }
 
     @AfterAll
@@ -83,7 +86,7 @@ class SamParityIT {
         }
     }
 
-    /** The next one finds no keys. */
+    /** The next test must find no keys. */
     @AfterEach
     void removeApplication() throws IOException, InterruptedException {
         configure("");
@@ -93,7 +96,7 @@ class SamParityIT {
                 () -> assertEquals("There are no applications.", ring.node(NODE).shell("carousel:sam")));
     }
 
-    /** Changes of the keys of one application, without the times of signs of health. */
+    /** The key changes of one application, without the updates of {@code last_updated}. */
     private static List<String> events(String log) {
         List<String> events = new ArrayList<>();
         Matcher matcher = EVENT.matcher(log);
@@ -111,12 +114,12 @@ class SamParityIT {
         return events;
     }
 
-    /** Has an application run. */
+    /** Runs an application. */
     private interface Scene {
         void play(BackgroundRun tracker) throws Exception;
     }
 
-    /** What a stock client sees of the keys from before the scene until the application has ended. */
+    /** Returns the key changes that a Corosync client sees until the application has exited. */
     private static List<String> watch(int node, Scene scene) throws Exception {
         try (BackgroundRun tracker =
                 clients.begin(node, "stdbuf", "-oL", "corosync-cmapctl", "-T", "resources.process.")) {
@@ -155,7 +158,7 @@ class SamParityIT {
                 		cmap: yes
                 	}
                 }
-                """.formatted(action, policy, action, folder, recovery, quorum));
+                """.formatted(action, policy, action, directory, recovery, quorum));
     }
 
     @ParameterizedTest
@@ -177,7 +180,7 @@ class SamParityIT {
     }
 
     @Test
-    void withQuorumTheyGoAndComeBack() throws Exception {
+    void keysFollowQuorumAsWithLibsam() throws Exception {
         List<String> atDaemon = watch(DAEMON, tracker -> {
             try (BackgroundRun application = clients.begin(DAEMON, program.toString(), "26", "none")) {
                 loseQuorumAndRegainIt(tracker);

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The savings account of 32 programs that one node runs and watches. Alone: so many JVMs that start at once would make tokens of other rings late. */
+/**
+ * Runs the savings sample with 32 supervised applications. It runs alone, because so many starting JVMs would delay the
+ * tokens of other tests.
+ */
 @Alone
 @Timeout(300)
 class SavingsIT {
@@ -37,10 +40,10 @@ class SavingsIT {
 
     private static final int PENNIES = 15;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private NodeProcess node;
 
@@ -48,27 +51,27 @@ class SavingsIT {
     void start() throws IOException, InterruptedException {
         Optional<String> missing = RealCluster.missingLibraries();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        node = LoneNode.start(folder, "");
+        node = LoneNode.start(directory, "");
         Path client = node.state().resolve("sam/.carousel-sam-client.jar");
         String classPath = Stream.of(
-                        folder.resolve("home/samples/savings.jar"),
+                        directory.resolve("home/samples/savings.jar"),
                         NamespaceRing.jar("carousel.api"),
                         NamespaceRing.jar("jna"))
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));
         ProgramRun compiled = ProgramRun.of(
-                folder,
+                directory,
                 List.of(
                         Path.of(System.getProperty("java.home"), "bin/javac").toString(),
                         "-cp",
                         classPath + File.pathSeparator + client,
                         "-d",
-                        folder.toString(),
+                        directory.toString(),
                         Path.of(System.getProperty("native.dir"), "SavingsPeer.java")
                                 .toString()));
         assertEquals(new ProgramRun(0, "", ""), compiled);
         LoneNode.configure(
-                folder,
+                directory,
                 members()
                         .mapToObj(number ->
                                 """
@@ -81,7 +84,7 @@ class SavingsIT {
                                 		health: heartbeat
                                 		interval: 5000
                                 	}
-                                """.formatted(number, number, folder + File.pathSeparator + classPath, folder))
+                                """.formatted(number, number, directory + File.pathSeparator + classPath, directory))
                         .collect(Collectors.joining("", "sam {\n", "}\n")));
         node.shell("carousel:reload");
     }
@@ -97,13 +100,13 @@ class SavingsIT {
         return IntStream.rangeClosed(1, MEMBERS);
     }
 
-    /** What each member said last, when {@code instances} have worked for the account and one of them is the second of its member. */
+    /** Returns each member's last output, once this many instances have finished and one member has been restarted. */
     private void awaitAccount(int instances, int restarted) throws InterruptedException {
         String account = " synchronised=true members=%d operations=%d balance=%d"
                 .formatted(MEMBERS, OPERATIONS * instances, PENNIES * instances);
         Await.untilHolds(
                 "all members know of " + instances + " instances",
-                PATIENCE,
+                TIMEOUT,
                 () -> assertEquals(
                         members()
                                 .mapToObj(number -> "instance=" + (number == restarted ? 2 : 1) + account)
@@ -120,17 +123,17 @@ class SavingsIT {
     }
 
     @Test
-    void memberThatHangsComesBackToTheSameBalance() throws Exception {
+    void hungMemberRestartsWithSameBalance() throws Exception {
         awaitAccount(MEMBERS, 0);
         long hanging = SamIT.applications(node).get("member7").processId();
         assertEquals(
-                new ProgramRun(0, "", ""), ProgramRun.of(folder, List.of("kill", "-STOP", Long.toString(hanging))));
+                new ProgramRun(0, "", ""), ProgramRun.of(directory, List.of("kill", "-STOP", Long.toString(hanging))));
         awaitAccount(MEMBERS + 1, 7);
         String log = node.log();
         assertEquals(
                 1,
                 log.lines()
-                        .filter(line -> line.contains("member7 (instance 1) gave no sign of health for 5000 ms."))
+                        .filter(line -> line.contains("member7 (instance 1) passed no health check for 5000 ms."))
                         .count(),
                 log);
     }

@@ -47,7 +47,7 @@ final class Heartbeat implements Runnable {
                 }
             }
         }
-        System.err.println("carousel-sam: the program says that it does not work any more");
+        System.err.println("carousel-sam: the health check returned false; heartbeats have stopped");
     }
 
     private synchronized boolean awaitNextBeat() {

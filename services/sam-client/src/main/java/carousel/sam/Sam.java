@@ -109,11 +109,11 @@ public final class Sam implements AutoCloseable {
      * @throws SamException TOO_BIG for more than {@value #MAX_DATA_BYTES} bytes; BAD_HANDLE after {@link #close}
      */
     public synchronized void store(byte[] data) throws InterruptedException {
-        require(phase != Phase.CLOSED, "store", "this was closed");
+        require(phase != Phase.CLOSED, "store", "the client is closed");
         if (data.length > MAX_DATA_BYTES) {
             throw new SamException(
                     SamException.TOO_BIG,
-                    "The data have " + data.length + " bytes, expected at most " + MAX_DATA_BYTES + ".");
+                    "The data has " + data.length + " bytes, expected at most " + MAX_DATA_BYTES + ".");
         }
         supervisor.store(data.clone());
     }
@@ -127,11 +127,11 @@ public final class Sam implements AutoCloseable {
      *     application has no health check interval
      */
     public synchronized void onHealthCheck(BooleanSupplier isHealthy) {
-        require(phase == Phase.REGISTERED, "onHealthCheck", "it belongs before start");
+        require(phase == Phase.REGISTERED, "onHealthCheck", "it must be called before start");
         if (intervalMillis() == 0) {
             throw new SamException(
                     SamException.INVALID_PARAM,
-                    "There is no interval for health checks in the application's settings.");
+                    "The application has no health check interval. Set \"health: heartbeat\" in its settings.");
         }
         healthCheck = isHealthy;
     }
@@ -144,7 +144,7 @@ public final class Sam implements AutoCloseable {
      */
     public void start() throws InterruptedException {
         synchronized (this) {
-            require(phase == Phase.REGISTERED, "start", "it is started or closed already");
+            require(phase == Phase.REGISTERED, "start", "monitoring is already started or the client is closed");
             phase = Phase.STARTING;
         }
         boolean isStarted = false;
@@ -171,7 +171,7 @@ public final class Sam implements AutoCloseable {
      * @throws SamException BAD_HANDLE if monitoring is not started
      */
     public synchronized void stop() throws InterruptedException {
-        require(phase == Phase.STARTED, "stop", "it is not started");
+        require(phase == Phase.STARTED, "stop", "monitoring is not started");
         Heartbeat beating = heartbeat;
         if (beating != null) {
             beating.stop();
@@ -188,7 +188,7 @@ public final class Sam implements AutoCloseable {
      * @throws SamException BAD_HANDLE if monitoring is not started
      */
     public synchronized void heartbeat() {
-        require(phase == Phase.STARTED, "heartbeat", "it is not started");
+        require(phase == Phase.STARTED, "heartbeat", "monitoring is not started");
         supervisor.beat();
     }
 
@@ -199,11 +199,10 @@ public final class Sam implements AutoCloseable {
      *     {@link #close}
      */
     public synchronized void markFailed() {
-        require(phase != Phase.CLOSED, "markFailed", "this was closed");
+        require(phase != Phase.CLOSED, "markFailed", "the client is closed");
         if (!supervisor.publishesKeys()) {
             throw new SamException(
-                    SamException.INVALID_PARAM,
-                    "Only an application with \"cmap: yes\" can be marked as failed: nobody would see it.");
+                    SamException.INVALID_PARAM, "Only an application with \"cmap: yes\" can be marked as failed.");
         }
         supervisor.fail();
     }
@@ -215,7 +214,10 @@ public final class Sam implements AutoCloseable {
      */
     @Override
     public synchronized void close() {
-        require(phase != Phase.CLOSED && phase != Phase.STARTING, "close", "this was closed or is about to start");
+        require(
+                phase != Phase.CLOSED && phase != Phase.STARTING,
+                "close",
+                "the client is closed or a call of start is in progress");
         try {
             if (phase == Phase.STARTED) {
                 stop();
@@ -228,7 +230,7 @@ public final class Sam implements AutoCloseable {
 
     private static void require(boolean isAllowed, String call, String reason) {
         if (!isAllowed) {
-            throw new SamException(SamException.BAD_HANDLE, call + " is not possible now: " + reason + ".");
+            throw new SamException(SamException.BAD_HANDLE, "Cannot call " + call + ": " + reason + ".");
         }
     }
 }

@@ -84,7 +84,7 @@ final class SupervisorLink implements Runnable {
                     SamException.LIBRARY,
                     Thread.currentThread().isInterrupted()
                             ? "The thread was interrupted while it waited for the node."
-                            : "No node has answered within " + CONNECT_TIMEOUT_SECONDS + " seconds.");
+                            : "The node did not respond within " + CONNECT_TIMEOUT_SECONDS + " seconds.");
         }
     }
 
@@ -168,7 +168,7 @@ final class SupervisorLink implements Runnable {
                 }
             }
             case QUORUM -> quorate = content.get() != 0;
-            default -> throw new IOException("the supervisor sent a " + frame.kind());
+            default -> throw new IOException("the supervisor sent an unexpected frame: " + frame.kind());
         }
     }
 

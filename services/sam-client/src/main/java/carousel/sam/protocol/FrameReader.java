@@ -42,8 +42,7 @@ public final class FrameReader {
         Frame.Kind kind = Frame.Kind.of(received.get(0));
         int length = received.getInt(1);
         if (kind == null || length < 0 || length > Frame.MAX_CONTENT_BYTES) {
-            throw new IOException(
-                    "a message of kind " + received.get(0) + " and " + length + " bytes, expected one of SAM's");
+            throw new IOException("invalid frame header: kind " + received.get(0) + ", length " + length);
         }
         int end = Frame.HEADER_BYTES + length;
         if (received.position() < end) {

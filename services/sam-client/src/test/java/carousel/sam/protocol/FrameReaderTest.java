@@ -15,9 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Messages come back whole, in whatever pieces a socket gives them. */
 class FrameReaderTest {
-    /** Gives so many bytes at a time. */
+    /** Returns at most this many bytes per read. */
     private static final class Pieces implements ReadableByteChannel {
         private final ByteBuffer bytes;
         private final int pieceBytes;

@@ -3,6 +3,7 @@ package carousel.service.sam.internal;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.node.Node;
 import carousel.service.sam.internal.application.SupervisorContext;
+import carousel.text.log.Futures;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,8 +35,11 @@ final class ConfigurationReader {
         isOutdated = isReading;
         if (!isReading) {
             isReading = true;
-            var unused = node.configuration()
-                    .whenComplete((configuration, failure) -> context.onLoop(() -> completed(configuration, failure)));
+            Futures.whenDone(
+                    node.configuration(),
+                    LOG,
+                    "Applying the sam section",
+                    (configuration, failure) -> context.onLoop(() -> completed(configuration, failure)));
         }
     }
 
@@ -46,7 +50,7 @@ final class ConfigurationReader {
         } else if (configuration != null) {
             reader.accept(configuration);
         } else {
-            LOG.debug("The node has no configuration any more", failure);
+            LOG.debug("Cannot read the configuration, because the node has stopped", failure);
         }
     }
 }

@@ -1,6 +1,7 @@
 package carousel.service.sam.internal;
 
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.osgi.framework.BundleContext;
@@ -9,25 +10,28 @@ import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 
 /**
- * Hands applications over from one supervisor to the next. The map is registered by the system bundle, so it outlives
- * this bundle.
+ * Keeps applications between one supervisor and the next. The store is a service of the system bundle, so it outlives
+ * this bundle. It therefore holds only JDK classes, in the {@link HandoverFormat}.
  */
 final class HandoverStore {
+    /** Shared with release 0.2.0. */
     private static final String SERVICE_PROPERTY = "carousel.sam.estate";
 
     private HandoverStore() {}
 
-    /** Stores the state of a stopping supervisor. It must contain only JDK classes. */
-    static void put(BundleContext system, Map<String, Map<String, Object>> applications) {
-        map(system).putAll(applications);
+    /** Stores the applications of a stopping supervisor. */
+    static void put(BundleContext system, List<Handover> handovers) {
+        Map<String, Map<String, Object>> stored = map(system);
+        handovers.forEach(handover -> stored.put(handover.name(), HandoverFormat.encode(handover)));
     }
 
-    /** Removes and returns the previous supervisor's state, by application name. */
-    static Map<String, Map<String, Object>> take(BundleContext system) {
-        Map<String, Map<String, Object>> left = map(system);
-        Map<String, Map<String, Object>> taken = new HashMap<>(left);
-        left.clear();
-        return taken;
+    /** Removes and returns the applications of the previous supervisor. */
+    static List<Handover> take(BundleContext system) {
+        Map<String, Map<String, Object>> stored = map(system);
+        List<Handover> handovers = new ArrayList<>();
+        stored.forEach((name, entries) -> handovers.add(HandoverFormat.decode(name, entries)));
+        stored.clear();
+        return handovers;
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // only this class registers the map

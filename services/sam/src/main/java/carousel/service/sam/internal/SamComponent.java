@@ -18,6 +18,7 @@ import carousel.service.sam.internal.host.LocalHost;
 import carousel.service.sam.internal.host.LocalProbes;
 import carousel.service.sam.internal.io.ChildServer;
 import carousel.service.sam.internal.io.SupervisorLoop;
+import carousel.text.log.Futures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -45,13 +46,16 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The bundle's face: {@link Sam}, and the way of corosync.conf, quorum and the map to the supervisor. All of them may come and go while applications run. */
+/**
+ * Implements {@link Sam} and connects the supervisor to the node's configuration, quorum and cmap. Each of these
+ * services may be replaced while applications run.
+ */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = Sam.class, immediate = true)
 public final class SamComponent implements Sam {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final String SECTION = "sam.";
 
-    /** Less than what bundles have when the node ends. */
+    /** Shorter than the time that the launcher allows for stopping all bundles. */
     private static final long SHUTDOWN_TIMEOUT_MILLIS = 5000;
 
     /** The system bundle. */
@@ -74,13 +78,12 @@ public final class SamComponent implements Sam {
 
     private volatile @Nullable ConfigurationReader configurationReader;
 
-    /** Called by DS. */
     @Activate
     public SamComponent(BundleContext bundle) throws IOException {
         framework = bundle.getBundle(Constants.SYSTEM_BUNDLE_ID);
         String state = Objects.requireNonNull(
                 bundle.getProperty("carousel.state"),
-                "The framework property carousel.state is not set; expected the folder where applications run.");
+                "The framework property carousel.state is not set. Set it to the node's state directory.");
         host = new LocalHost(Path.of(state, "sam"));
         loop = new SupervisorLoop();
         probes = new LocalProbes(host);
@@ -101,7 +104,7 @@ public final class SamComponent implements Sam {
         return framework.getState() == Bundle.STOPPING;
     }
 
-    /** Called by DS: with the node applications end, with this bundle alone they wait for the next one. */
+    /** Stops the applications if the node is stopping. Otherwise hands them over to the next supervisor. */
     @Deactivate
     void deactivate() throws InterruptedException {
         statistics.unregister();
@@ -120,11 +123,11 @@ public final class SamComponent implements Sam {
             loop.call(() -> supervisor.stopAll(SHUTDOWN_TIMEOUT_MILLIS))
                     .get(SHUTDOWN_TIMEOUT_MILLIS + 1000, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("Applications do not end; their guards kill them now: {}", e.toString());
+            LOG.warn("Some applications did not stop in time and will be killed by their guards: {}", e.toString());
         }
     }
 
-    // ---- what comes and goes
+    // ---- dynamic references
 
     @Reference(
             policy = ReferencePolicy.DYNAMIC,
@@ -138,7 +141,7 @@ public final class SamComponent implements Sam {
         context.onLoop(this::readConfiguration);
     }
 
-    /** Applications go on without: another node comes, or the process ends. */
+    /** Applications keep running, because either another node service follows or the process is about to exit. */
     void unbindNode(Node oldNode) {
         ConfigurationReader present = configurationReader;
         if (present != null && present.belongsTo(oldNode)) {
@@ -187,7 +190,7 @@ public final class SamComponent implements Sam {
         addTrack(newQuorum, track);
     }
 
-    /** With nobody to decide, nobody may go on who needs it. */
+    /** Without a quorum service, the node counts as not quorate. */
     void unbindQuorum(Quorum oldQuorum) {
         closeTrack(oldQuorum);
         if (oldQuorum.equals(quorumService)) {
@@ -198,8 +201,8 @@ public final class SamComponent implements Sam {
 
     private void applyQuorum(QuorumState state) {
         if (isNodeStopping()) {
-            var unused =
-                    supervisor.stopAll(SHUTDOWN_TIMEOUT_MILLIS); // it has left its ring, and they shall not start again
+            // The node has left the ring. Treating that as a loss of quorum would restart the applications.
+            Futures.logFailure(supervisor.stopAll(SHUTDOWN_TIMEOUT_MILLIS), LOG, "Stopping the applications");
         } else {
             quorum = state;
             supervisor.quorumChanged(state.quorate());
@@ -222,7 +225,7 @@ public final class SamComponent implements Sam {
                 track.close();
             }
         } catch (Exception e) {
-            LOG.debug("A service was gone already", e);
+            LOG.debug("The service has already stopped", e);
         }
     }
 

@@ -15,6 +15,7 @@ import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.io.Child;
 import carousel.service.sam.internal.io.ChildAcceptor;
 import carousel.service.sam.internal.io.ChildListener;
+import carousel.text.log.Futures;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -83,13 +84,13 @@ final class Supervisor implements ChildAcceptor {
         }
         rejections.forEach((name, reason) -> {
             if (!reason.equals(rejected.get(name))) {
-                LOG.error("The application {} is not run so: {}.", name, reason);
+                LOG.error("The settings of application {} are rejected: {}.", name, reason);
             }
         });
         rejected = rejections;
         for (String name : List.copyOf(configured)) {
             if (!present.contains(name)) {
-                LOG.info("The application {} is not configured any more.", name);
+                LOG.info("Stopping application {}, which was removed from corosync.conf.", name);
                 configured.remove(name);
                 replace(name, Optional.empty());
             }
@@ -102,7 +103,7 @@ final class Supervisor implements ChildAcceptor {
         SupervisedApplication running = applications.get(name);
         Optional<Application> successor = successors.get(name);
         if (running != null && successor == null && !configured.contains(name)) {
-            return "a program of this node runs another one of this name";
+            return "an application with this name was added through the API";
         }
         Optional<Application> wanted = Optional.of(application);
         boolean isUnchanged = successor == null
@@ -116,7 +117,7 @@ final class Supervisor implements ChildAcceptor {
         if (running == null) {
             start(application, ApplicationSnapshot.NONE);
         } else {
-            LOG.info("The application {} is started again with new settings.", name);
+            LOG.info("Restarting application {} with new settings.", name);
             replace(name, wanted);
         }
         return null;
@@ -132,7 +133,7 @@ final class Supervisor implements ChildAcceptor {
         if (running == null || isStopping) {
             return;
         }
-        var unused = running.stop().thenRun(() -> {
+        CompletableFuture<Void> replaced = running.stop().thenRun(() -> {
             applications.remove(name);
             ApplicationSnapshot snapshot = running.handOver();
             Optional<Application> next = successors.remove(name);
@@ -140,6 +141,8 @@ final class Supervisor implements ChildAcceptor {
                 start(next.get(), snapshot);
             }
         });
+        // A handover fails the pending stop, and the next supervisor completes it.
+        Futures.logFailureAtDebug(replaced, LOG, "Replacing application " + name);
     }
 
     private void start(Application application, ApplicationSnapshot snapshot) {
@@ -154,7 +157,7 @@ final class Supervisor implements ChildAcceptor {
     void add(Application application) {
         String name = application.name();
         if (applications.containsKey(name)) {
-            throw new CorosyncException(CorosyncStatus.EXIST, "There is an application " + name + " already.");
+            throw new CorosyncException(CorosyncStatus.EXIST, "The application " + name + " already exists.");
         }
         Application checked;
         try {
@@ -183,7 +186,8 @@ final class Supervisor implements ChildAcceptor {
         if (configured.contains(name)) {
             throw new CorosyncException(
                     CorosyncStatus.INVALID_PARAM,
-                    "The application " + name + " is in corosync.conf and goes when it is taken out there.");
+                    "The application " + name
+                            + " is defined in corosync.conf. To remove it, delete its section and reload.");
         }
         replace(name, Optional.empty());
         return application.stop();
@@ -211,7 +215,8 @@ final class Supervisor implements ChildAcceptor {
                     CorosyncStatus.NOT_EXIST,
                     reason == null
                             ? "There is no application " + name + "."
-                            : "The application " + name + " is not run: " + reason + ".");
+                            : "The application " + name + " is not running, because its settings are rejected: "
+                                    + reason + ".");
         }
         return application;
     }
@@ -228,7 +233,8 @@ final class Supervisor implements ChildAcceptor {
                     reason == null
                             ? status
                             : status.withLastFailure(
-                                    "goes on, other settings in corosync.conf are refused: " + reason));
+                                    "keeps its previous settings, because those in corosync.conf are rejected: "
+                                            + reason));
         });
         return List.copyOf(all.values());
     }
@@ -248,7 +254,7 @@ final class Supervisor implements ChildAcceptor {
         SupervisedApplication application = applications.get(name);
         Instance running = application == null ? null : application.instance(instance);
         if (running == null) {
-            throw new IOException("instance " + instance + " of " + name + " is not there any more");
+            throw new IOException("instance " + instance + " of " + name + " is no longer running");
         }
         running.session().connected(child);
         return running.session();
@@ -262,46 +268,42 @@ final class Supervisor implements ChildAcceptor {
         return CompletableFuture.allOf(stops.toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Releases all applications for the next supervisor. The returned state contains only JDK classes. */
-    Map<String, Map<String, Object>> handOver() {
-        Map<String, Map<String, Object>> handover = new HashMap<>();
+    /** Releases all applications for the next supervisor. */
+    List<Handover> handOver() {
+        List<Handover> handovers = new ArrayList<>();
         applications.forEach((name, application) -> {
-            Map<String, Object> plain = application.handOver().plain();
-            plain.put("settings", ApplicationKeys.of(application.settings()));
-            // if it is being replaced or removed, the next supervisor decides its fate from corosync.conf
-            plain.put("isConfigured", configured.contains(name) || successors.containsKey(name));
-            handover.put(name, plain);
+            // If it is being replaced or removed, corosync.conf tells the next supervisor what to do with it.
+            boolean isConfigured = configured.contains(name) || successors.containsKey(name);
+            handovers.add(new Handover(
+                    name, ApplicationKeys.of(application.settings()), isConfigured, application.handOver()));
         });
         applications.clear();
         successors.clear();
-        return handover;
+        return handovers;
     }
 
-    /** Takes over the previous supervisor's applications. The map is empty for the node's first supervisor. */
-    void resume(Map<String, Map<String, Object>> handover) {
-        handover.forEach((name, plain) -> {
-            try {
-                Application settings = ApplicationKeys.parse(settings(plain), java);
-                SupervisedApplication application =
-                        new SupervisedApplication(settings, context, ApplicationSnapshot.of(plain));
-                applications.put(name, application);
-                if (Boolean.TRUE.equals(plain.get("isConfigured"))) {
-                    configured.add(name);
-                }
-                application.resume(ApplicationSnapshot.of(plain));
-            } catch (IllegalArgumentException e) {
-                LOG.warn("The application {} ends with the supervisor that knew it: {}.", name, e.getMessage());
-            }
-        });
+    /** Takes over the previous supervisor's applications. The list is empty for the node's first supervisor. */
+    void resume(List<Handover> handovers) {
+        handovers.forEach(this::takeOver);
         context.host().killOrphans(applications.keySet());
         output.start(TRIM_INTERVAL_NANOS);
     }
 
-    private static Map<String, String> settings(Map<String, Object> plain) {
-        Map<String, String> keys = new HashMap<>();
-        if (plain.get("settings") instanceof Map<?, ?> settings) {
-            settings.forEach((key, value) -> keys.put(String.valueOf(key), String.valueOf(value)));
+    private void takeOver(Handover handover) {
+        String name = handover.name();
+        try {
+            Application settings = ApplicationKeys.parse(handover.settings(), java);
+            SupervisedApplication application = new SupervisedApplication(settings, context, handover.snapshot());
+            applications.put(name, application);
+            if (handover.isConfigured()) {
+                configured.add(name);
+            }
+            application.resume(handover.snapshot());
+        } catch (IllegalArgumentException e) {
+            LOG.warn(
+                    "Cannot take over application {} from the previous supervisor, so it is killed: {}.",
+                    name,
+                    e.getMessage());
         }
-        return keys;
     }
 }

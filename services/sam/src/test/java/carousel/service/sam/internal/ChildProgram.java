@@ -5,7 +5,7 @@ import carousel.sam.SamException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** What the applications of the tests do; each word is done after the other. */
+/** The supervised application of the tests. It performs its arguments as steps, in order. */
 final class ChildProgram {
     private static final byte[] LINE = ("x".repeat(999) + "\n").getBytes(StandardCharsets.US_ASCII);
 
@@ -28,7 +28,7 @@ final class ChildProgram {
                     long begin = System.nanoTime();
                     sam.onHealthCheck(() -> {
                         while (isFirst && System.nanoTime() - begin > 500_000_000) {
-                            Thread.onSpinWait(); // the process lives, and its other threads go on
+                            Thread.onSpinWait(); // the process and its other threads keep running
                         }
                         return true;
                     });
@@ -79,7 +79,7 @@ final class ChildProgram {
         void run() throws InterruptedException;
     }
 
-    /** The same calls as of libsam's child, with the numbers that it gives. */
+    /** Makes calls in the wrong order and prints their status codes, for comparison with libsam. */
     private static void misuse(Sam sam) throws InterruptedException {
         printStatus("stop", sam::stop);
         printStatus("heartbeat", sam::heartbeat);

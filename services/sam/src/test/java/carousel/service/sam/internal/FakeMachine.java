@@ -20,31 +20,31 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The machine of a test, on the test's own time. Signals have their effect at once. */
+/** A fake host with a manual clock. Signals take effect immediately. */
 final class FakeMachine implements Host, Probes {
     final ManualLoop loop = new ManualLoop();
     final FakeIcmap map = new FakeIcmap();
 
-    /** Signals that have reached an application, and what guards were told of supervisors. */
+    /** The signals sent to applications, and the handover commands sent to guards. */
     final List<String> signals = new ArrayList<>();
 
     final Map<String, String> problems = new HashMap<>();
     final Map<Long, FakeProcess> processes = new HashMap<>();
     final Set<Long> guards = new TreeSet<>();
 
-    /** Processes that were told to begin. */
+    /** The processes that received the start signal. */
     final List<Long> signalledToStart = new ArrayList<>();
 
-    /** What was started last. */
+    /** The command of the latest process. */
     List<String> lastCommand = List.of();
 
     boolean isQuorate;
     boolean isHealthy;
 
-    /** How long applications take to say that they work. */
+    /** The duration of a health check. */
     long probeMillis;
 
-    /** Whether applications end at the warning signal. */
+    /** Whether applications exit on the warning signal. */
     boolean exitsOnWarning = true;
 
     private long lastPid = 100;
@@ -81,7 +81,7 @@ final class FakeMachine implements Host, Probes {
         return process;
     }
 
-    /** The instance that was started last ends; what follows at once has happened when this returns. */
+    /** Makes the latest instance exit, and runs the loop. */
     void exitLastInstance(int status) {
         FakeProcess last = process(lastPid);
         if (guards.contains(lastPid)) {

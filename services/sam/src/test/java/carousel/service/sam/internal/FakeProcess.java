@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A process of a test: it ends when the test says so. */
+/** A process that exits when the test calls {@link #exit}. */
 final class FakeProcess extends Process {
     private final long pid;
     private final Consumer<String> reader;
@@ -21,7 +21,7 @@ final class FakeProcess extends Process {
         }
     };
 
-    /** @param reader told each line that is written to the process */
+    /** Creates a process that passes each line of its standard input to {@code reader}. */
     FakeProcess(long pid, Consumer<String> reader) {
         this.pid = pid;
         this.reader = reader;

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the map shows of an application. The order of keys was seen with libsam 3.1.7 and a daemon. */
+/** Tests an application's cmap keys. The expected order was observed with libsam 3.1.7 and a daemon. */
 class PublishedKeysTest {
     private static final String PREFIX = "resources.process.";
     private static final Application BEATING =

@@ -11,7 +11,6 @@ import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.Health;
 import carousel.api.sam.Recovery;
 import carousel.api.sam.RestartRules;
-import carousel.service.sam.internal.application.ApplicationSnapshot;
 import carousel.service.sam.internal.application.SupervisorContext;
 import carousel.service.sam.internal.config.ApplicationKeys;
 import carousel.service.sam.internal.host.LocalHost;
@@ -28,7 +27,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Applications as processes of this machine, in Java and others. */
+/** Tests the supervisor with real Java and non-Java processes. */
 @Timeout(120)
 class RealProcessesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -57,7 +55,7 @@ class RealProcessesTest {
     private LocalHost host;
     private Fixture fixture;
 
-    /** A supervisor with all that belongs to it. */
+    /** A supervisor with its loop, probes and socket. */
     private final class Fixture {
         final SupervisorLoop loop = new SupervisorLoop();
         final LocalProbes probes = new LocalProbes(host);
@@ -100,7 +98,7 @@ class RealProcessesTest {
         });
     }
 
-    /** In Java, watched by heartbeat, with an interval that a busy machine keeps. */
+    /** Returns a Java application with a heartbeat interval that is long enough for a busy machine. */
     private Application program(String name, String... steps) {
         List<String> command = new ArrayList<>(host.javaCommand(
                 ChildProgram.class.getName(),
@@ -159,7 +157,7 @@ class RealProcessesTest {
     void killsApplicationWithStuckHealthCheck() throws Exception {
         add(program("app", "stuck", "start").withHealth(new Health.Heartbeat(), 1000));
         ApplicationStatus next = await("app", status -> status.state() == State.RUNNING && status.instance() > 1);
-        assertEquals("gave no sign of health for 1000 ms", next.lastFailure());
+        assertEquals("passed no health check for 1000 ms", next.lastFailure());
     }
 
     @Test
@@ -221,8 +219,7 @@ class RealProcessesTest {
         all.add(process);
         assertEquals(2, all.size());
         // what happens to the guard's input when the node is killed
-        Process guard = ApplicationSnapshot.of(Objects.requireNonNull(handOver().get("app")))
-                .guard();
+        Process guard = handOver().get(0).snapshot().guard();
         Objects.requireNonNull(guard).getOutputStream().close();
         for (ProcessHandle one : all) {
             one.onExit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -230,9 +227,9 @@ class RealProcessesTest {
         fixture = new Fixture();
     }
 
-    private Map<String, Map<String, Object>> handOver() {
-        Map<String, Map<String, Object>> handover = new HashMap<>();
-        fixture.close(() -> handover.putAll(fixture.supervisor.handOver()));
+    private List<Handover> handOver() {
+        List<Handover> handover = new ArrayList<>();
+        fixture.close(() -> handover.addAll(fixture.supervisor.handOver()));
         return handover;
     }
 
@@ -278,14 +275,14 @@ class RealProcessesTest {
         add(Application.of("plain", List.of("sleep", "1000")));
         ApplicationStatus app = await("app", status -> status.state() == State.RUNNING);
         ApplicationStatus plain = await("plain", status -> status.state() == State.RUNNING);
-        Map<String, Map<String, Object>> handover = handOver();
+        List<Handover> handover = handOver();
         long ticks = ticks();
         fixture = new Fixture();
         onLoop(() -> {
             fixture.supervisor.resume(handover);
             return CompletableFuture.completedFuture(true);
         });
-        await("app", status -> ticks() > ticks + 1); // one may have been under way
+        await("app", status -> ticks() > ticks + 1); // one tick may have been in flight
         assertEquals(app, await("app", status -> true));
         assertEquals(plain, await("plain", status -> true));
         assertTrue(ProcessHandle.of(plain.processId()).orElseThrow().destroyForcibly());
@@ -300,13 +297,12 @@ class RealProcessesTest {
     void killsOrphansOfKilledNode() throws Exception {
         add(Application.of("app", List.of("sleep", "1000")));
         long process = await("app", status -> status.state() == State.RUNNING).processId();
-        Process guard = ApplicationSnapshot.of(Objects.requireNonNull(handOver().get("app")))
-                .guard();
+        Process guard = handOver().get(0).snapshot().guard();
         Objects.requireNonNull(guard).destroyForcibly(); // together with its node
         assertTrue(ProcessHandle.of(process).orElseThrow().isAlive());
         fixture = new Fixture();
         onLoop(() -> {
-            fixture.supervisor.resume(Map.of());
+            fixture.supervisor.resume(List.of());
             return CompletableFuture.completedFuture(true);
         });
         Optional<ProcessHandle> left = ProcessHandle.of(process);
@@ -341,7 +337,7 @@ class RealProcessesTest {
         quorum(false);
         ApplicationStatus next = await("app", status -> status.state() == State.WAITING_FOR_QUORUM);
         assertEquals(2, next.instance());
-        assertEquals("may not work without quorum", next.lastFailure());
+        assertEquals("was stopped because quorum was lost", next.lastFailure());
     }
 
     private void quorum(boolean quorate) throws Exception {
@@ -408,7 +404,7 @@ class RealProcessesTest {
     void recoveryQuitDoesNotRestart() throws Exception {
         add(program("app", "start", "exit=3").withPolicy(Recovery.QUIT, false, false));
         assertEquals(
-                "ended with status 3",
+                "exited with status 3",
                 await("app", status -> status.state() == State.FAILED).lastFailure());
         add(program("fine", "start", "stop", "exit=7").withPolicy(Recovery.QUIT, false, false));
         assertEquals(
@@ -421,7 +417,7 @@ class RealProcessesTest {
         assertEquals("there is no program /none", host.problem(Application.of("app", List.of("/none"))));
         Path file = Files.createFile(directory.resolve("text"));
         assertEquals(
-                "the file " + file + " may not be executed",
+                "the file " + file + " is not executable",
                 host.problem(Application.of("app", List.of(file.toString()))));
         String problem = host.problem(Application.of("app", List.of("no-such-program")));
         assertTrue(String.valueOf(problem).startsWith("there is no program no-such-program in "), problem);

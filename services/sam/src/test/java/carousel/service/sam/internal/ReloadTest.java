@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a new corosync.conf does to applications that need their time to end. */
+/** Tests reloads while applications are slow to stop. */
 class ReloadTest {
     private static final Application FIRST = Application.of("app", List.of("first"));
     private static final Application SECOND = Application.of("app", List.of("second"));
@@ -89,7 +89,7 @@ class ReloadTest {
         configure(SECOND);
         assertEquals(State.RUNNING, status().state());
         assertEquals(
-                "goes on, other settings in corosync.conf are refused: there is no program second",
+                "keeps its previous settings, because those in corosync.conf are rejected: there is no program second",
                 status().lastFailure());
         configure(FIRST);
         assertEquals("", status().lastFailure());
@@ -102,7 +102,7 @@ class ReloadTest {
         supervisor.add(own);
         configure(FIRST, Application.of("own", List.of("other")));
         assertEquals(
-                "goes on, other settings in corosync.conf are refused: a program of this node runs another one of this name",
+                "keeps its previous settings, because those in corosync.conf are rejected: an application with this name was added through the API",
                 supervisor.status().get(1).lastFailure());
         assertThrows(CorosyncException.class, () -> supervisor.remove("app"), "it is in the file");
         var removed = supervisor.remove("own");

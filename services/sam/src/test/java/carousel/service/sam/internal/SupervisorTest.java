@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What becomes of applications, on a clock and with processes of the test's own. */
+/** Tests the application lifecycle with a manual clock and fake processes. */
 class SupervisorTest {
     private static final Application PLAIN = Application.of("app", List.of("program"));
     private static final Application BEATING = PLAIN.withHealth(new Health.Heartbeat(), 1000);
@@ -86,7 +86,7 @@ class SupervisorTest {
         assertEquals(State.RUNNING, state());
         machine.exitLastInstance(1);
         assertEquals(2, status().instance());
-        assertEquals("ended with status 1", status().lastFailure());
+        assertEquals("exited with status 1", status().lastFailure());
         for (long delayMillis : new long[] {500, 1000, 2000, 4000, 8000, 16_000, 30_000, 30_000}) {
             machine.exitLastInstance(137);
             int instance = status().instance();
@@ -115,7 +115,7 @@ class SupervisorTest {
         assertEquals(State.RUNNING, state());
         machine.exitLastInstance(3);
         assertEquals(State.FAILED, state());
-        assertEquals("ended with status 3", status().lastFailure());
+        assertEquals("exited with status 3", status().lastFailure());
         supervisor.start("app");
         machine.exitLastInstance(0);
         assertEquals(State.STOPPED, state(), "it has done its work");
@@ -143,7 +143,7 @@ class SupervisorTest {
         advance(1);
         assertEquals(List.of("TERM", "KILL"), machine.signals, "it was too late for any word");
         assertEquals(2, status().instance());
-        assertEquals("gave no sign of health for 1000 ms", status().lastFailure());
+        assertEquals("passed no health check for 1000 ms", status().lastFailure());
     }
 
     @Test
@@ -161,7 +161,7 @@ class SupervisorTest {
         assertEquals(State.RUNNING, state());
         quorum(false);
         assertEquals(List.of("TERM"), machine.signals);
-        assertEquals("may not work without quorum", status().lastFailure());
+        assertEquals("was stopped because quorum was lost", status().lastFailure());
         assertEquals(2, status().instance());
         assertEquals(State.STARTING, state());
     }
@@ -334,7 +334,7 @@ class SupervisorTest {
         supervisor.resume(handover);
         assertEquals(before, status());
         assertEquals(List.of("leave", "stay"), machine.signals);
-        advance(4999); // its connection has to come back
+        advance(4999); // the instance gets time to reconnect
         FakeChild child = connect(1);
         send(child, Kind.BEAT);
         advance(999);
@@ -363,7 +363,7 @@ class SupervisorTest {
         assertEquals(3, supervisor.status().get(1).instance());
     }
 
-    /** Each takes its place by a line of standard input, which the first one gets, too. */
+    /** Every instance, including the first, starts its work on a line from standard input. */
     @Test
     void spareIsTheNextInstance() {
         long first = add(PLAIN.withSpare()).processId();
@@ -394,6 +394,6 @@ class SupervisorTest {
     void statusThatNoSignalCausesIsReportedAsAStatus(int status) {
         add(PLAIN);
         machine.exitLastInstance(status);
-        assertEquals("ended with status " + status, status().lastFailure());
+        assertEquals("exited with status " + status, status().lastFailure());
     }
 }

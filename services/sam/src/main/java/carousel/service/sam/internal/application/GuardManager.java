@@ -1,12 +1,17 @@
 package carousel.service.sam.internal.application;
 
 import carousel.service.sam.internal.host.Guard;
+import carousel.text.log.Futures;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Keeps a guard process running for as long as an application needs one. Use only on the supervisor's loop. */
 final class GuardManager {
+    private static final Logger LOG = LoggerFactory.getLogger("SAM");
+
     /** How long an application keeps running without a supervisor. */
     private static final int HANDOVER_TIMEOUT_SECONDS = 30;
 
@@ -17,7 +22,7 @@ final class GuardManager {
     private @Nullable CompletableFuture<Process> exitFuture;
 
     /**
-     * Creates a post without starting a guard.
+     * Creates a manager without starting a guard.
      *
      * @param name the application's name
      * @param lost called if the guard exits unexpectedly; without a guard the application could outlive the node
@@ -52,12 +57,13 @@ final class GuardManager {
         guard = watched;
         CompletableFuture<Process> exit = process.onExit();
         exitFuture = exit;
-        var unused = exit.thenAccept(ended -> context.onLoop(() -> ended(watched)));
+        Futures.logFailure(
+                exit.thenRun(() -> context.onLoop(() -> exited(watched))), LOG, "Watching the guard of " + name);
         return watched;
     }
 
-    private void ended(Guard ended) {
-        if (ended.equals(guard)) {
+    private void exited(Guard exited) {
+        if (exited.equals(guard)) {
             guard = null;
             lost.run();
         }

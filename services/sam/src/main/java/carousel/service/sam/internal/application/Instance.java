@@ -7,6 +7,7 @@ import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.Health;
 import carousel.api.sam.Recovery;
 import carousel.service.sam.internal.host.Guard;
+import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,16 +15,16 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One process of an application, from its start to its end. To be used on the supervisor's loop. */
+/** One process of an application, from its start to its exit. Use only on the supervisor's loop. */
 public final class Instance {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
-    /** After a change of supervisors nobody is overdue before this: connections have to come back first. */
+    /** The minimum health deadline after a handover, which gives the instance time to reconnect. */
     private static final long RESUME_MILLIS = 5000;
 
     private static final int PROBES_PER_INTERVAL = 2;
 
-    /** An exit status above it tells the number of a signal. */
+    /** Java reports a process that was killed by signal N with the exit status 128 + N. */
     private static final int SIGNAL_STATUS_BASE = 128;
 
     private static final int MAX_SIGNAL = 64;
@@ -31,23 +32,23 @@ public final class Instance {
     /** CHLD, CONT, STOP, TSTP, TTIN, TTOU, URG and WINCH never terminate a process. */
     private static final Set<Integer> HARMLESS_SIGNALS = Set.of(17, 18, 19, 20, 21, 22, 23, 28);
 
-    private static final String NO_QUORUM = "may not work without quorum";
+    private static final String NO_QUORUM = "was stopped because quorum was lost";
 
-    /** The application behind it. */
+    /** The application that this instance belongs to. */
     interface Owner {
         StatusPublisher statusPublisher();
 
-        /** It works. */
+        /** Called when the instance has become ready. */
         void instanceReady();
 
-        /** It wants to be killed for good. */
+        /** Called when the instance requests to be killed without a restart. */
         void failureRequested();
 
         void store(ByteBuffer data);
 
         ByteBuffer data();
 
-        /** Its process is gone. */
+        /** Called when the process has exited. */
         void exited(Instance instance);
     }
 
@@ -70,7 +71,7 @@ public final class Instance {
     private long killNanos;
     private long probedNanos;
 
-    /** Why it is ended, empty while it is not. */
+    /** Why the supervisor is terminating the instance as failed; empty if it is not. */
     private String fault = "";
 
     Instance(Application settings, SupervisorContext context, Process process, int number, Guard guard, Owner owner) {
@@ -87,10 +88,11 @@ public final class Instance {
         this.startedNanos = loop.nanoTime();
         this.exit = process.onExit();
         guard.guard(process);
-        var unused = exit.thenAccept(ended -> context.onLoop(() -> owner.exited(this)));
+        Futures.logFailure(
+                exit.thenRun(() -> context.onLoop(() -> owner.exited(this))), LOG, "Watching " + settings.name());
     }
 
-    /** It was just started. */
+    /** Starts the health checks and the start timeout of a new process. */
     void started() {
         if (settings.health() instanceof Health.Alive) {
             startMonitoring();
@@ -108,7 +110,7 @@ public final class Instance {
         return !(settings.health() instanceof Health.Alive || settings.health() instanceof Health.Heartbeat);
     }
 
-    /** Another supervisor has started it. */
+    /** Resumes monitoring a process that the previous supervisor started. */
     void resume(boolean wasMonitored) {
         if (wasMonitored) {
             startMonitoring();
@@ -119,7 +121,7 @@ public final class Instance {
         }
     }
 
-    /** Leaves the process to another supervisor, or to nobody when it is gone; nothing of this one hangs on it from now on. */
+    /** Cancels all timers and callbacks, after an exit or before a handover. */
     void detach() {
         isStopping = true;
         exit.cancel(false);
@@ -151,7 +153,7 @@ public final class Instance {
         return TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - startedNanos);
     }
 
-    /** Whether the process, which is gone, went as it may: nobody had to end it, and it was not at work. */
+    /** Returns whether the process has exited by itself in a way that does not count as a failure. */
     boolean hasExitedCleanly() {
         if (!fault.isEmpty()) {
             return false;
@@ -165,12 +167,12 @@ public final class Instance {
                         || settings.restarts().finalStatuses().contains(0));
     }
 
-    /** Whether the process, which is gone, has asked not to be started again. What it answers to a signal of its supervisor is no wish. */
+    /** Returns whether the exit status prevents a restart. It never does if the supervisor terminated the process. */
     boolean hasFinalStatus() {
         return fault.isEmpty() && settings.restarts().finalStatuses().contains(process.exitValue());
     }
 
-    /** Why the process, which is gone, has failed. */
+    /** Returns why the exited process has failed. */
     String failure() {
         if (!fault.isEmpty()) {
             return fault;
@@ -180,13 +182,13 @@ public final class Instance {
         // Java reports a signal as such a status, so an exit with the same number cannot be distinguished.
         return signal > 0 && signal <= MAX_SIGNAL && !HARMLESS_SIGNALS.contains(signal)
                 ? "was killed by signal " + signal
-                : "ended with status " + status;
+                : "exited with status " + status;
     }
 
     /**
-     * Returns whether the process, which is gone, responded to its warning signal with a clean stop. libsam does not
-     * report a failure to the watchdog after {@code sam_stop}. For an application without that call, the equivalent is
-     * status 0 after a loss of quorum.
+     * Returns whether the exited process responded to its warning signal with a clean stop. libsam does not report a
+     * failure to the watchdog after {@code sam_stop}. For an application without that call, the equivalent is status 0
+     * after a loss of quorum.
      */
     boolean hasStoppedCleanlyWhenWarned() {
         return settings.health() instanceof Health.Heartbeat
@@ -194,9 +196,9 @@ public final class Instance {
                 : fault.equals(NO_QUORUM) && process.exitValue() == 0;
     }
 
-    // ---- signs of health
+    // ---- health checks
 
-    /** It works from now on, and is watched. */
+    /** Marks the instance as ready and starts its health deadline. */
     void startMonitoring() {
         isMonitored = true;
         wasReady = true;
@@ -205,13 +207,13 @@ public final class Instance {
         resetDeadline(settings.intervalMillis());
     }
 
-    /** It has come as far as it can without quorum. */
+    /** Suspends the start timeout while the instance waits for quorum. */
     void awaitQuorum() {
         deadline.cancel();
         owner.statusPublisher().setState(State.WAITING_FOR_QUORUM);
     }
 
-    /** It is not watched any more; one that was told to end still has to, and one that has ended has nothing to say about the next. */
+    /** Stops the health deadline. A stopping or exited instance keeps its kill timer and must not change the state. */
     void stopMonitoring() {
         isMonitored = false;
         if (isStopping) {
@@ -236,10 +238,11 @@ public final class Instance {
 
     private void probe() {
         probedNanos = loop.nanoTime();
-        var unused = context.probes()
-                .check(settings, guard.pid())
-                .exceptionally(failure -> false)
-                .thenAccept(isHealthy -> context.onLoop(() -> probed(isHealthy)));
+        Futures.whenDone(
+                context.probes().check(settings, guard.pid()),
+                LOG,
+                "Handling a health check",
+                (isHealthy, failure) -> context.onLoop(() -> probed(failure == null && isHealthy)));
     }
 
     private void probed(boolean isHealthy) {
@@ -254,7 +257,7 @@ public final class Instance {
                 startMonitoring();
             }
         }
-        // from question to question: a slow answer leaves time for the next one
+        // The period is measured between the starts of two probes, so that a slow probe does not delay the next one.
         long periodNanos = TimeUnit.MILLISECONDS.toNanos(settings.intervalMillis()) / PROBES_PER_INTERVAL;
         nextProbe.start(Math.max(0, probedNanos + periodNanos - loop.nanoTime()));
     }
@@ -273,7 +276,7 @@ public final class Instance {
         }
     }
 
-    // ---- its end
+    // ---- termination
 
     private void deadlineExpired() {
         if (isStopping) {
@@ -281,25 +284,25 @@ public final class Instance {
         } else {
             fail(
                     wasReady
-                            ? "gave no sign of health for " + settings.intervalMillis() + " ms"
-                            : "did not work within " + settings.startTimeoutMillis() + " ms");
+                            ? "passed no health check for " + settings.intervalMillis() + " ms"
+                            : "did not become ready within " + settings.startTimeoutMillis() + " ms");
         }
     }
 
-    /** Warns it, and kills it when that has no effect. */
+    /** Sends the warning signal, and kills the process if it does not exit in time. */
     private void fail(String reason) {
         fault = reason;
         stop(settings.intervalMillis() > 0 ? settings.intervalMillis() : settings.stopTimeoutMillis());
     }
 
-    /** Tells it to end, and kills it when it has not after so long; told again, the shorter time holds. */
+    /** Sends the warning signal, and SIGKILL after the timeout. A repeated call can only shorten the timeout. */
     void stop(long timeoutMillis) {
         long untilNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         if (isStopping && untilNanos - killNanos >= 0) {
             return;
         }
         if (!isStopping) {
-            LOG.debug("{} is told to end", settings.name());
+            LOG.debug("Sending the warning signal to {}", settings.name());
             guard.signal(settings.warningSignal(), process);
         }
         isStopping = true;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What an instance says and is told, over one connection after another. To be used on the supervisor's loop. */
+/** Handles the protocol with one instance, across reconnections. Use only on the supervisor's loop. */
 public final class InstanceSession implements ChildListener {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
@@ -19,10 +19,10 @@ public final class InstanceSession implements ChildListener {
     private final Instance instance;
     private final Instance.Owner owner;
 
-    /** Who spoke last: the program itself, or another that it has started. */
+    /** The latest connection, from the instance itself or from one of its child processes. */
     private @Nullable Child child;
 
-    /** Who waits for quorum to start. */
+    /** The connection whose start request is waiting for quorum. */
     private @Nullable Child waiting;
 
     InstanceSession(Application settings, SupervisorContext context, Instance instance, Instance.Owner owner) {
@@ -62,7 +62,7 @@ public final class InstanceSession implements ChildListener {
             }
             case STORE -> store(sender, frame.content());
             case FAIL -> owner.failureRequested();
-            case HELLO, WELCOME, DONE, QUORUM -> reject(sender, "a " + frame.kind() + " at this place");
+            case HELLO, WELCOME, DONE, QUORUM -> reject(sender, "an unexpected " + frame.kind() + " frame");
         }
     }
 
@@ -76,7 +76,7 @@ public final class InstanceSession implements ChildListener {
     }
 
     private void reject(Child sender, String what) {
-        LOG.warn("{} has sent {}; its connection is closed.", settings.name(), what);
+        LOG.warn("Closing the connection of application {}, which sent {}.", settings.name(), what);
         sender.close();
     }
 
@@ -100,7 +100,7 @@ public final class InstanceSession implements ChildListener {
         Child starter = waiting;
         if (isQuorate && starter != null) {
             waiting = null;
-            owner.statusPublisher().recordActivity(); // The time in the keys is as old as the wait.
+            owner.statusPublisher().recordActivity(); // last_updated was not refreshed during the wait
             instance.startMonitoring();
             starter.send(Frame.done(Kind.START));
         }

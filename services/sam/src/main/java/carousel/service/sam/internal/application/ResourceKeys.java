@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys {@code resources.process.PID.*} of one application, in the order and with the words of libsam (services reference 6). They are written again when
- * the map comes back.
+ * Publishes one application's keys {@code resources.process.PID.*}, in libsam's order and with its values (services
+ * reference 6).
  */
 final class ResourceKeys {
     private static final String PREFIX = "resources.process.";
@@ -21,7 +21,7 @@ final class ResourceKeys {
     private final Recovery recovery;
     private final long periodMillis;
 
-    /** 0 while there are none. */
+    /** The pid in the key names; 0 while no keys are published. */
     private long pid;
 
     private String state = STOPPED;
@@ -37,7 +37,7 @@ final class ResourceKeys {
         return pid;
     }
 
-    /** There is an instance, which does not work yet. */
+    /** Publishes the keys for an instance that is not ready yet. */
     void registered(long supervisorPid, long nowNanos) {
         updatedNanos = nowNanos;
         if (pid == supervisorPid) {
@@ -50,14 +50,14 @@ final class ResourceKeys {
         writeAll();
     }
 
-    /** Shows that no signs of health are recorded from now on, so that the watchdog does not expect any. */
+    /** Publishes that the application is no longer monitored, so that the watchdog expects no updates. */
     void unmonitored() {
         if (state.equals(RUNNING)) {
             publish(State.STARTING);
         }
     }
 
-    /** Another supervisor has written them. */
+    /** Takes over the keys that the previous supervisor published. */
     void resumed(State before, long supervisorPid, long nowNanos) {
         pid = supervisorPid;
         state = label(before);
@@ -65,7 +65,7 @@ final class ResourceKeys {
         publish(before);
     }
 
-    /** Writes what was written before. */
+    /** Writes all keys, for example into a map that has been replaced. */
     void writeAll() {
         if (pid != 0) {
             write("recovery", CmapValue.of(recovery.name().toLowerCase(Locale.ROOT)));
@@ -75,7 +75,7 @@ final class ResourceKeys {
         }
     }
 
-    /** The application has said something. */
+    /** Updates {@code last_updated} after a message or a successful health check. */
     void updated(long nowNanos) {
         if (pid != 0) {
             updatedNanos = nowNanos;
@@ -83,7 +83,7 @@ final class ResourceKeys {
         }
     }
 
-    /** Shows a state. Those of a failure stay to be seen, those of an application that has ended in order go. */
+    /** Publishes a state. The keys remain after a failure, and are deleted after a clean stop. */
     void publish(State next) {
         if (next == State.STOPPED) {
             delete();

@@ -40,7 +40,7 @@ final class SpareProcess {
             waiting = host.start(settings, number, guardId);
         } catch (IOException e) {
             waiting = null;
-            LOG.warn("{} has no spare: it cannot be started: {}.", settings.name(), e.getMessage());
+            LOG.warn("Cannot start the spare process of application {}: {}.", settings.name(), e.getMessage());
         }
     }
 
@@ -63,7 +63,7 @@ final class SpareProcess {
             input.write('\n');
             input.flush();
         } catch (IOException e) {
-            LOG.debug("A process has ended before it began", e); // the exit is detected separately
+            LOG.debug("The process exited before it received its start signal", e); // the exit is detected separately
         }
     }
 

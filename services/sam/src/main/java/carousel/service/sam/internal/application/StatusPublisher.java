@@ -5,7 +5,7 @@ import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus.State;
 import org.jspecify.annotations.Nullable;
 
-/** How an application stands: its state for people, and its keys in the map if it shows any. To be used on the supervisor's loop. */
+/** Holds an application's state and publishes it in cmap, if configured. Use only on the supervisor's loop. */
 final class StatusPublisher {
     private final EventLoop loop;
     private final @Nullable ResourceKeys keys;
@@ -22,19 +22,19 @@ final class StatusPublisher {
         return state;
     }
 
-    /** The process id in its keys, 0 when it has none. */
+    /** Returns the pid in the names of the keys, or 0 if no keys are published. */
     long publishedPid() {
         return keys == null ? 0 : keys.pid();
     }
 
-    /** An instance is about to come, beside this guard. */
+    /** Publishes the keys under the guard's pid before an instance starts. */
     void registered(long guardId) {
         if (keys != null) {
             keys.registered(guardId, loop.nanoTime());
         }
     }
 
-    /** Reports that no signs of health are recorded from now on, although the state does not change yet. */
+    /** Publishes that the application is no longer monitored, although its state does not change yet. */
     void unmonitored() {
         if (keys != null) {
             keys.unmonitored();
@@ -48,7 +48,7 @@ final class StatusPublisher {
         }
     }
 
-    /** The supervisor before has left it so, with its keys in the map. */
+    /** Takes over the state and the keys of the previous supervisor. */
     void resumed(State before, long publishedPid) {
         state = before;
         if (keys != null) {
@@ -63,14 +63,14 @@ final class StatusPublisher {
         }
     }
 
-    /** It has given a sign of health. */
+    /** Records a message or a successful health check. */
     void recordActivity() {
         if (keys != null) {
             keys.updated(loop.nanoTime());
         }
     }
 
-    /** The map is there, or another one. */
+    /** Writes the keys into a map that has appeared or been replaced. */
     void mapChanged() {
         if (keys != null) {
             keys.writeAll();

@@ -10,6 +10,7 @@ import carousel.api.sam.Health;
 import carousel.api.sam.Recovery;
 import carousel.api.sam.RestartRules;
 import carousel.service.sam.internal.host.Guard;
+import carousel.text.log.Futures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One application: its instances come one after another, as its settings tell. To be used on the supervisor's loop. */
+/** Runs the successive instances of one application according to its settings. Use only on the supervisor's loop. */
 public final class SupervisedApplication implements Instance.Owner {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
@@ -39,10 +40,10 @@ public final class SupervisedApplication implements Instance.Owner {
     private String lastFailure;
     private @Nullable Instance instance;
 
-    /** What becomes of it when its present instance, which was told to end, is gone. */
+    /** The state to enter when the stopping instance has exited; null if no stop was requested. */
     private @Nullable State stateAfter;
 
-    /** Whether it is to start again behind that. */
+    /** Whether a start was requested while the instance was stopping. */
     private boolean restartRequested;
 
     public SupervisedApplication(Application settings, SupervisorContext context, ApplicationSnapshot snapshot) {
@@ -75,9 +76,9 @@ public final class SupervisedApplication implements Instance.Owner {
                 lastFailure);
     }
 
-    // ---- from outside
+    // ---- requests and events
 
-    /** Has no effect while it runs; one that is ending comes back behind its end. */
+    /** Starts the application unless it is running. If it is stopping, it restarts after its exit. */
     public void start() {
         if (stateAfter != null) {
             restartRequested = true;
@@ -88,17 +89,17 @@ public final class SupervisedApplication implements Instance.Owner {
         }
     }
 
-    /** Ends it; done when no process is left. */
+    /** Stops the application. The future completes when all its processes have exited. */
     public CompletableFuture<Void> stop() {
         return terminate(State.STOPPED, settings.stopTimeoutMillis());
     }
 
-    /** Ends it within so long, or as its settings tell when that is shorter. */
+    /** Stops the application with this timeout or the configured one, whichever is shorter. */
     public CompletableFuture<Void> stopWithin(long millis) {
         return terminate(State.STOPPED, Math.min(millis, settings.stopTimeoutMillis()));
     }
 
-    /** Kills it; done when no process is left. */
+    /** Kills the application without a restart. The future completes when all its processes have exited. */
     public CompletableFuture<Void> markFailed() {
         LOG.warn("{} is marked as failed.", settings.name());
         lastFailure = "was marked as failed";
@@ -138,15 +139,15 @@ public final class SupervisedApplication implements Instance.Owner {
         statusPublisher.mapChanged();
     }
 
-    /** Its current instance, when that has this number. */
+    /** Returns the current instance if it has this number, otherwise null. */
     public @Nullable Instance instance(int number) {
         Instance present = instance;
         return present != null && present.number() == number ? present : null;
     }
 
-    // ---- from one supervisor to the next
+    // ---- handover between supervisors
 
-    /** Leaves everything as it is; this object does nothing any more. */
+    /** Releases the instance and its guard without stopping them. This object must not be used afterwards. */
     public ApplicationSnapshot handOver() {
         restartTimer.cancel();
         restartRequested = false;
@@ -157,7 +158,7 @@ public final class SupervisedApplication implements Instance.Owner {
             present.detach();
         }
         CorosyncException reason =
-                new CorosyncException(CorosyncStatus.LIBRARY, "The supervisor of " + settings.name() + " has ended.");
+                new CorosyncException(CorosyncStatus.LIBRARY, "The supervisor of " + settings.name() + " has stopped.");
         pendingStops.forEach(end -> end.completeExceptionally(reason));
         pendingStops.clear();
         statusPublisher.unmonitored();
@@ -175,7 +176,7 @@ public final class SupervisedApplication implements Instance.Owner {
                 lastFailure);
     }
 
-    /** Takes over what the supervisor before has left. */
+    /** Takes over the processes and the state of the previous supervisor. */
     public void resume(ApplicationSnapshot snapshot) {
         statusPublisher.resumed(snapshot.state(), snapshot.publishedPid());
         Process process = snapshot.process();
@@ -187,9 +188,10 @@ public final class SupervisedApplication implements Instance.Owner {
             instance = running;
             running.resume(snapshot.isMonitored());
             if (after != null) {
-                var unused = terminate(after, settings.stopTimeoutMillis());
+                Futures.logFailureAtDebug(
+                        terminate(after, settings.stopTimeoutMillis()), LOG, "Stopping " + settings.name());
             }
-        } else if (process != null) { // its guard was killed meanwhile
+        } else if (process != null) { // the guard was killed during the handover
             context.host().killLeftovers(settings.name(), 0);
             if (after == null) {
                 relaunch();
@@ -227,16 +229,18 @@ public final class SupervisedApplication implements Instance.Owner {
         } catch (IOException e) {
             String reason = "cannot be started: " + e.getMessage();
             LOG.warn("{} {}.", settings.name(), reason);
-            // what is not there now is not there a moment later, either
+            // An immediate retry would fail for the same reason.
             failed(reason, 0, false, RestartRules.DEFAULT.delayMillis());
         }
     }
 
     private void guardLost() {
-        spare.kill(); // the next guard would not know it
+        spare.kill(); // the next guard would not cover this spare
         Instance present = instance;
         if (present != null) {
-            LOG.warn("The guard of {} was ended by somebody; the application is started again.", settings.name());
+            LOG.warn(
+                    "The guard process of application {} exited unexpectedly. Killing the application.",
+                    settings.name());
             present.process().destroyForcibly();
         }
     }
@@ -251,20 +255,20 @@ public final class SupervisedApplication implements Instance.Owner {
         guards.instanceExited(ended.process());
         int leftovers = context.host().killLeftovers(settings.name(), spare.pid());
         if (leftovers > 0) {
-            LOG.info("{} has left {} processes behind; they were ended.", settings.name(), leftovers);
+            LOG.info("Application {} left {} processes running, which were killed.", settings.name(), leftovers);
         }
         State next = stateAfter;
         stateAfter = null;
         if (next != null) {
             becomeIdle(next);
         } else if (ended.hasExitedCleanly()) {
-            LOG.info("{} has ended.", settings.name());
+            LOG.info("Application {} has exited cleanly.", settings.name());
             becomeIdle(State.STOPPED);
         } else {
             LOG.warn("{} (instance {}) {}.", settings.name(), lastNumber, ended.failure());
             context.host()
                     .lastLines(settings.name())
-                    .forEach(line -> LOG.warn("{} has written: {}", settings.name(), Secrets.mask(line, settings)));
+                    .forEach(line -> LOG.warn("Output of {}: {}", settings.name(), Secrets.mask(line, settings)));
             if (settings.recovery() == Recovery.QUIT && ended.hasStoppedCleanlyWhenWarned()) {
                 statusPublisher.unregister();
             }
@@ -295,14 +299,14 @@ public final class SupervisedApplication implements Instance.Owner {
         }
     }
 
-    /** Nothing of it runs, and nothing will without a word from outside. */
+    /** Enters a state without processes, which only a start request ends. */
     private void becomeIdle(State next) {
         statusPublisher.setState(next);
         spare.kill();
         guards.stop();
     }
 
-    // ---- what an instance says
+    // ---- callbacks from the instance
 
     @Override
     public StatusPublisher statusPublisher() {
@@ -319,7 +323,7 @@ public final class SupervisedApplication implements Instance.Owner {
 
     @Override
     public void failureRequested() {
-        var unused = markFailed();
+        Futures.logFailureAtDebug(markFailed(), LOG, "Killing " + settings.name());
     }
 
     @Override

@@ -19,6 +19,6 @@ public record SupervisorContext(
         EventLoop loop, Host host, Probes probes, Supplier<@Nullable Icmap> map, BooleanSupplier isQuorate) {
     /** Passes a task from another thread to the loop. Drops it if the loop has stopped. */
     public void onLoop(Runnable task) {
-        var unused = loop.tryExecute(task);
+        loop.tryExecute(task);
     }
 }

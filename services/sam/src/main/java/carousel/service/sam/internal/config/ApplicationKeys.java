@@ -19,16 +19,16 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of {@code sam.application} and what they mean; also the form in which one supervisor hands an application to the next. */
+/** Converts between the keys of a {@code sam.application} section and an {@link Application}. */
 public final class ApplicationKeys {
     private static final String NAME = "[a-zA-Z0-9][a-zA-Z0-9._-]{0,63}";
     private static final String ENVIRONMENT = "environment.";
     private static final String COMMAND_HEALTH = "command ";
 
-    /** Waits for a line on standard input, then is the class that is named behind it; of carousel-sam-client. */
+    /** The class in carousel-sam-client that waits for a line on standard input and then runs the real main class. */
     private static final String STANDBY = "carousel.sam.Standby";
 
-    /** Those by which programs are told something. */
+    /** The signals that are allowed as {@code warn_signal}. */
     private static final List<String> SIGNALS =
             List.of("ABRT", "ALRM", "HUP", "INT", "KILL", "PWR", "QUIT", "TERM", "USR1", "USR2", "WINCH");
 
@@ -37,10 +37,16 @@ public final class ApplicationKeys {
     private static final long MAX_MILLIS = 86_400_000;
     private static final int MAX_STATUS = 255;
 
-    /** Puts a Java main class on a command line. */
+    /** Builds the command line for a Java main class. */
     public interface JavaCommand {
         List<String> of(String mainClass, String classPath, List<String> options);
     }
+
+    /** The deprecated names of release 0.2.0, by current name. */
+    private static final Map<String, String> DEPRECATED_NAMES = Map.of(
+            "working_dir", "folder",
+            "restart_delay", "restart_pause",
+            "restart_max_delay", "restart_longest_pause");
 
     private final Map<String, String> keys;
     private final JavaCommand java;
@@ -51,27 +57,47 @@ public final class ApplicationKeys {
     }
 
     /**
-     * Makes an application of its keys.
+     * Parses the keys of one application.
      *
-     * @throws IllegalArgumentException when they do not fit, with the reason as a sentence without a stop
+     * @throws IllegalArgumentException if they are invalid; the message has no final period
      */
     public static Application parse(Map<String, String> keys, JavaCommand java) {
         return new ApplicationKeys(keys, java).parse();
     }
 
-    /** Whether an application can be called so. */
+    /** Returns a copy of the keys with the names that release 0.2.0 understands. */
+    public static Map<String, String> withDeprecatedNames(Map<String, String> keys) {
+        Map<String, String> renamed = new TreeMap<>();
+        keys.forEach((key, value) -> renamed.put(DEPRECATED_NAMES.getOrDefault(key, key), value));
+        return renamed;
+    }
+
+    /** Returns the name under which a key is set, so that errors quote the name that the user wrote. */
+    private String nameInUse(String key) {
+        String deprecated = DEPRECATED_NAMES.get(key);
+        if (deprecated == null || !keys.containsKey(deprecated)) {
+            return key;
+        }
+        if (keys.containsKey(key)) {
+            throw new IllegalArgumentException(
+                    "both " + key + " and its deprecated alias " + deprecated + " are set; remove " + deprecated);
+        }
+        return deprecated;
+    }
+
+    /** Returns whether the string is a valid application name. */
     public static boolean isName(String text) {
         return text.matches(NAME);
     }
 
-    /** The keys that make this application. */
+    /** Returns the keys that {@link #parse} turns into this application. */
     public static SortedMap<String, String> of(Application application) {
         SortedMap<String, String> keys = new TreeMap<>();
         keys.put("name", application.name());
         keys.put("command", CommandLine.join(application.command()));
         Path workingDirectory = application.workingDirectory();
         if (workingDirectory != null) {
-            keys.put("folder", workingDirectory.toString());
+            keys.put("working_dir", workingDirectory.toString());
         }
         application.environment().forEach((name, value) -> keys.put(ENVIRONMENT + name, value));
         keys.put("health", text(application.health()));
@@ -85,8 +111,8 @@ public final class ApplicationKeys {
         keys.put("warn_signal", application.warningSignal());
         keys.put("stop_timeout", Long.toString(application.stopTimeoutMillis()));
         RestartRules restarts = application.restarts();
-        keys.put("restart_pause", Long.toString(restarts.delayMillis()));
-        keys.put("restart_longest_pause", Long.toString(restarts.maxDelayMillis()));
+        keys.put("restart_delay", Long.toString(restarts.delayMillis()));
+        keys.put("restart_max_delay", Long.toString(restarts.maxDelayMillis()));
         keys.put("restart_settling", Long.toString(restarts.settlingMillis()));
         keys.put("restart_limit", Integer.toString(restarts.limit()));
         keys.put(
@@ -109,14 +135,15 @@ public final class ApplicationKeys {
     private Application parse() {
         keys.forEach((key, value) -> {
             if ((key + value).indexOf(0) >= 0) {
-                throw new IllegalArgumentException(
-                        "its " + key.split("=", 2)[0] + " has a zero byte, which no program can be given");
+                throw new IllegalArgumentException("its " + key.split("=", 2)[0]
+                        + " contains a NUL character, which cannot be passed to a program");
             }
         });
         String name = keys.getOrDefault("name", "");
         if (!isName(name)) {
-            throw new IllegalArgumentException("its name is \"" + name
-                    + "\", expected 1 to 64 letters, digits, dots, dashes and underscores, a letter or digit first");
+            throw new IllegalArgumentException(
+                    "its name is \"" + name
+                            + "\", expected 1 to 64 letters, digits, dots, dashes and underscores, starting with a letter or digit");
         }
         Health health = health(keys.getOrDefault("health", "alive"));
         return new Application(
@@ -140,7 +167,7 @@ public final class ApplicationKeys {
     private boolean hasSpare() {
         boolean hasSpare = choice("spare", "no", "yes", "no").equals("yes");
         if (hasSpare && keys.getOrDefault("recovery", "").equals("quit")) {
-            throw new IllegalArgumentException("it has a spare, which recovery quit never uses");
+            throw new IllegalArgumentException("spare: yes has no effect with recovery: quit; remove one of them");
         }
         return hasSpare;
     }
@@ -149,7 +176,7 @@ public final class ApplicationKeys {
         String line = keys.get("command");
         String mainClass = keys.get("class");
         if ((line == null) == (mainClass == null)) {
-            throw new IllegalArgumentException("it needs either a command or a class");
+            throw new IllegalArgumentException("exactly one of the keys command and class must be set");
         }
         if (line == null) {
             boolean hasSpare = hasSpare();
@@ -166,7 +193,7 @@ public final class ApplicationKeys {
         }
         for (String key : List.of("class_path", "java_options", "arguments")) {
             if (keys.containsKey(key)) {
-                throw new IllegalArgumentException("it has " + key + " without a class");
+                throw new IllegalArgumentException("the key " + key + " requires the key class");
             }
         }
         List<String> arguments = CommandLine.split(line);
@@ -177,13 +204,14 @@ public final class ApplicationKeys {
     }
 
     private @Nullable Path workingDirectory() {
-        String workingDirectory = keys.get("folder");
+        String key = nameInUse("working_dir");
+        String workingDirectory = keys.get(key);
         if (workingDirectory == null) {
             return null;
         }
         if (!workingDirectory.startsWith("/")) {
             throw new IllegalArgumentException(
-                    "its folder is " + workingDirectory + ", expected a path that begins with /");
+                    "its " + key + " is " + workingDirectory + ", expected a path that begins with /");
         }
         return Path.of(workingDirectory);
     }
@@ -194,8 +222,8 @@ public final class ApplicationKeys {
             if (key.startsWith(ENVIRONMENT)) {
                 String name = key.substring(ENVIRONMENT.length());
                 if (name.isEmpty() || name.contains("=")) {
-                    throw new IllegalArgumentException("its environment has the name \""
-                            + name.replaceAll("(?s)=.+", "=...") + "\", expected one character or more without =");
+                    throw new IllegalArgumentException("its environment has a variable named \""
+                            + name.replaceAll("(?s)=.+", "=...") + "\", expected a non-empty name without =");
                 }
                 environment.put(name, value);
             }
@@ -222,8 +250,8 @@ public final class ApplicationKeys {
         }
         // Anything but a single word may be a URL or a command with a password.
         String shown = text.matches("[a-zA-Z]*") ? "\"" + text + "\"" : "invalid";
-        throw new IllegalArgumentException("its health is " + shown
-                + ", expected alive, heartbeat, command with a command behind it, or an address with http or https");
+        throw new IllegalArgumentException(
+                "its health is " + shown + ", expected alive, heartbeat, command PROGRAM, or an http or https URL");
     }
 
     private static @Nullable URI address(String text) {
@@ -241,7 +269,7 @@ public final class ApplicationKeys {
         }
         if (keys.containsKey("interval")) {
             throw new IllegalArgumentException(
-                    "an interval makes no sense where a process has only to be alive; set health, too");
+                    "interval has no effect with health: alive; set a health check or remove interval");
         }
         return 0;
     }
@@ -263,11 +291,11 @@ public final class ApplicationKeys {
                 statuses.add((int) number("final_statuses", status, 0, MAX_STATUS));
             }
         }
-        long delayMillis = number("restart_pause", defaults.delayMillis(), 0, MAX_MILLIS);
+        long delayMillis = number(nameInUse("restart_delay"), defaults.delayMillis(), 0, MAX_MILLIS);
         return new RestartRules(
                 delayMillis,
                 number(
-                        "restart_longest_pause",
+                        nameInUse("restart_max_delay"),
                         Math.max(delayMillis, defaults.maxDelayMillis()),
                         delayMillis,
                         MAX_MILLIS),
@@ -276,8 +304,8 @@ public final class ApplicationKeys {
                 statuses);
     }
 
-    private String choice(String key, String defaults, String... allowed) {
-        String value = keys.getOrDefault(key, defaults);
+    private String choice(String key, String defaultValue, String... allowed) {
+        String value = keys.getOrDefault(key, defaultValue);
         if (!Arrays.asList(allowed).contains(value)) {
             throw new IllegalArgumentException(
                     "its " + key + " is " + value + ", expected " + String.join(" or ", allowed));
@@ -285,9 +313,9 @@ public final class ApplicationKeys {
         return value;
     }
 
-    private long number(String key, long defaults, long min, long max) {
+    private long number(String key, long defaultValue, long min, long max) {
         String value = keys.get(key);
-        return value == null ? defaults : number(key, value, min, max);
+        return value == null ? defaultValue : number(key, value, min, max);
     }
 
     private static long number(String key, String value, long min, long max) {

@@ -3,7 +3,7 @@ package carousel.service.sam.internal.config;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Words of a command, parted and quoted as a shell does; nothing else of a shell's is in it. */
+/** Splits and quotes command lines like a shell, but without expansions or operators. */
 final class CommandLine {
     private static final String PLAIN = "[a-zA-Z0-9_@%+=:,./-]+";
     private static final String ESCAPABLE_IN_DOUBLE_QUOTES = "\"\\$`";
@@ -11,9 +11,9 @@ final class CommandLine {
     private CommandLine() {}
 
     /**
-     * Parts a line at blanks that are not quoted by ', " or \.
+     * Splits a line at whitespace that is not quoted or escaped.
      *
-     * @throws IllegalArgumentException when a quote has no end
+     * @throws IllegalArgumentException if a quote is not closed
      */
     static List<String> split(String line) {
         List<String> words = new ArrayList<>();
@@ -46,7 +46,7 @@ final class CommandLine {
             }
         }
         if (quote != 0) {
-            throw new IllegalArgumentException("a quote (" + quote + ") has no end");
+            throw new IllegalArgumentException("a quote (" + quote + ") is not closed");
         }
         if (isWord) {
             words.add(word.toString());
@@ -54,12 +54,12 @@ final class CommandLine {
         return words;
     }
 
-    /** Whether a backslash before a character only quotes it. Between " it does so for few, as in a shell. */
+    /** Returns whether a backslash escapes the character. Within double quotes it escapes only a few, as in a shell. */
     private static boolean isEscaped(char character, char quote) {
         return quote == 0 || (quote == '"' && ESCAPABLE_IN_DOUBLE_QUOTES.indexOf(character) >= 0);
     }
 
-    /** The line that is parted into these words. */
+    /** Returns a line that {@link #split} turns into these arguments. */
     static String join(List<String> words) {
         return String.join(
                 " ",

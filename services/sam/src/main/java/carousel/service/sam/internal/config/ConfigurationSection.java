@@ -34,11 +34,11 @@ public final class ConfigurationSection {
             try {
                 Application application = ApplicationKeys.parse(keys, java);
                 if (!names.add(name)) {
-                    throw new IllegalArgumentException("there are two of this name");
+                    throw new IllegalArgumentException("another application has the same name");
                 }
                 if (application.needsQuorum() && !hasQuorum) {
                     throw new IllegalArgumentException(
-                            "it needs quorum, and nobody decides on that; set quorum.provider to corosync_votequorum");
+                            "it requires quorum, but no quorum provider is configured; set quorum.provider to corosync_votequorum");
                 }
                 applications.add(application);
             } catch (IllegalArgumentException e) {

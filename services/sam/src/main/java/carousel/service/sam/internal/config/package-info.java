@@ -1,3 +1,4 @@
+/** Parses the {@code sam} section of corosync.conf. */
 @NullMarked
 package carousel.service.sam.internal.config;
 

@@ -48,7 +48,7 @@ public record Guard(Process process) {
         try {
             process.getOutputStream().close();
         } catch (IOException e) {
-            LOG.debug("A guard has ended already", e);
+            LOG.debug("The guard has already exited", e);
         }
     }
 
@@ -58,7 +58,7 @@ public record Guard(Process process) {
             commands.write((line + "\n").getBytes(StandardCharsets.UTF_8));
             commands.flush();
         } catch (IOException e) {
-            LOG.debug("A guard has ended", e); // the guard's exit is detected separately
+            LOG.debug("The guard has exited", e); // the guard's exit is detected separately
         }
     }
 }

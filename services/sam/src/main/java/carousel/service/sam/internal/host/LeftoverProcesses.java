@@ -40,7 +40,7 @@ final class LeftoverProcesses {
                 }
             }
         } catch (IOException | DirectoryIteratorException e) {
-            LOG.warn("What applications have left behind may go on: /proc cannot be read: {}", e.getMessage());
+            LOG.warn("Cannot read /proc, so leftover processes of applications may keep running: {}", e.getMessage());
         }
         return count;
     }

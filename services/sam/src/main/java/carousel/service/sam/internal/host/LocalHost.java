@@ -24,18 +24,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This machine. Each application has a folder with its output, below the node's state. */
+/** Runs applications as local processes. Each has a directory for its output under the node's state directory. */
 public final class LocalHost implements Host {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final String DIRECTORY_VARIABLE = "CAROUSEL_SAM";
     private static final String INSTANCE_VARIABLE = "CAROUSEL_SAM_INSTANCE";
 
-    /** By its value whatever an application has started is known, wherever it has gone. */
+    /** The variable that identifies all descendants of an application, even outside its process group. */
     private static final String GUARD_VARIABLE = "CAROUSEL_SAM_GUARD";
 
     private static final String OUTPUT = "output.log";
 
-    /** Names that no application can have. */
+    /** These file names start with a dot, so they cannot collide with an application's directory. */
     private static final String GUARD_PROGRAM = ".guard.sh";
 
     private static final String CLIENT = ".carousel-sam-client.jar";
@@ -48,12 +48,12 @@ public final class LocalHost implements Host {
 
     private final Path directory;
 
-    /** Tells this folder from those of containers, whose processes are seen here and may have the same paths and numbers. */
+    /** Identifies this directory. Processes in containers are visible here and may have the same paths and pids. */
     private final String directoryId;
 
     private final Path java;
 
-    /** Where in its file the output of the last instance begins. */
+    /** The offset in each application's output file at which the output of its latest instance begins. */
     private final Map<String, Long> outputOffsets = new ConcurrentHashMap<>();
 
     /** Applications whose output file is being trimmed. */
@@ -67,7 +67,7 @@ public final class LocalHost implements Host {
                 return thread;
             });
 
-    /** @param directory made, and closed to others */
+    /** Creates the directory, accessible only to the node's user, and unpacks the guard and the client library. */
     public LocalHost(Path directory) throws IOException {
         this.directory = directory.toAbsolutePath();
         this.java = Path.of(System.getProperty("java.home"), "bin", "java");
@@ -92,7 +92,7 @@ public final class LocalHost implements Host {
         return directory;
     }
 
-    /** The node's own JVM with a main class, and with what it needs to speak with its supervisor. */
+    /** Returns a command that runs a main class on the node's Java, with the client library on the class path. */
     public List<String> javaCommand(String mainClass, String classPath, List<String> options) {
         String client = directory.resolve(CLIENT).toString();
         List<String> arguments = new ArrayList<>(List.of(java.toString()));
@@ -102,7 +102,7 @@ public final class LocalHost implements Host {
         return arguments;
     }
 
-    /** Begins the value of {@link #GUARD_VARIABLE} in all that an application has started; the guard's process id ends it. */
+    /** Returns the prefix of {@link #GUARD_VARIABLE} for an application. The guard's pid completes the value. */
     private String mark(String name) {
         return directoryId + name + "/";
     }
@@ -120,10 +120,11 @@ public final class LocalHost implements Host {
         }
         Path workingDirectory = application.workingDirectory();
         if (workingDirectory != null && !Files.isDirectory(workingDirectory)) {
-            return "its folder " + workingDirectory + (Files.exists(workingDirectory) ? " is a file" : " is not there");
+            return "its working directory " + workingDirectory
+                    + (Files.exists(workingDirectory) ? " is a file" : " does not exist");
         }
         if (workingDirectory != null && !Files.isExecutable(workingDirectory)) {
-            return "its folder " + workingDirectory + " may not be entered";
+            return "its working directory " + workingDirectory + " is not accessible";
         }
         String problem = problem(application, application.command().get(0));
         return problem == null && application.health() instanceof Health.Command command
@@ -148,7 +149,7 @@ public final class LocalHost implements Host {
             if (!Files.isRegularFile(file)) {
                 return "there is no program " + file;
             }
-            return Files.isExecutable(file) ? null : "the file " + file + " may not be executed";
+            return Files.isExecutable(file) ? null : "the file " + file + " is not executable";
         }
         String path =
                 application.environment().getOrDefault("PATH", System.getenv().getOrDefault("PATH", ""));
@@ -164,7 +165,7 @@ public final class LocalHost implements Host {
 
     @Override
     public Process start(Application application, int instance, long guardId) throws IOException {
-        String problem = problem(application); // what was there may be gone
+        String problem = problem(application); // the program may have been removed since the last check
         if (problem != null) {
             throw new IOException(problem);
         }
@@ -192,9 +193,9 @@ public final class LocalHost implements Host {
         outputOffsets.put(name, output(name).sizeBytes());
     }
 
-    /** A command in the application's folder, which ends with the application. May be called from any thread. */
+    /** Prepares a command that runs in the application's directory and is killed with the application. Thread-safe. */
     ProcessBuilder command(Application application, List<String> arguments, long guardId) {
-        List<String> command = new ArrayList<>(List.of("setsid")); // a process group of its own, under the same id
+        List<String> command = new ArrayList<>(List.of("setsid")); // a new process group whose id is the pid
         command.addAll(arguments);
         ProcessBuilder builder = ChildProcesses.builder(command)
                 .directory(workingDirectory(application).toFile())
@@ -227,7 +228,7 @@ public final class LocalHost implements Host {
 
     @Override
     public Process startGuard(String name) throws IOException {
-        // in a session of its own: Ctrl-C at the node's terminal is not for it
+        // The guard gets its own session, so that Ctrl-C in the node's terminal does not kill it.
         ProcessBuilder builder = ChildProcesses.builder(
                         List.of("setsid", "sh", directory.resolve(GUARD_PROGRAM).toString(), mark(name)))
                 .directory(directory.toFile())
@@ -235,7 +236,8 @@ public final class LocalHost implements Host {
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
         builder.environment()
                 .keySet()
-                .removeAll(Set.of(DIRECTORY_VARIABLE, GUARD_VARIABLE)); // of a node that is an application itself
+                // inherited if this node is itself a supervised application
+                .removeAll(Set.of(DIRECTORY_VARIABLE, GUARD_VARIABLE));
         return builder.start();
     }
 

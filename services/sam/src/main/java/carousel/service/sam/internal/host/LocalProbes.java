@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks by commands and web addresses, each on a thread that waits for the answer. */
+/** Runs command and HTTP health checks, each on a thread that blocks until the result is available. */
 public final class LocalProbes implements Probes, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final int MIN_SUCCESS_STATUS = 200;
@@ -34,7 +34,7 @@ public final class LocalProbes implements Probes, AutoCloseable {
         try {
             return CompletableFuture.supplyAsync(() -> isHealthy(application, guardId), threads);
         } catch (RejectedExecutionException e) {
-            return CompletableFuture.completedFuture(false); // its supervisor ends
+            return CompletableFuture.completedFuture(false); // the supervisor is stopping
         }
     }
 
@@ -47,7 +47,10 @@ public final class LocalProbes implements Probes, AutoCloseable {
                             && respondsWithSuccess(address, timeoutMillis);
         } catch (IOException e) {
             // The message may contain the URL, and with it a password.
-            LOG.debug("{} does not answer: {}", application.name(), e.getClass().getName());
+            LOG.debug(
+                    "The health check of {} failed: {}",
+                    application.name(),
+                    e.getClass().getName());
             return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -70,7 +70,7 @@ public record OutputFile(Path path) {
             }
             return true;
         } catch (IOException e) {
-            LOG.warn("{} grows: {}", path, e.getMessage());
+            LOG.warn("Cannot rotate {}, so it keeps growing: {}", path, e.getMessage());
             return false;
         }
     }

@@ -59,7 +59,7 @@ final class ChildConnection implements Child {
             String name = StandardCharsets.UTF_8.decode(content).toString();
             listener = children.connected(name, instance, this);
         } else {
-            throw new IOException("a " + frame.kind() + " in place of its name");
+            throw new IOException("expected a HELLO frame, but received " + frame.kind());
         }
     }
 
@@ -72,10 +72,10 @@ final class ChildConnection implements Child {
         try {
             flush();
             if (unsent.size() > MAX_UNSENT_FRAMES) {
-                throw new IOException(MAX_UNSENT_FRAMES + " answers wait for it");
+                throw new IOException(MAX_UNSENT_FRAMES + " responses are queued");
             }
         } catch (IOException e) {
-            LOG.debug("An application does not read any more: {}", e.getMessage());
+            LOG.debug("Closing the connection of an application that does not read: {}", e.getMessage());
             close();
         }
     }

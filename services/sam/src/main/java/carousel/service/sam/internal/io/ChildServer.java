@@ -13,13 +13,13 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The socket where instances of applications find their supervisor; the file {@code .address} in the folder says where it is. */
+/** Accepts connections from application instances. The file {@code .address} contains the path of the socket. */
 public final class ChildServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final String SOCKET = ".socket";
     private static final String ADDRESS = ".address";
 
-    /** Longest path that every system binds: the kernel's structure has 104 to 108 bytes, with a zero byte at the end. */
+    /** A path length that every system can bind: {@code sun_path} has 104 to 108 bytes, including the final NUL. */
     private static final int MAX_PATH_BYTES = 100;
 
     private final SupervisorLoop loop;
@@ -27,10 +27,10 @@ public final class ChildServer implements AutoCloseable {
     private final ServerSocketChannel server;
     private final Path socket;
 
-    /** Whether the socket is in a temporary folder of its own. */
+    /** Whether the socket is in a temporary directory, because its usual path would be too long. */
     private final boolean usesTemporaryDirectory;
 
-    /** @param directory only its owner may enter it, and who may enter may speak for an application */
+    /** Opens the socket. The directory must be private: any process that can connect can act as an application. */
     public ChildServer(Path directory, SupervisorLoop loop, ChildAcceptor children) throws IOException {
         this.loop = loop;
         this.children = children;
@@ -71,7 +71,7 @@ public final class ChildServer implements AutoCloseable {
                 Files.deleteIfExists(socket.resolveSibling(""));
             }
         } catch (IOException e) {
-            LOG.debug("The socket {} stays", socket, e);
+            LOG.debug("Cannot remove the socket {}", socket, e);
         }
     }
 }

@@ -4,6 +4,7 @@ import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
+import carousel.text.log.Futures;
 import java.io.IOException;
 import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
@@ -21,13 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread of the supervisor, with sockets and timers. Not the node's own: what starts processes takes milliseconds, and applications are watched also while
- * the engine is replaced.
+ * The supervisor's event loop, with sockets and timers. It is separate from the node's loop, because starting a process
+ * blocks for milliseconds and because supervision must continue while the engine is replaced.
  */
 public final class SupervisorLoop implements EventLoop {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
-    /** Does what a ready channel asks for. */
+    /** Handles a channel that is ready for I/O. */
     interface ReadyHandler {
         void run() throws IOException;
     }
@@ -40,7 +41,7 @@ public final class SupervisorLoop implements EventLoop {
 
     private boolean closed;
 
-    /** Those that run, the next one first; on the thread only. */
+    /** The running timers, earliest first. Confined to the loop thread. */
     private final PriorityQueue<Timer> timers =
             new PriorityQueue<>((one, other) -> Long.signum(one.dueNanos - other.dueNanos));
 
@@ -94,7 +95,7 @@ public final class SupervisorLoop implements EventLoop {
     @Override
     public void execute(Runnable task) {
         if (!tryExecute(task)) {
-            throw new RejectedExecutionException("the supervisor has ended");
+            throw new RejectedExecutionException("the supervisor has stopped");
         }
     }
 
@@ -107,16 +108,16 @@ public final class SupervisorLoop implements EventLoop {
             }
             tasks.add(task);
         }
-        selector.wakeup(); // also on the thread itself: it is about to wait
+        selector.wakeup(); // also needed on the loop thread, which may be about to block
         return true;
     }
 
-    /** Asks something on the loop. The answer, or what is thrown there, comes on another thread: who waits for it may do there what he likes. */
+    /** Runs an operation on the loop. The future completes on another thread, so its callbacks may block. */
     public <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> operation) {
         CompletableFuture<T> result = new CompletableFuture<>();
         boolean isSubmitted = tryExecute(() -> {
             try {
-                var unused = operation.get().whenComplete((value, failure) -> {
+                Futures.whenDone(operation.get(), LOG, "Completing a request", (value, failure) -> {
                     if (failure == null) {
                         result.complete(value);
                     } else {
@@ -128,7 +129,7 @@ public final class SupervisorLoop implements EventLoop {
             }
         });
         if (!isSubmitted) {
-            result.completeExceptionally(new CorosyncException(CorosyncStatus.LIBRARY, "The supervisor has ended."));
+            result.completeExceptionally(new CorosyncException(CorosyncStatus.LIBRARY, "The supervisor has stopped."));
         }
         return result.thenApplyAsync(Function.identity());
     }
@@ -138,11 +139,11 @@ public final class SupervisorLoop implements EventLoop {
         return new Timer(task);
     }
 
-    /** Has a channel watched; the key is for changing what for. */
+    /** Registers a channel. Use the returned key to change the operations of interest. */
     SelectionKey watch(SelectableChannel channel, int operations, ReadyHandler ready) throws IOException {
         channel.configureBlocking(false);
         SelectionKey key = channel.register(selector, operations, ready);
-        selector.wakeup(); // it may wait already
+        selector.wakeup(); // the loop may already be blocked in select
         return key;
     }
 
@@ -166,7 +167,10 @@ public final class SupervisorLoop implements EventLoop {
                 }
             }
         } catch (IOException e) {
-            LOG.error("Applications are not watched any more: {}", e.getMessage(), e);
+            LOG.error(
+                    "The supervisor has failed and no longer monitors applications: {}. Restart the node.",
+                    e.getMessage(),
+                    e);
         }
     }
 
@@ -180,7 +184,7 @@ public final class SupervisorLoop implements EventLoop {
         return timer.dueNanos - nanoTime() <= 0;
     }
 
-    /** Until a channel is ready, the next timer is due or somebody hands in a task, who wakes the selector. */
+    /** Blocks until a channel is ready, the next timer is due, or a task is submitted. */
     private void select() throws IOException {
         Timer next = timers.peek();
         long leftNanos = next == null ? 0 : next.dueNanos - nanoTime();
@@ -195,7 +199,7 @@ public final class SupervisorLoop implements EventLoop {
 
     private void ready(SelectionKey key) {
         if (!key.isValid()) {
-            return; // closed by what another one has said
+            return; // closed while an earlier key was handled
         }
         try {
             ((ReadyHandler) key.attachment()).run();
@@ -203,7 +207,7 @@ public final class SupervisorLoop implements EventLoop {
             LOG.debug("A connection has ended: {}", e.getMessage());
             close(key);
         } catch (RuntimeException e) {
-            LOG.error("A message of an application was dropped with its connection", e);
+            LOG.error("Closing the connection of an application, because its message could not be handled", e);
             close(key);
         }
     }
@@ -220,14 +224,14 @@ public final class SupervisorLoop implements EventLoop {
         try {
             task.run();
         } catch (RuntimeException | LinkageError e) {
-            LOG.error("The supervisor goes on after an error", e);
+            LOG.error("A task of the supervisor failed; supervision continues", e);
         }
     }
 
     /**
-     * Ends the thread behind all tasks that were handed in. Not to be called on the thread itself.
+     * Runs the queued tasks and stops the thread. Must not be called on the loop thread.
      *
-     * @param last done before the connections are closed; nothing is read from them any more
+     * @param last the final task; it runs before the connections are closed, and nothing is read after it
      */
     public void close(Runnable last) {
         synchronized (tasks) {

@@ -1,3 +1,4 @@
+/** The supervisor's event loop and its socket connections to applications. */
 @NullMarked
 package carousel.service.sam.internal.io;
 

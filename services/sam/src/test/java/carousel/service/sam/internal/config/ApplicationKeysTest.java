@@ -1,6 +1,7 @@
 package carousel.service.sam.internal.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the keys of an application mean, and what is said of those that mean nothing. */
 class ApplicationKeysTest {
     private static Application parse(String... keysAndValues) {
         Map<String, String> keys = new HashMap<>(Map.of("name", "app", "command", "program"));
@@ -35,7 +35,7 @@ class ApplicationKeysTest {
     void roundTripsAllKeys() {
         Application application = parse(
                 "command", "program 'two words' a\\ b \"it's\" ''",
-                "folder", "/tmp",
+                "working_dir", "/tmp",
                 "environment.COLOUR", "red",
                 "health", "https://localhost:8443/ready?now",
                 "interval", "100",
@@ -45,8 +45,8 @@ class ApplicationKeysTest {
                 "cmap", "yes",
                 "warn_signal", "USR1",
                 "stop_timeout", "1",
-                "restart_pause", "1",
-                "restart_longest_pause", "2",
+                "restart_delay", "1",
+                "restart_max_delay", "2",
                 "restart_settling", "3",
                 "restart_limit", "4",
                 "final_statuses", "0, 78");
@@ -66,17 +66,18 @@ class ApplicationKeysTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "name | a b | its name is \"a b\", expected 1 to 64 letters, digits, dots, dashes and underscores, a letter or digit first",
+                "name | a b | its name is \"a b\", expected 1 to 64 letters, digits, dots, dashes and underscores, starting with a letter or digit",
                 "command | '' | its command is empty",
-                "command | a 'b | a quote (') has no end",
-                "class | Main | it needs either a command or a class",
-                "arguments | a | it has arguments without a class",
+                "command | a 'b | a quote (') is not closed",
+                "class | Main | exactly one of the keys command and class must be set",
+                "arguments | a | the key arguments requires the key class",
+                "working_dir | here | its working_dir is here, expected a path that begins with /",
                 "folder | here | its folder is here, expected a path that begins with /",
-                "health | fine | its health is \"fine\", expected alive, heartbeat, command with a command behind it, or an address with http or https",
-                "health | command | its health is \"command\", expected alive, heartbeat, command with a command behind it, or an address with http or https",
-                "health | http://:80/ | its health is invalid, expected alive, heartbeat, command with a command behind it, or an address with http or https",
-                "environment.A=B | C | its environment has the name \"A=...\", expected one character or more without =",
-                "interval | 100 | an interval makes no sense where a process has only to be alive; set health, too",
+                "health | fine | its health is \"fine\", expected alive, heartbeat, command PROGRAM, or an http or https URL",
+                "health | command | its health is \"command\", expected alive, heartbeat, command PROGRAM, or an http or https URL",
+                "health | http://:80/ | its health is invalid, expected alive, heartbeat, command PROGRAM, or an http or https URL",
+                "environment.A=B | C | its environment has a variable named \"A=...\", expected a non-empty name without =",
+                "interval | 100 | interval has no effect with health: alive; set a health check or remove interval",
                 "recovery | never | its recovery is never, expected restart or quit",
                 "quorum | 1 | its quorum is 1, expected yes or no",
                 "warn_signal | SIGTERM | its warn_signal is SIGTERM, expected one of ABRT, ALRM, HUP, INT, KILL, PWR, QUIT, TERM, USR1, USR2, WINCH",
@@ -108,7 +109,7 @@ class ApplicationKeysTest {
                 ApplicationKeys.parse(keys, (mainClass, classPath, options) -> List.of(mainClass))
                         .command());
         assertEquals(
-                "it has a spare, which recovery quit never uses",
+                "spare: yes has no effect with recovery: quit; remove one of them",
                 assertThrows(IllegalArgumentException.class, () -> parse("spare", "yes", "recovery", "quit"))
                         .getMessage());
     }
@@ -125,6 +126,21 @@ class ApplicationKeysTest {
         assertEquals(
                 "its interval is 0, expected a number from 100 to 86400000",
                 assertThrows(IllegalArgumentException.class, () -> parse("health", "heartbeat", "interval", "0"))
+                        .getMessage());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "working_dir, folder, /srv",
+        "restart_delay, restart_pause, 7",
+        "restart_max_delay, restart_longest_pause, 7000"
+    })
+    void acceptsDeprecatedKeyButNotBothNames(String key, String deprecated, String value) {
+        assertNotEquals(parse(), parse(key, value));
+        assertEquals(parse(key, value), parse(deprecated, value));
+        assertEquals(
+                "both " + key + " and its deprecated alias " + deprecated + " are set; remove " + deprecated,
+                assertThrows(IllegalArgumentException.class, () -> parse(key, value, deprecated, value))
                         .getMessage());
     }
 }

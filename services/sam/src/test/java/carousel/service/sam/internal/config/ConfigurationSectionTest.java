@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Which applications of a file are run, and what is said of the others. */
 class ConfigurationSectionTest {
     private static SamConfiguration read(boolean hasQuorum, Map<String, String> keys) {
         return ConfigurationSection.read(
@@ -35,9 +34,9 @@ class ConfigurationSectionTest {
         assertEquals(
                 Map.of(
                         "bad",
-                        "it needs either a command or a class",
+                        "exactly one of the keys command and class must be set",
                         "number 3",
-                        "its name is \"\", expected 1 to 64 letters, digits, dots, dashes and underscores, a letter or digit first"),
+                        "its name is \"\", expected 1 to 64 letters, digits, dots, dashes and underscores, starting with a letter or digit"),
                 configuration.rejected());
     }
 
@@ -51,7 +50,7 @@ class ConfigurationSectionTest {
                         "sam.application.1.name", "twin",
                         "sam.application.1.command", "two"));
         assertEquals(List.of(), configuration.applications());
-        assertEquals(Map.of("twin", "there are two of this name"), configuration.rejected());
+        assertEquals(Map.of("twin", "another application has the same name"), configuration.rejected());
     }
 
     @Test
@@ -64,7 +63,7 @@ class ConfigurationSectionTest {
         assertEquals(
                 Map.of(
                         "app",
-                        "it needs quorum, and nobody decides on that; set quorum.provider to corosync_votequorum"),
+                        "it requires quorum, but no quorum provider is configured; set quorum.provider to corosync_votequorum"),
                 read(false, keys).rejected());
     }
 }

@@ -1,0 +1,54 @@
+package carousel.service.sam.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import carousel.api.sam.ApplicationStatus.State;
+import carousel.service.sam.internal.application.ApplicationSnapshot;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Pins the entries that release 0.2.0 reads and writes. */
+class HandoverFormatTest {
+    private static final Map<String, String> RELEASED_SETTINGS =
+            Map.of("name", "app", "folder", "/srv", "restart_pause", "1", "restart_longest_pause", "2");
+
+    private final Process process = new FakeProcess(12, line -> {});
+    private final Process guard = new FakeProcess(11, line -> {});
+    private final ByteBuffer data = ByteBuffer.wrap(new byte[] {9});
+    private final ApplicationSnapshot snapshot =
+            new ApplicationSnapshot(State.STOPPING, State.FAILED, 11, 3, data, process, guard, true, 4, 5, "crashed");
+    private final Map<String, Object> released = Map.ofEntries(
+            Map.entry("settings", RELEASED_SETTINGS),
+            Map.entry("isConfigured", true),
+            Map.entry("state", "STOPPING"),
+            Map.entry("stateAfter", "FAILED"),
+            Map.entry("shownId", 11L),
+            Map.entry("number", 3),
+            Map.entry("data", data),
+            Map.entry("process", process),
+            Map.entry("guard", guard),
+            Map.entry("isWatched", true),
+            Map.entry("failures", 4),
+            Map.entry("restarts", 5L),
+            Map.entry("lastFailure", "crashed"));
+
+    @Test
+    void writesReleasedEntriesAndKeyNames() {
+        Map<String, String> settings =
+                Map.of("name", "app", "working_dir", "/srv", "restart_delay", "1", "restart_max_delay", "2");
+
+        assertEquals(released, HandoverFormat.encode(new Handover("app", settings, true, snapshot)));
+    }
+
+    @Test
+    void readsReleasedEntries() {
+        assertEquals(new Handover("app", RELEASED_SETTINGS, true, snapshot), HandoverFormat.decode("app", released));
+    }
+
+    @Test
+    void usesInitialValuesForMissingEntries() {
+        assertEquals(
+                new Handover("app", Map.of(), false, ApplicationSnapshot.NONE), HandoverFormat.decode("app", Map.of()));
+    }
+}
