@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which users' programs may connect, at a real daemon (1) and at a node (2): the same. */
+/** Checks that a real daemon (1) and a node (2) admit the same users. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AccessIT {
     private static final int DAEMON = 1;
@@ -32,7 +32,7 @@ class AccessIT {
     private static final String DENIED = "Denied connection attempt from 4321:4322";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static NamespaceRing ring;
 
@@ -40,7 +40,7 @@ class AccessIT {
     static void start() throws IOException, InterruptedException {
         Optional<String> missing = NamespaceRing.missing(1);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        ring = new NamespaceRing(folder, 1, 1, "--token", "2500", "--sched-rr", "no");
+        ring = new NamespaceRing(directory, 1, 1, "--token", "2500", "--sched-rr", "no");
     }
 
     @AfterAll
@@ -50,13 +50,13 @@ class AccessIT {
         }
     }
 
-    private static ProgramRun run(int node, String... words) throws IOException, InterruptedException {
+    private static ProgramRun run(int node, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(ring.cluster().inside(node));
-        command.addAll(List.of(words));
-        return ProgramRun.of(folder, command);
+        command.addAll(List.of(arguments));
+        return ProgramRun.of(directory, command);
     }
 
-    /** A program of a user that is nobody's. */
+    /** Runs a client as an unprivileged user. */
     private static ProgramRun runAsStranger(int node) throws IOException, InterruptedException {
         return run(
                 node,
@@ -71,8 +71,8 @@ class AccessIT {
                 "totem.version");
     }
 
-    private static void administer(int node, String... words) throws IOException, InterruptedException {
-        ProgramRun done = run(node, words);
+    private static void administer(int node, String... arguments) throws IOException, InterruptedException {
+        ProgramRun done = run(node, arguments);
         assertEquals(0, done.status(), () -> done.output() + done.errors());
     }
 
@@ -95,7 +95,7 @@ class AccessIT {
 
     @Test
     @Order(1)
-    void whomNobodyNamedIsRefusedAndTheLogTells() throws Exception {
+    void deniesAndLogsUnlistedUsers() throws Exception {
         assertRefused("without any rule");
         for (int node : new int[] {DAEMON, NODE}) {
             Await.until("node " + node + " tells it", NamespaceRing.PATIENCE, () -> denials(node) > 0);
@@ -104,7 +104,7 @@ class AccessIT {
 
     @Test
     @Order(2)
-    void aKeyOfEightBitsLetsInWhileItIsOne() throws Exception {
+    void admitsUserWhileUint8KeyIsOne() throws Exception {
         for (String key : List.of("uidgid.uid.4321", "uidgid.gid.4322")) {
             for (String value : List.of("u8 1", "u8 0", "u8 1", "-", "u32 1", "-", "u8 1", "-")) {
                 for (int node : new int[] {DAEMON, NODE}) {
@@ -128,7 +128,7 @@ class AccessIT {
 
     @Test
     @Order(3)
-    void aReloadTakesRulesOfFiles() throws Exception {
+    void reloadAppliesRulesFromFiles() throws Exception {
         for (String rule : List.of("uid: 4321", "gid: 4322")) {
             for (int node : new int[] {DAEMON, NODE}) {
                 administer(
@@ -149,10 +149,10 @@ class AccessIT {
         }
     }
 
-    /** A stranger was let in by whoever answered while a ring was formed. */
+    /** Access control must also apply while a ring is forming. */
     @Test
     @Order(4)
-    void strangersStayOutWhileTheRingFormsAnew() throws Exception {
+    void deniesUnlistedUsersWhileRingReforms() throws Exception {
         ring.cluster().run("pause", Integer.toString(DAEMON));
         int attempts = 0;
         try {
@@ -171,10 +171,10 @@ class AccessIT {
         administer(NODE, "corosync-cmapctl", "-g", "totem.version");
     }
 
-    /** ipc-wire 14.3: some megabytes of shared memory for each program that did not outlive the node. */
+    /** Each client that was killed with the node leaves a few megabytes of shared memory (ipc-wire 14.3). */
     @Test
     @Order(5)
-    void whatAKilledNodeLeftOfItsProgramsGoesWhenItReturns() throws Exception {
+    void removesConnectionFilesOfKilledNodeOnRestart() throws Exception {
         List<String> command = new ArrayList<>(ring.cluster().inside(NODE));
         command.addAll(List.of("corosync-cmapctl", "-T", "runtime."));
         Process program = new ProcessBuilder(command)
@@ -188,7 +188,7 @@ class AccessIT {
                     NamespaceRing.PATIENCE,
                     () -> run(NODE, "ls", "/dev/shm").output().contains(left));
         } finally {
-            stopInItsTracks(ring.node(NODE).pid()); // else it may see its program go
+            stopInItsTracks(ring.node(NODE).pid()); // otherwise the node might notice the client's exit and clean up
             program.destroyForcibly().waitFor();
             ring.node(NODE).kill();
         }

@@ -24,7 +24,7 @@ class ClientBacklogIT {
     private static final int STATE_BYTES = 144 << 20;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static Clients clients;
     private static String peer;
@@ -33,8 +33,8 @@ class ClientBacklogIT {
     static void start() throws Exception {
         Optional<String> missing = Clients.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        peer = RealCluster.buildMisusePeer(folder).toString();
-        clients = new Clients(new NamespaceRing(folder, 0, 2, "--token", "5000", "--sched-rr", "no"), folder);
+        peer = RealCluster.buildMisusePeer(directory).toString();
+        clients = new Clients(new NamespaceRing(directory, 0, 2, "--token", "5000", "--sched-rr", "no"), directory);
     }
 
     @AfterAll

@@ -48,19 +48,19 @@ class ClientStartIT {
             """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeEach
     void configure() throws Exception {
         Optional<String> missing = RealCluster.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        LoneNode.configure(folder, "system {\n\tsched_rr: no\n}\n");
+        LoneNode.configure(directory, "system {\n\tsched_rr: no\n}\n");
     }
 
     private ProgramRun startAfter(String preparation) throws Exception {
-        Path script = Files.writeString(folder.resolve("script"), "cd '" + folder + "'\n" + SCRIPT);
+        Path script = Files.writeString(directory.resolve("script"), "cd '" + directory + "'\n" + SCRIPT);
         return ProgramRun.of(
-                folder,
+                directory,
                 List.of(
                         "unshare",
                         "-m",
@@ -80,7 +80,7 @@ class ClientStartIT {
             mount -t tmpfs -o size=1m tmpfs /dev/shm                  | /dev/shm cannot hold
             export CAROUSEL_OPTS=-Dio.netty.transport.noNative=true   | epoll library is not available
             export CAROUSEL_OPTS=-Djna.boot.library.name=none\\ -Djna.nounpack=true | cannot load JNA
-            start other                                               | Does another cluster engine run here?
+            start other                                               | Is another cluster engine running?
             """)
     void failsTheStartAndNamesTheCause(String preparation, String cause) throws Exception {
         ProgramRun run = startAfter(preparation);

@@ -39,18 +39,18 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Programs in C on Corosync's client libraries, and Corosync's own tools, at two real daemons (1 and 2) and at a
- * Carousel node (3) of one ring. What they say at the daemon is what they must say at the node.
+ * Runs C clients and Corosync's tools against two real daemons (1 and 2) and a Carousel node (3) in one ring. Their
+ * output must be the same on both.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClientsIT {
-    private static final Duration PATIENCE = NamespaceRing.PATIENCE;
+    private static final Duration TIMEOUT = NamespaceRing.PATIENCE;
     private static final int DAEMON = 1;
     private static final int NODE = 3;
     private static final String GROUP = "clients";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static Clients clients;
     private static NamespaceRing ring;
@@ -64,14 +64,14 @@ class ClientsIT {
         Optional<String> missing = Clients.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         // A lower limit shortens the tests that reach it. ClientBacklogIT uses the default.
-        Path settings = Files.createDirectories(folder.resolve("node" + NODE).resolve("etc"));
+        Path settings = Files.createDirectories(directory.resolve("node" + NODE).resolve("etc"));
         Files.writeString(settings.resolve("framework.properties"), "carousel.ipc.client-backlog-mib=64\n");
-        clients = Clients.start(folder);
+        clients = Clients.start(directory);
         ring = clients.ring();
-        cpgPeer = RealCluster.buildPeer(folder);
-        ipcPeer = RealCluster.buildIpcPeer(folder);
-        misusePeer = RealCluster.buildMisusePeer(folder);
-        garbagePeer = RealCluster.buildGarbagePeer(folder);
+        cpgPeer = RealCluster.buildPeer(directory);
+        ipcPeer = RealCluster.buildIpcPeer(directory);
+        misusePeer = RealCluster.buildMisusePeer(directory);
+        garbagePeer = RealCluster.buildGarbagePeer(directory);
     }
 
     @AfterAll
@@ -81,8 +81,8 @@ class ClientsIT {
         }
     }
 
-    private static ProgramRun run(int node, String... words) throws IOException, InterruptedException {
-        return clients.run(node, words);
+    private static ProgramRun run(int node, String... arguments) throws IOException, InterruptedException {
+        return clients.run(node, arguments);
     }
 
     /** Runs the program that calls everything. */
@@ -90,28 +90,28 @@ class ClientsIT {
         return run(node, ipcPeer.toString(), "api", "3");
     }
 
-    private static ProgramRun misuse(int node, String... words) throws IOException, InterruptedException {
-        return run(node, words(misusePeer, words));
+    private static ProgramRun misuse(int node, String... arguments) throws IOException, InterruptedException {
+        return run(node, arguments(misusePeer, arguments));
     }
 
-    private static BackgroundRun beginMisuse(int node, String... words) throws IOException {
-        return clients.begin(node, words(misusePeer, words));
+    private static BackgroundRun beginMisuse(int node, String... arguments) throws IOException {
+        return clients.begin(node, arguments(misusePeer, arguments));
     }
 
     /** Runs the program that needs no client library. */
-    private static ProgramRun raw(int node, String... words) throws IOException, InterruptedException {
-        return run(node, words(garbagePeer, words));
+    private static ProgramRun raw(int node, String... arguments) throws IOException, InterruptedException {
+        return run(node, arguments(garbagePeer, arguments));
     }
 
-    private static String[] words(Path program, String... words) {
-        return Stream.concat(Stream.of(program.toString()), Stream.of(words)).toArray(String[]::new);
+    private static String[] arguments(Path program, String... arguments) {
+        return Stream.concat(Stream.of(program.toString()), Stream.of(arguments)).toArray(String[]::new);
     }
 
     private static GroupPeer member(int node, String group) throws IOException, InterruptedException {
         return clients.member(node, cpgPeer, group, group + node + ".log");
     }
 
-    /** What a node holds for its clients: files in shared memory, mapped ones, and descriptors by kind. */
+    /** The resources that a node holds for its clients: shared memory files, mappings, and descriptors by kind. */
     private record Holdings(long files, long mappings, Map<String, Long> descriptors) {
         /** The node's own flight recorder may be there, too. */
         static boolean isOfClients(String line) {
@@ -135,7 +135,7 @@ class ClientsIT {
             }
         }
 
-        /** A socket, a pipe, or another thing without a name; a file that is a client's, or any other. */
+        /** Classifies a descriptor as a socket, a pipe, another anonymous object, a client's file or another file. */
         private static String kind(Path descriptor) {
             try {
                 String name = Files.readSymbolicLink(descriptor).toString();
@@ -145,7 +145,7 @@ class ClientsIT {
             }
         }
 
-        /** Sockets that are asked for holdings, as the node's shell, are the only ones that may have gone since. */
+        /** Only the sockets used to query the node, such as its shell, may have closed since. */
         boolean isNoMoreThan(Holdings before) {
             return files == before.files
                     && mappings == before.mappings
@@ -160,7 +160,7 @@ class ClientsIT {
     }
 
     private static void awaitNothingLeft(Holdings before) throws InterruptedException {
-        Await.until("nothing is left of the clients", PATIENCE, () -> {
+        Await.until("nothing is left of the clients", TIMEOUT, () -> {
             Holdings now = Holdings.now();
             if (now.isNoMoreThan(before)) {
                 return true;
@@ -172,7 +172,7 @@ class ClientsIT {
     @Essential
     @Test
     @Order(1)
-    void everyFunctionOfTheLibrariesAnswersAsAtADaemon() throws Exception {
+    void allLibraryCallsBehaveAsWithDaemon() throws Exception {
         Holdings before = Holdings.now();
         ProgramRun daemon = api(DAEMON);
         assertEquals(0, daemon.status(), daemon::errors);
@@ -181,11 +181,11 @@ class ClientsIT {
         awaitNothingLeft(before);
     }
 
-    /** Names, values and messages that are just short or long enough, or just not, and with odd characters. */
+    /** Uses names, values and messages just within and just beyond the limits, and with unusual characters. */
     @Test
     @Order(2)
-    void bordersAreWhereADaemonHasThem() throws Exception {
-        String program = RealCluster.buildBorderPeer(folder).toString();
+    void hasSameLimitsAsDaemon() throws Exception {
+        String program = RealCluster.buildBorderPeer(directory).toString();
         ProgramRun daemon = run(DAEMON, program);
         assertEquals(0, daemon.status(), daemon::errors);
         assertTrue(daemon.output().endsWith("\nquorum_finalize 1\n"), daemon::output);
@@ -195,15 +195,15 @@ class ClientsIT {
     @Essential
     @Test
     @Order(4)
-    void messagesOfProgramsComeInOneOrderEverywhere() throws Exception {
+    void deliversMessagesInSameOrderOnAllNodes() throws Exception {
         List<GroupPeer> peers = new ArrayList<>();
         try {
             for (int node : new int[] {1, 2, NODE}) {
                 peers.add(member(node, GROUP));
             }
-            peers.add(LoadPeer.join(ring.node(NODE), GROUP, folder.resolve("java.log")));
+            peers.add(LoadPeer.join(ring.node(NODE), GROUP, directory.resolve("java.log")));
             for (GroupPeer peer : peers) {
-                peer.awaitMembers(4, PATIENCE);
+                peer.awaitMembers(4, TIMEOUT);
             }
             List<java.util.concurrent.CompletableFuture<Void>> senders = new ArrayList<>();
             for (int i = 0; i < peers.size(); i++) {
@@ -213,13 +213,13 @@ class ClientsIT {
                 sender.get(120, TimeUnit.SECONDS);
             }
             for (GroupPeer peer : peers) {
-                peer.awaitCount(2000, PATIENCE);
+                peer.awaitCount(2000, TIMEOUT);
             }
             for (GroupPeer peer : peers) {
                 peer.send(4, 20 + peers.indexOf(peer), "=3000000"); // longer than one message may be
             }
             for (GroupPeer peer : peers) {
-                peer.awaitCount(2016, PATIENCE);
+                peer.awaitCount(2016, TIMEOUT);
             }
             MessageLog first = MessageLog.events(peers.get(0).log(), 4);
             for (GroupPeer peer : peers) {
@@ -232,19 +232,21 @@ class ClientsIT {
         }
     }
 
-    /** Killed amid small messages and keys, amid the pieces of long ones, with memory shared, amid iterations, or as trackers. */
+    /**
+     * Kills clients during small messages, key updates, fragmented messages, zero-copy sends, iterations and tracking.
+     */
     @Test
     @Order(5)
-    void clientsThatAreKilledLeaveNothingAndOthersNoticeNothing() throws Exception {
+    void killedClientsLeakNothingAndDoNotAffectOthers() throws Exception {
         Holdings before = Holdings.now();
         GroupPeer witness = member(NODE, "storm");
         try {
             ProgramRun storm = misuse(NODE, "storm", "1000", "7");
             assertEquals(new ProgramRun(0, "storm 1000\n", ""), storm);
-            witness.awaitMembers(1, PATIENCE);
+            witness.awaitMembers(1, TIMEOUT);
             long count = witness.count();
             witness.send(100, 1, "=1500");
-            witness.awaitCount(count + 100, PATIENCE);
+            witness.awaitCount(count + 100, TIMEOUT);
             assertEquals(
                     Set.of("64", "1000000", Integer.toString(3 << 20), "1500"),
                     witness.messages().messages().stream()
@@ -259,17 +261,17 @@ class ClientsIT {
 
     @Test
     @Order(6)
-    void twoHundredClientsAtATimeAreServed() throws Exception {
+    void servesTwoHundredConcurrentClients() throws Exception {
         Holdings before = Holdings.now();
         GroupPeer witness = member(NODE, "calm");
         try (BackgroundRun crowd = beginMisuse(NODE, "crowd", "200")) {
             crowd.awaitText("together 200\n");
             assertTrue(Long.parseLong(clients.value(NODE, "stats", "stats.ipcs.global.active")) > 200);
             witness.send(100, 1, "1500");
-            witness.awaitCount(100, PATIENCE);
+            witness.awaitCount(100, TIMEOUT);
             crowd.say("go");
             witness.send(100, 2, "1500");
-            witness.awaitCount(200, PATIENCE);
+            witness.awaitCount(200, TIMEOUT);
             assertEquals(new ProgramRun(0, "together 200\ncrowd 200\n", ""), crowd.end());
         } finally {
             witness.close();
@@ -277,10 +279,10 @@ class ClientsIT {
         awaitNothingLeft(before);
     }
 
-    /** Each is refused, answered, or cut off, as it must be. */
+    /** Each violation gets an error response or a disconnect. */
     @Test
     @Order(7)
-    void clientsThatBreakTheRulesHurtNobody() throws Exception {
+    void protocolViolationsDoNotAffectOtherClients() throws Exception {
         Holdings before = Holdings.now();
         GroupPeer witness = member(NODE, "calm");
         Traffic traffic = witness.traffic(1);
@@ -295,10 +297,10 @@ class ClientsIT {
                     garbage 600
                     """, ""), raw(NODE, "garbage", "600", "3"));
             long sent = traffic.stop();
-            witness.awaitCount(sent, PATIENCE);
+            witness.awaitCount(sent, TIMEOUT);
             assertTrue(sent > 100, "only " + sent + " messages meanwhile");
             witness.send(100, 1, "1500");
-            witness.awaitCount(sent + 100, PATIENCE);
+            witness.awaitCount(sent + 100, TIMEOUT);
         } finally {
             traffic.stop();
             witness.close();
@@ -306,10 +308,12 @@ class ClientsIT {
         awaitNothingLeft(before);
     }
 
-    /** It falls behind until it loses its connection; the ring goes on meanwhile, and so do those who read, at the same node, too. */
+    /**
+     * The client falls behind until it is disconnected. The ring and the other clients, also on that node, continue.
+     */
     @Test
     @Order(8)
-    void clientThatNeverReadsLosesItsConnectionOnly() throws Exception {
+    void disconnectsOnlyClientThatNeverReads() throws Exception {
         Holdings before = Holdings.now();
         GroupPeer sender = member(DAEMON, "lazy");
         GroupPeer witness = member(NODE, "lazy");
@@ -320,15 +324,15 @@ class ClientsIT {
                 assertTrue(sent < 4000, "it still has its connection behind " + sent + " messages");
                 sender.send(50, sent, "=100000");
                 sent += 50;
-                sender.awaitCount(sent, PATIENCE);
-                witness.awaitCount(sent, PATIENCE);
+                sender.awaitCount(sent, TIMEOUT);
+                witness.awaitCount(sent, TIMEOUT);
             }
             assertEquals("joined 0\nlost 0\n", lazy.output());
             assertTrue(ring.log(NODE).contains("its unread events exceed 64 MiB"), "the node says why");
-            sender.awaitMembers(2, PATIENCE);
+            sender.awaitMembers(2, TIMEOUT);
             witness.send(100, sent, "1500");
-            witness.awaitCount(sent + 100, PATIENCE);
-            sender.awaitCount(sent + 100, PATIENCE);
+            witness.awaitCount(sent + 100, TIMEOUT);
+            sender.awaitCount(sent + 100, TIMEOUT);
             witness.messages().assertSameAs(sender.messages());
         } finally {
             sender.close();
@@ -337,16 +341,16 @@ class ClientsIT {
         awaitNothingLeft(before);
     }
 
-    /** As long as there is memory its messages get through, though it reads none; nobody else has to wait for it. */
+    /** Its messages are sent until its backlog reaches the limit, and no other client has to wait for it. */
     @Test
     @Order(9)
-    void clientThatOnlySendsGetsThroughUntilMemoryEnds() throws Exception {
+    void admitsNonReadingSenderUpToMemoryLimit() throws Exception {
         Holdings before = Holdings.now();
         GroupPeer witness = member(NODE, "calm");
         try (BackgroundRun deaf = beginMisuse(NODE, "deaf", "300")) {
             deaf.awaitText("got all 1\n");
             witness.send(100, 1, "1500");
-            witness.awaitCount(100, PATIENCE);
+            witness.awaitCount(100, TIMEOUT);
             deaf.awaitText("lost 1\n");
             assertEquals(new ProgramRun(0, "sent 1\ngot all 1\nlost 1\n", ""), deaf.end());
         } finally {
@@ -355,13 +359,15 @@ class ClientsIT {
         awaitNothingLeft(before);
     }
 
-    /** The loop of Corosync's cpgverify, in all ways of sending: three at the node, and one at a daemon. */
+    /**
+     * Runs the loop of Corosync's cpgverify with each way of sending: three clients on the node and one on a daemon.
+     */
     @Test
     @Order(9)
-    void clientsThatReadOnlyBehindEachMessageGetThrough() throws Exception {
+    void admitsClientsThatReadOnlyAfterEachMessage() throws Exception {
         Holdings before = Holdings.now();
-        String said = "messages 1\nshared 1\nlong 1\nlongest in one piece 1\ngot all 1\n";
-        assertEquals(said, misuse(NODE, "stubborn", "200", "1").output());
+        String printed = "messages 1\nshared 1\nlong 1\nlongest in one piece 1\ngot all 1\n";
+        assertEquals(printed, misuse(NODE, "stubborn", "200", "1").output());
         List<BackgroundRun> all = new ArrayList<>();
         try {
             for (int i = 0; i < 4; i++) {
@@ -370,7 +376,7 @@ class ClientsIT {
             for (BackgroundRun one : all) {
                 one.awaitText("got all 1\n");
                 assertEquals(
-                        said, one.end().output().replaceAll("sleep. counter=.*\n", ""), "but for what libcpg says");
+                        printed, one.end().output().replaceAll("sleep. counter=.*\n", ""), "but for what libcpg says");
             }
         } finally {
             for (BackgroundRun one : all) {
@@ -381,13 +387,13 @@ class ClientsIT {
     }
 
     /**
-     * Some 300 connections a round. What each of them left in the heap would be left in every round, whereas buffers that are kept to be used again, 4 MB at
-     * most, come once; beside the heap compilers and the allocator take a few MB a round.
+     * A round has about 300 connections. A leak would recur in every round, whereas reusable buffers (at most 4 MB) are
+     * allocated once. Outside the heap, the compilers and the allocator take a few MB per round.
      */
     @Test
     @Order(10)
-    void memoryOfClientsIsGivenBack() throws Exception {
-        NodeMemory.heapInUseKilobytes(pid()); // who asks for the first time makes the virtual machine open a socket
+    void releasesMemoryOfClosedConnections() throws Exception {
+        NodeMemory.heapInUseKilobytes(pid()); // the first query makes the JVM open a socket
         Holdings before = Holdings.now();
         List<String> held = new ArrayList<>();
         long[] heapKilobytes = new long[4];
@@ -408,27 +414,27 @@ class ClientsIT {
         assertTrue(residentKilobytes[3] - residentKilobytes[1] < 32 << 10, held::toString);
     }
 
-    /** Numbers of the program that one node holds a connection to, at a daemon and at the node. */
+    /** Compares the statistics of one client's connection on a daemon and on the node. */
     @Test
     @Order(11)
-    void statisticsOfConnectionsAreAlive() throws Exception {
+    void updatesConnectionStatistics() throws Exception {
         assertEquals(connectionStatistics(DAEMON), connectionStatistics(NODE));
     }
 
     private static List<String> connectionStatistics(int node) throws Exception {
         GroupPeer member = member(node, "counted");
-        List<String> said = new ArrayList<>();
+        List<String> printed = new ArrayList<>();
         try {
             ConnectionKeys first = ConnectionKeys.of(clients, node, "cpgpeer");
             member.send(50, 1, "=100");
-            member.awaitCount(50, PATIENCE);
+            member.awaitCount(50, TIMEOUT);
             ConnectionKeys then = ConnectionKeys.of(clients, node, "cpgpeer");
-            said.add("keys " + then.names());
-            said.add("requests " + (then.number("requests") - first.number("requests")));
-            said.add("responses " + (then.number("responses") - first.number("responses")));
-            said.add("events " + (then.number("dispatched") - first.number("dispatched")));
-            said.add("others " + then.number("invalid_request") + " " + then.number("queued"));
-            said.add("one more is closed "
+            printed.add("keys " + then.names());
+            printed.add("requests " + (then.number("requests") - first.number("requests")));
+            printed.add("responses " + (then.number("responses") - first.number("responses")));
+            printed.add("events " + (then.number("dispatched") - first.number("dispatched")));
+            printed.add("others " + then.number("invalid_request") + " " + then.number("queued"));
+            printed.add("one more is closed "
                     + (then.closed() - first.closed())
                     + ", active are "
                     + then.active()
@@ -436,24 +442,24 @@ class ClientsIT {
                     + first.active());
             assertEquals(0, run(node, "corosync-cmapctl", "-C", "ipc").status());
             ConnectionKeys cleared = ConnectionKeys.of(clients, node, "cpgpeer");
-            said.add("cleared " + cleared.number("requests") + " " + cleared.number("dispatched") + " "
+            printed.add("cleared " + cleared.number("requests") + " " + cleared.number("dispatched") + " "
                     + cleared.closed());
         } finally {
             member.close();
         }
         Await.until(
                 "its keys are gone",
-                PATIENCE,
+                TIMEOUT,
                 () -> !run(node, "corosync-cmapctl", "-m", "stats", "stats.ipcs.")
                         .output()
                         .contains("= cpgpeer\n"));
-        return said;
+        return printed;
     }
 
-    /** {@code system.qb_ipc_type}, at a daemon and at the node; what it is without that key comes first. */
+    /** Sets {@code system.qb_ipc_type} on a daemon and on the node, after checking the default. */
     @Test
     @Order(12)
-    void clientsAreServedThroughSocketsToo() throws Exception {
+    void servesClientsOverSockets() throws Exception {
         assertEquals("cpg 1\n", raw(NODE, "type", "cpg").output());
         assertEquals("cpg 1\n", raw(DAEMON, "type", "cpg").output());
         begin("socket");
@@ -474,7 +480,7 @@ class ClientsIT {
 
     @Test
     @Order(13)
-    void clientsAreServedThroughSharedMemoryThatIsAskedFor() throws Exception {
+    void servesClientsOverSharedMemoryWhenConfigured() throws Exception {
         begin("shm");
         for (int node : new int[] {DAEMON, NODE}) {
             assertEquals(new ProgramRun(0, "cpg 1\n", ""), raw(node, "type", "cpg"));

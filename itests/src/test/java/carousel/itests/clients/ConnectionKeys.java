@@ -8,14 +8,14 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What {@code stats.ipcs.} tells.
+ * The values of {@code stats.ipcs.*}.
  *
- * @param active connections that there are, with that of the program which asks
- * @param closed connections that there were
- * @param values of the connection of one program, by the last word of their names
+ * @param active the number of open connections, including that of the querying client
+ * @param closed the number of closed connections
+ * @param values the counters of one client's connection, by the last component of their keys
  */
 record ConnectionKeys(long active, long closed, Map<String, String> values) {
-    /** Of the one program of that name at a node. */
+    /** Reads the keys of the only client with this process name. */
     static ConnectionKeys of(Clients clients, int node, String program) throws IOException, InterruptedException {
         MapText text = MapText.of(clients.run(node, "corosync-cmapctl", "-m", "stats", "stats.ipcs.")
                 .output());

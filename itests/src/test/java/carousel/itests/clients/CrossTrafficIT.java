@@ -16,26 +16,26 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Programs on libcpg at a real daemon (1) and at two Carousel nodes (2 and 3), two at each, in one order everywhere. */
+/** Checks that libcpg clients on a real daemon (1) and two Carousel nodes (2 and 3), two on each, see one order. */
 class CrossTrafficIT {
     private static final int[] NODES = {1, 2, 3};
     private static final int AT_EACH = 2;
     private static final int MESSAGES = 300;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void programsOfBothKindsOfNodesHaveOneOrderAlsoWhenOneIsKilled() throws Exception {
+    void keepsOneOrderInMixedRingWhenClientIsKilled() throws Exception {
         Optional<String> missing = NamespaceRing.missing(1);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        NamespaceRing ring = new NamespaceRing(folder, 1, 2, "--sched-rr", "no");
+        NamespaceRing ring = new NamespaceRing(directory, 1, 2, "--sched-rr", "no");
         List<GroupPeer> peers = new ArrayList<>();
         try {
-            Path program = RealCluster.buildPeer(folder);
+            Path program = RealCluster.buildPeer(directory);
             for (int node : NODES) {
                 for (int i = 0; i < AT_EACH; i++) {
-                    Path log = folder.resolve("cross" + node + i);
+                    Path log = directory.resolve("cross" + node + i);
                     peers.add(new CpgPeer(ring.cluster(), node, program, "cross", log));
                 }
             }

@@ -25,16 +25,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pacemaker, as Debian has it, on three Carousel nodes: its whole life, from the election of a DC to a clean end. */
+/** Runs Debian's Pacemaker on three Carousel nodes, from the election of a DC to a clean shutdown. */
 @Essential
 public class PacemakerIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
-    /** Of pacemakerd: based, fenced, execd, attrd, schedulerd and controld. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    /** The children of pacemakerd: based, fenced, execd, attrd, schedulerd and controld. */
     private static final int CHILDREN = 6;
 
     private static final String DUMMY = "<primitive id=\"dummy\" class=\"ocf\" provider=\"pacemaker\" type=\"Dummy\">"
             + "<operations><op id=\"dummy-monitor\" name=\"monitor\" interval=\"10s\" timeout=\"20s\"/></operations></primitive>";
-    /** Pacemaker keeps its files in places of its own, for each node others. */
+    /** Pacemaker uses fixed directories, so each node needs private copies. */
     public static final String PREPARE = """
             for folder in /var/lib/pacemaker /var/log/pacemaker; do mount -t tmpfs tmpfs $folder; done
             mkdir -p /var/lib/pacemaker/cib /var/lib/pacemaker/pengine /var/lib/pacemaker/blackbox /var/lib/pacemaker/cores /run/crm /run/resource-agents
@@ -42,7 +42,7 @@ public class PacemakerIT {
             """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private NamespaceRing ring;
     private final Map<Integer, Process> daemons = new TreeMap<>();
@@ -56,7 +56,7 @@ public class PacemakerIT {
         return NamespaceRing.missing(0);
     }
 
-    /** Kills pacemakerd and its children. It stands still meanwhile, or it would start new ones, which would outlive the test. */
+    /** Kills pacemakerd and its children. It is stopped first, or it would start new children that outlive the test. */
     public static void kill(Process daemon) throws IOException, InterruptedException {
         if (daemon.isAlive()) {
             new ProcessBuilder("kill", "-STOP", "" + daemon.pid()).start().waitFor();
@@ -75,16 +75,16 @@ public class PacemakerIT {
         }
     }
 
-    private ProgramRun run(int node, String... words) throws IOException, InterruptedException {
+    private ProgramRun run(int node, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(ring.cluster().inside(node));
-        command.addAll(List.of(words));
-        return ProgramRun.of(folder, command);
+        command.addAll(List.of(arguments));
+        return ProgramRun.of(directory, command);
     }
 
     /** Runs a program that must succeed, and returns what it printed. */
-    private String done(int node, String... words) throws IOException, InterruptedException {
-        ProgramRun run = run(node, words);
-        assertEquals(0, run.status(), () -> List.of(words) + ": " + run);
+    private String done(int node, String... arguments) throws IOException, InterruptedException {
+        ProgramRun run = run(node, arguments);
+        assertEquals(0, run.status(), () -> List.of(arguments) + ": " + run);
         return run.output();
     }
 
@@ -92,26 +92,26 @@ public class PacemakerIT {
         done(node, "sh", "-ec", PREPARE);
         List<String> command = new ArrayList<>(ring.cluster().inside(node));
         command.addAll(
-                List.of("env", "PCMK_logfile=" + folder.resolve("pacemaker" + node + ".log"), "/usr/sbin/pacemakerd"));
+                List.of("env", "PCMK_logfile=" + directory.resolve("pacemaker" + node + ".log"), "/usr/sbin/pacemakerd"));
         daemons.put(
                 node,
                 new ProcessBuilder(command)
                         .redirectInput(new File("/dev/null"))
                         .redirectErrorStream(true)
-                        .redirectOutput(folder.resolve("pacemakerd" + node).toFile())
+                        .redirectOutput(directory.resolve("pacemakerd" + node).toFile())
                         .start());
     }
 
     /**
-     * Signals pacemakerd alone, as systemd does: it ends its children in their order. One that a signal ends out of turn can make another
-     * fail, and then Pacemaker shuts the node down.
+     * Signals only pacemakerd, as systemd does, so that it stops its children in order. A child that exits out of turn
+     * can make another fail, and Pacemaker then shuts the node down.
      */
     private void stopPacemaker(int node) throws IOException, InterruptedException {
         assertTrue(isInGroups(node), "Pacemaker of node " + node + " is in no group");
         Process daemon = daemons.get(node);
         daemon.destroy();
         boolean ended = daemon.waitFor(60, TimeUnit.SECONDS);
-        String log = Files.readString(folder.resolve("pacemaker" + node + ".log"));
+        String log = Files.readString(directory.resolve("pacemaker" + node + ".log"));
         assertTrue(ended, () -> "Pacemaker of node " + node + " does not end: " + log);
         assertEquals(0, daemon.exitValue(), log);
         assertTrue(log.contains("Shutdown complete"), log);
@@ -120,7 +120,7 @@ public class PacemakerIT {
                 .map(line -> line.substring(line.lastIndexOf("] ") + 2))
                 .toList();
         assertEquals(Collections.nCopies(CHILDREN, "exited with status 0 (OK)"), ends, log);
-        Await.until("its groups are empty", PATIENCE, () -> !isInGroups(node));
+        Await.until("its groups are empty", TIMEOUT, () -> !isInGroups(node));
     }
 
     private boolean isInGroups(int node) throws IOException, InterruptedException {
@@ -128,7 +128,7 @@ public class PacemakerIT {
     }
 
     private void await(int node, String what, String... wanted) throws InterruptedException {
-        Await.until(what, PATIENCE, () -> {
+        Await.until(what, TIMEOUT, () -> {
             String status = run(node, "crm_mon", "-1").output();
             for (String one : wanted) {
                 if (!status.contains(one)) {
@@ -146,10 +146,10 @@ public class PacemakerIT {
     }
 
     @Test
-    void pacemakerLivesOnCarouselNodes() throws Exception {
+    void runsPacemakerOnCarouselNodes() throws Exception {
         Optional<String> missing = missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        ring = new NamespaceRing(folder, 0, 3);
+        ring = new NamespaceRing(directory, 0, 3);
         for (int node = 1; node <= 3; node++) {
             startPacemaker(node);
         }

@@ -20,20 +20,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Programs that vote on a shutdown, at a real daemon (1) and at a node (2): what they see is the same. */
+/** Checks that clients see the same shutdown vote on a real daemon (1) and on a node (2). */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ShutdownVoteIT {
     private static final int DAEMON = 1;
     private static final int NODE = 2;
 
-    /** Statuses of Corosync in what votepeer prints. */
+    /** Corosync's status codes, as votepeer prints them. */
     private static final String OK = ": 1\n";
 
     private static final String BUSY = ": 10\n";
     private static final String NOTHING_YET = ": -1\n";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static NamespaceRing ring;
     private static Path votePeer;
@@ -42,8 +42,8 @@ class ShutdownVoteIT {
     static void start() throws IOException, InterruptedException {
         Optional<String> missing = NamespaceRing.missing(1).or(RealCluster::missingLibraries);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        votePeer = RealCluster.buildVotePeer(folder);
-        ring = new NamespaceRing(folder, 1, 1, "--sched-rr", "no");
+        votePeer = RealCluster.buildVotePeer(directory);
+        ring = new NamespaceRing(directory, 1, 1, "--sched-rr", "no");
         for (int node : new int[] {DAEMON, NODE}) {
             run(node, "corosync-cmapctl", "-s", "cfg.shutdown_timeout", "u32", "2000");
         }
@@ -56,22 +56,22 @@ class ShutdownVoteIT {
         }
     }
 
-    private static String run(int node, String... words) throws IOException, InterruptedException {
+    private static String run(int node, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(ring.cluster().inside(node));
-        command.addAll(List.of(words));
-        ProgramRun run = ProgramRun.of(folder, command);
+        command.addAll(List.of(arguments));
+        ProgramRun run = ProgramRun.of(directory, command);
         assertEquals("", run.errors());
         assertEquals(0, run.status());
         return run.output();
     }
 
-    /** What votepeer says at the node, which is what it says at the daemon. */
+    /** Returns votepeer's output on the node, after checking that it is the same on the daemon. */
     private static String vote(String... commands) throws IOException, InterruptedException {
-        String[] words = new String[commands.length + 1];
-        words[0] = votePeer.toString();
-        System.arraycopy(commands, 0, words, 1, commands.length);
-        String daemon = run(DAEMON, words);
-        assertEquals(daemon, run(NODE, words));
+        String[] arguments = new String[commands.length + 1];
+        arguments[0] = votePeer.toString();
+        System.arraycopy(commands, 0, arguments, 1, commands.length);
+        String daemon = run(DAEMON, arguments);
+        assertEquals(daemon, run(NODE, arguments));
         return daemon;
     }
 
@@ -81,8 +81,8 @@ class ShutdownVoteIT {
 
     @Test
     @Order(1)
-    void whoComesDuringAVoteIsAskedAndAllAnswersAreAwaited() throws Exception {
-        String said = vote(
+    void includesLateClientAndAwaitsAllVotes() throws Exception {
+        String printed = vote(
                 "track 1",
                 "track 2",
                 "ask 1 0",
@@ -96,15 +96,15 @@ class ShutdownVoteIT {
                 "reply 2 yes",
                 "result 1 2000",
                 "seen 3 200");
-        assertSays(said, "seen 3 2000: 0\n");
-        assertSays(said, "result 1 300" + NOTHING_YET);
-        assertSays(said, "result 1 2000" + BUSY);
+        assertSays(printed, "seen 3 2000: 0\n");
+        assertSays(printed, "result 1 300" + NOTHING_YET);
+        assertSays(printed, "result 1 2000" + BUSY);
     }
 
     @Test
     @Order(2)
-    void secondRequestIsRefusedAndOneWhoseProgramDiedIsForgotten() throws Exception {
-        String said = vote(
+    void rejectsSecondRequestAndCancelsRequestOfDeadClient() throws Exception {
+        String printed = vote(
                 "track 1",
                 "track 2",
                 "ask 1 0",
@@ -123,15 +123,15 @@ class ShutdownVoteIT {
                 "result 3 300",
                 "reply 1 no",
                 "result 3 1000");
-        assertSays(said, "result 2 1000: 14\n");
-        assertSays(said, "seen 1 2000: 0\n");
-        assertSays(said, "result 3 1000" + BUSY);
+        assertSays(printed, "result 2 1000: 14\n");
+        assertSays(printed, "seen 1 2000: 0\n");
+        assertSays(printed, "result 3 1000" + BUSY);
     }
 
     @Test
     @Order(3)
-    void noOfOneThatEndsStays() throws Exception {
-        String said = vote(
+    void keepsVetoOfExitedClient() throws Exception {
+        String printed = vote(
                 "track 1",
                 "track 2",
                 "ask 1 0",
@@ -142,13 +142,13 @@ class ShutdownVoteIT {
                 "seen 2 300",
                 "reply 2 yes",
                 "result 1 1000");
-        assertSays(said, "result 1 1000" + BUSY);
+        assertSays(printed, "result 1 1000" + BUSY);
     }
 
     @Test
     @Order(4)
-    void noOfOneThatTracksNoMoreIsWithdrawnAndItIsAskedWhenItTracksAgain() throws Exception {
-        String said = vote(
+    void withdrawsVetoOnTrackStopAndAsksAgainOnTrack() throws Exception {
+        String printed = vote(
                 "track 1",
                 "track 2",
                 "ask 1 0",
@@ -162,15 +162,15 @@ class ShutdownVoteIT {
                 "result 1 300",
                 "reply 2 no",
                 "result 1 1000");
-        assertSays(said, "seen 1 1000: 0\n");
-        assertSays(said, "result 1 300" + NOTHING_YET);
-        assertSays(said, "result 1 1000" + BUSY);
+        assertSays(printed, "seen 1 1000: 0\n");
+        assertSays(printed, "result 1 300" + NOTHING_YET);
+        assertSays(printed, "result 1 1000" + BUSY);
     }
 
     @Test
     @Order(5)
-    void whoAskedIsToldThatTheTimeIsOverAndNobodyElse() throws Exception {
-        String said = vote(
+    void notifiesOnlyRequesterOfTimeout() throws Exception {
+        String printed = vote(
                 "track 1",
                 "track 2",
                 "ask 1 0",
@@ -180,18 +180,18 @@ class ShutdownVoteIT {
                 "result 1 5000",
                 "seen 1 300",
                 "seen 2 200");
-        assertSays(said, "result 1 5000" + BUSY);
-        assertSays(said, "seen 1 300" + NOTHING_YET);
+        assertSays(printed, "result 1 5000" + BUSY);
+        assertSays(printed, "seen 1 300" + NOTHING_YET);
         String tracks = vote("track 1", "track 2", "asktracker 1 0", "seen 2 200", "seen 1 200");
         assertSays(tracks, "asktracker 1 0" + BUSY);
         assertSays(tracks, "seen 1 200: 0\n");
     }
 
-    /** The last: both end. */
+    /** Runs last, because it stops both. */
     @Test
     @Order(6)
-    void withoutAnybodyLeftToAnswerBothEnd() throws Exception {
-        String said = vote(
+    void shutsDownWhenNoVoterRemains() throws Exception {
+        String printed = vote(
                 "track 1",
                 "track 2",
                 "track 3",
@@ -205,8 +205,8 @@ class ShutdownVoteIT {
                 "result 1 300",
                 "reply 3 yes",
                 "result 1 2000");
-        assertSays(said, "result 1 300" + NOTHING_YET);
-        assertSays(said, "result 1 2000" + OK);
+        assertSays(printed, "result 1 300" + NOTHING_YET);
+        assertSays(printed, "result 1 2000" + OK);
         assertEquals(0, ring.node(NODE).awaitExit());
     }
 }

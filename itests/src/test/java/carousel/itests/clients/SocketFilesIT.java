@@ -14,12 +14,15 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Hosts with libqb's switch to sockets in the file system, at a real daemon (1) and at a node (2): programs connect there, and nothing stays. */
+/** Tests libqb's file system sockets on a real daemon (1) and a node (2): clients connect, and no files remain. */
 class SocketFilesIT {
     private static final int DAEMON = 1;
     private static final int NODE = 2;
 
-    /** Gives the place an /etc with the switch, and a /tmp of its own in which only the test's folder and the distribution are the same. */
+    /**
+     * Gives the namespace an /etc with the switch file, and a private /tmp that shares only the test's directory and
+     * the distribution.
+     */
     private static final String SWITCH = """
             set -e
             mkdir -p /run/kept /run/home /run/etc
@@ -38,12 +41,12 @@ class SocketFilesIT {
     private static final String SOCKETS = "find /tmp -maxdepth 1 -type s -printf '%f %m\\n' | sort";
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    private ProgramRun run(NamespaceRing ring, int id, String... words) throws IOException, InterruptedException {
+    private ProgramRun run(NamespaceRing ring, int id, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(ring.cluster().inside(id));
-        command.addAll(List.of(words));
-        return ProgramRun.of(folder, command);
+        command.addAll(List.of(arguments));
+        return ProgramRun.of(directory, command);
     }
 
     private String sockets(NamespaceRing ring, int id) throws IOException, InterruptedException {
@@ -51,16 +54,16 @@ class SocketFilesIT {
     }
 
     @Test
-    void programsFindTheFilesThatADaemonWouldHave() throws Exception {
+    void createsSameSocketFilesAsDaemon() throws Exception {
         Optional<String> missing = NamespaceRing.missing(1);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         NamespaceRing ring = NamespaceRing.prepared(
-                folder,
+                directory,
                 1,
                 1,
                 (places, id) -> assertEquals(
                         new ProgramRun(0, "", ""),
-                        run(places, id, "sh", "-c", SWITCH, folder.toString(), System.getProperty("standard.dir"))),
+                        run(places, id, "sh", "-c", SWITCH, directory.toString(), System.getProperty("standard.dir"))),
                 "--sched-rr",
                 "no");
         try {

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Programs that are told of what happens to the cluster: the same ones at a real daemon (1) and at a Carousel node (3), which lose quorum, regain it and
- * see another daemon (2) go and come at the same moments. That one has three votes of five, so that both are without quorum when it is away.
+ * Compares the events that tracking clients receive on a real daemon (1) and on a Carousel node (3) while another
+ * daemon (2) leaves and rejoins. That daemon has three of five votes, so both lose quorum without it.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TrackingClientsIT {
@@ -40,7 +40,7 @@ class TrackingClientsIT {
     private static final int NODE = 3;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static Clients clients;
     private static NamespaceRing ring;
@@ -59,10 +59,10 @@ class TrackingClientsIT {
     static void start() throws Exception {
         Optional<String> missing = Clients.missing();
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        clients = Clients.start(folder);
+        clients = Clients.start(directory);
         ring = clients.ring();
-        cpgPeer = RealCluster.buildPeer(folder);
-        Path watchPeer = RealCluster.buildWatchPeer(folder);
+        cpgPeer = RealCluster.buildPeer(directory);
+        Path watchPeer = RealCluster.buildWatchPeer(directory);
         assertEquals(new ProgramRun(0, "", ""), clients.run(NODE, "corosync-quorumtool", "-n", "" + OTHER, "-v", "3"));
         for (int node : new int[] {DAEMON, NODE}) {
             Await.until(
@@ -94,10 +94,10 @@ class TrackingClientsIT {
         }
     }
 
-    /** A program that is connected for a while, at each. */
+    /** Connects a client to each node for a while. */
     @Test
     @Order(1)
-    void notifydTellsOfPrograms() throws Exception {
+    void notifydReportsClientConnections() throws Exception {
         for (int node : new int[] {DAEMON, NODE}) {
             GroupPeer member = clients.member(node, cpgPeer, "noticed", "noticed" + node);
             NOTIFYD.get(node).awaitText(".cpgpeer is now connected to corosync\n");
@@ -109,7 +109,7 @@ class TrackingClientsIT {
 
     @Test
     @Order(2)
-    void quorumThatIsLostAndRegainedIsTold() throws Exception {
+    void reportsLossAndReturnOfQuorum() throws Exception {
         ring.cluster().run("partition", "" + OTHER, DAEMON + "," + NODE);
         for (int node : new int[] {DAEMON, NODE}) {
             NOTIFYD.get(node).awaitText(" has lost quorum\n");
@@ -132,10 +132,10 @@ class TrackingClientsIT {
         assertSameEvents();
     }
 
-    /** What the whole cluster expects, and the votes of one node. */
+    /** Sets the cluster's expected votes and the votes of one node. */
     @Test
     @Order(3)
-    void votesThatAreSetAreTold() throws Exception {
+    void reportsChangedVotes() throws Exception {
         assertEquals(0, clients.run(NODE, "corosync-quorumtool", "-e", "6").status());
         for (BackgroundRun peer : PEER.values()) {
             peer.awaitText("votes: expected 6\n");
@@ -147,10 +147,10 @@ class TrackingClientsIT {
         assertSameEvents();
     }
 
-    /** The node asks, and the daemon ends. */
+    /** The node sends the kill request, and the daemon exits. */
     @Test
     @Order(4)
-    void memberThatTheNodeKillsReallyLeaves() throws Exception {
+    void killedMemberLeavesRing() throws Exception {
         ProgramRun killed = clients.run(NODE, "corosync-cfgtool", "-k", "" + OTHER);
         assertEquals(0, killed.status(), killed::toString);
         ring.awaitRing(DAEMON, NODE);
@@ -175,7 +175,7 @@ class TrackingClientsIT {
 
     @Test
     @Order(5)
-    void bothEndWhenTheyAreToldToRegardless() throws Exception {
+    void bothExitOnForcedShutdown() throws Exception {
         ProgramRun node = clients.run(NODE, "corosync-cfgtool", "-H", "--force");
         assertEquals(0, ring.node(NODE).awaitExit());
         ring.awaitRing(DAEMON, OTHER);
@@ -183,18 +183,18 @@ class TrackingClientsIT {
         ring.awaitRing(OTHER);
     }
 
-    /** Links are looked at now and then: what has changed back until then is not told. */
+    /** Links are polled, so a change that is reverted between two polls is not reported. */
     private static void awaitLinks(String state, long times) throws InterruptedException {
         awaitNotices("link 0 to node 2 is now " + state, times);
         awaitNotices("link 1 to node 2 is now " + state, times);
     }
 
-    private static void awaitNotices(String told, long times) throws InterruptedException {
+    private static void awaitNotices(String reported, long times) throws InterruptedException {
         for (int node : new int[] {DAEMON, NODE}) {
             Await.until(
-                    "notifyd at " + node + " tells " + times + " times or more " + told, NamespaceRing.PATIENCE, () -> {
+                    "notifyd at " + node + " tells " + times + " times or more " + reported, NamespaceRing.PATIENCE, () -> {
                         List<String> notices = allNotices(node);
-                        if (notices.stream().filter(line -> line.endsWith(told)).count() >= times) {
+                        if (notices.stream().filter(line -> line.endsWith(reported)).count() >= times) {
                             return true;
                         }
                         throw new IllegalStateException(notices.toString());
@@ -212,9 +212,11 @@ class TrackingClientsIT {
         });
     }
 
-    // ---- what is told, without what differs between nodes and moments
+    // ---- events, normalised so that nodes can be compared
 
-    /** Each once and in no order: links and clients have none between each other, and a link may come and go on a busy machine. */
+    /**
+     * Returns an unordered set, because link and client events are not ordered, and a link may flap on a busy machine.
+     */
     private static List<String> notices(int node) throws IOException {
         return allNotices(node).stream().distinct().sorted().toList();
     }
@@ -224,21 +226,25 @@ class TrackingClientsIT {
                 .output()
                 .lines()
                 .filter(line -> !line.startsWith("[debug]"))
-                .filter(line -> !line.contains("corosync-")) // programs that begin before or behind notifyd itself
+                .filter(line -> !line.contains("corosync-")) // clients that start just before or after notifyd
                 .filter(line -> !line.contains("watchpeer"))
                 .map(line -> line.replace("node" + node + "[" + node + "]", "HERE")
                         .replaceAll("0x[0-9a-f]+[.][0-9]+[.]", "CONNECTION."))
                 .toList();
     }
 
-    /** The last that it showed: it asks for the numbers when it shows them, which may be those of a later event. */
+    /**
+     * Returns the last output only. The tool queries the numbers when it prints, so they may belong to a later event.
+     */
     private static String monitored(int node) throws IOException {
         String shown = MONITOR.get(node).output();
         String last = shown.substring(Math.max(0, shown.lastIndexOf("Quorum information")));
         return ToolText.common(new ProgramRun(0, last, "")).output();
     }
 
-    /** By the connection that it comes through: between two there is no order, and none between the nodes of votequorum's. */
+    /**
+     * Groups events by connection. There is no order between connections, or between the nodes in a votequorum event.
+     */
     private static Map<String, List<String>> events(int node) throws IOException {
         return PEER.get(node)
                 .output()
@@ -259,14 +265,14 @@ class TrackingClientsIT {
         Object at(int node) throws IOException;
     }
 
-    private static void assertSame(Told told) throws Exception {
+    private static void assertSame(Told reported) throws Exception {
         try {
             Await.until(
                     "both tell the same",
                     NamespaceRing.PATIENCE,
-                    () -> told.at(DAEMON).equals(told.at(NODE)));
+                    () -> reported.at(DAEMON).equals(reported.at(NODE)));
         } catch (AssertionError e) {
-            assertEquals(told.at(DAEMON), told.at(NODE));
+            assertEquals(reported.at(DAEMON), reported.at(NODE));
         }
     }
 

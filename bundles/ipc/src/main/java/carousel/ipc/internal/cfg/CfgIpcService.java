@@ -15,7 +15,7 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** Service cfg for clients of libqb (ipc-wire 8), while the service and a node are there. */
+/** Serves cfg to libqb clients (ipc-wire 8) while the cfg service and the node are available. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class CfgIpcService implements IpcService {
     private static final int ID = 1;
@@ -25,7 +25,6 @@ public final class CfgIpcService implements IpcService {
     private final CompletableFuture<Integer> nodeId;
     private final CompletableFuture<Byte> wireVersion;
 
-    /** Called by DS. */
     @Activate
     public CfgIpcService(@Reference(policyOption = ReferencePolicyOption.GREEDY) Cfg cfg, @Reference Node node) {
         this.cfg = cfg;

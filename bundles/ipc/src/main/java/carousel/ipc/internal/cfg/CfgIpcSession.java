@@ -10,13 +10,14 @@ import carousel.api.ipc.IpcClient;
 import carousel.api.ipc.IpcSession;
 import carousel.ipc.internal.message.Messages;
 import carousel.ipc.internal.message.Replies;
+import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** A program's connection to cfg; one that tracks is asked before the node shuts down. */
+/** One client's cfg connection. A client that tracks cfg gets a vote before the node shuts down. */
 final class CfgIpcSession implements IpcSession, ShutdownListener {
     private static final int STATUS_VERSION = 1;
 
@@ -26,11 +27,11 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
     private final IpcClient client;
     private final Replies replies;
     private @Nullable CfgTrack track;
-    /** The question that the program has not answered yet. */
+    /** The shutdown vote that the client has not responded to yet. */
     private @Nullable CompletableFuture<Boolean> pendingVote;
-    /** To the last question. */
+    /** Whether the client vetoed the latest shutdown request. */
     private boolean vetoed;
-    /** It asked itself for the shutdown, and so has nothing against it. */
+    /** The client's own pending shutdown request, which counts as its consent. */
     private @Nullable CompletableFuture<Void> shutdown;
 
     CfgIpcSession(Cfg cfg, CompletableFuture<Integer> nodeId, CompletableFuture<Byte> wireVersion, IpcClient client) {
@@ -104,15 +105,16 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
             if (mode.number() == flags) {
                 CompletableFuture<Void> requested = cfg.tryShutdown(mode);
                 shutdown = requested;
-                var unused =
-                        requested.whenCompleteAsync((none, failure) -> shutdownCompleted(mode, failure), client.loop());
+                // A veto or a timeout is a result for the client, not an error of the node.
+                Futures.ignore(requested.whenCompleteAsync(
+                        (none, failure) -> shutdownCompleted(mode, failure), client.loop()));
                 return replies.status(CfgResponses.SHUTDOWN, requested);
             }
         }
         return replies.now(Messages.error(CfgResponses.SHUTDOWN, CorosyncStatus.INVALID_PARAM));
     }
 
-    /** Tells the program that asked, by an event, too, that another did not answer in time; that one is told nothing. */
+    /** If the vote timed out, sends an event to the requesting client. The client that was late gets no event. */
     private void shutdownCompleted(ShutdownMode mode, @Nullable Throwable failure) {
         shutdown = null;
         if (track != null && isTimeout(failure)) {
@@ -145,11 +147,11 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
             tracked.close();
         }
         if (open != null) {
-            open.complete(true); // who does not track has no say, and nothing against it
+            open.complete(true); // a client that stops tracking counts as consenting
         }
     }
 
-    /** Called by any thread. */
+    /** May be called on any thread. */
     @Override
     public CompletionStage<Boolean> shutdownRequested(ShutdownMode mode) {
         CompletableFuture<Boolean> requested = new CompletableFuture<>();
@@ -180,7 +182,7 @@ final class CfgIpcSession implements IpcSession, ShutdownListener {
         return replies.now(Messages.ok(CfgResponses.VOTE_RECORDED));
     }
 
-    /** Its own request ends with it. A no that it has said holds for that vote, as at a daemon. */
+    /** Cancels the client's own shutdown request. Its veto still counts for the current vote, as in Corosync. */
     @Override
     public void closed() {
         CompletableFuture<Void> requested = shutdown;

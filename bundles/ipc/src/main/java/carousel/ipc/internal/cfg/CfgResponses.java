@@ -11,23 +11,26 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Answers and events of service cfg (ipc-wire 8), behind the header of 24 bytes.
+ * Builds the responses and events of the cfg service (ipc-wire 8). Each field is listed with its offset; the header
+ * takes 24 bytes.
  *
  * <pre>
- *  id                  size     fields
- *  0 ring status      10272     count 24, 16 names of 128 from 32, 16 texts of 512 from 2080
- *  1 reenabled           24
- *  2 track, 3 no more    24
- *  8 killed              24
- *  9 shuts down          24
- * 10 may it? (event)     32     flags 24
- * 11 addresses        32+16n    family 24 (2 or 10), count 28, addresses of 16 from 32
- * 12 local node          32     node 24
- * 13 answered           24
- * 14 reloaded            24
- * 15 logs reopened       24
- * 16 node status       4200     version 24, node 28, reachable u8 32, remote 33, external 34, onwire least 35, most 36, present 37, 8 links of 520 from 40:
- *                               enabled u8, connected u8, dynamically connected u8, mtu 4, source 8, destination 264
+ * id                     size    fields
+ *  0 ring status        10272    count 24, 16 names of 128 from 32, 16 strings of 512 from 2080
+ *  1 reenable              24
+ *  2 track                 24
+ *  3 stop tracking         24
+ *  8 kill node             24
+ *  9 shutdown              24
+ * 10 shutdown vote (event) 32    flags 24
+ * 11 addresses         32+16n    family 24 (2 or 10), count 28, addresses of 16 from 32
+ * 12 local node            32    node 24
+ * 13 vote recorded         24
+ * 14 reload                24
+ * 15 reopen logs           24
+ * 16 node status         4200    version 24, node 28, reachable u8 32, remote 33, external 34,
+ *                                wire versions: minimum 35, maximum 36, current 37; 8 links of 520 from 40
+ * link: enabled u8, connected u8, dynamically connected u8, mtu 4, source 8, destination 264
  * </pre>
  */
 final class CfgResponses {
@@ -45,7 +48,7 @@ final class CfgResponses {
     static final int LOGS_REOPENED = 15;
     static final int NODE_STATUS = 16;
 
-    /** The error of a question whose time is over. */
+    /** The error code of a shutdown vote that has timed out. */
     static final int TIMEOUT = 5;
 
     private static final int RING_STATUS_BYTES = 10_272;
@@ -65,12 +68,15 @@ final class CfgResponses {
     private static final int AF_INET6 = 10;
     private static final int ADDRESS_BYTES = 16;
 
-    /** Answers with one field, and refusals of those that would have more. */
+    /** The size of responses with one field, and of the error responses to requests that would return more. */
     private static final int SHORT_BYTES = 32;
 
     private CfgResponses() {}
 
-    /** Each link of this node with a character for each node: {@code n} this one, a digit for its link, {@code d} for none. */
+    /**
+     * Lists each local link with one character per node: {@code n} for this node, a digit with the link's status bits,
+     * or {@code d} if the node has no such link.
+     */
     static ByteBuffer ringStatus(List<NodeState> nodes) {
         ByteBuffer response = Messages.message(RING_STATUS, RING_STATUS_BYTES);
         List<NodeLink> own = nodes.stream()
@@ -108,7 +114,7 @@ final class CfgResponses {
         return Messages.message(SHUTDOWN_VOTE, SHORT_BYTES, error).putInt(24, mode.number());
     }
 
-    /** IPv4 addresses, or IPv6 ones when the first is: a node has one kind. */
+    /** Lists a node's addresses. The first determines the family, because all addresses of a node share it. */
     static ByteBuffer addresses(List<InetAddress> addresses) {
         ByteBuffer response = Messages.message(ADDRESSES, SHORT_BYTES + addresses.size() * ADDRESS_BYTES);
         boolean isIpv6 = !addresses.isEmpty() && addresses.get(0) instanceof Inet6Address;
@@ -119,7 +125,7 @@ final class CfgResponses {
         return response;
     }
 
-    /** A refusal of what would have a field or more. */
+    /** Builds the error response to a request that would return fields. */
     static ByteBuffer error(int id, CorosyncStatus status) {
         return Messages.message(id, SHORT_BYTES, status.number());
     }

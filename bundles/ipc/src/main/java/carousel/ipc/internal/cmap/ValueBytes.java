@@ -12,11 +12,11 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Values as programs in C have them: numbers in the machine's order, texts with a zero at the end. */
+/** Converts cmap values to and from their C representation: native byte order and NUL-terminated strings. */
 final class ValueBytes {
     private ValueBytes() {}
 
-    /** The value's bytes; a text's with the zero. */
+    /** Encodes a value. A string includes its terminating NUL. */
     static byte[] of(CmapValue value) {
         int size = value.type().sizeBytes();
         ByteBuffer bytes = ByteBuffer.allocate(Math.max(size, Long.BYTES)).order(ByteOrder.nativeOrder());
@@ -43,8 +43,8 @@ final class ValueBytes {
     }
 
     /**
-     * The value that bytes of a type are, or null when there is no such type or it has another length. A text may lack its zero, but nothing may follow
-     * it.
+     * Decodes a value. Returns null for an unknown type or a wrong length. A string may omit its terminating NUL, but
+     * no bytes may follow one.
      */
     static @Nullable CmapValue read(int typeCode, byte[] bytes) {
         CmapType type = null;

@@ -14,7 +14,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 
-/** Service cpg for clients of libqb (ipc-wire 9), while the service and a node are there. */
+/** Serves cpg to libqb clients (ipc-wire 9) while the CPG service and the node are available. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class CpgIpcService implements IpcService {
     private static final int ID = 2;
@@ -27,7 +27,6 @@ public final class CpgIpcService implements IpcService {
     private final LongMessageBudget longMessages =
             new LongMessageBudget(Runtime.getRuntime().maxMemory());
 
-    /** Called by DS. */
     @Activate
     public CpgIpcService(@Reference Cpg cpg, @Reference Node node, @Reference SharedMemory memory) {
         this.cpg = cpg;

@@ -24,13 +24,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A program's connection to cpg: at most one group. Its listener runs on the loop, in line, so that a message goes from the ring into
- * the program's memory without a queue in between.
+ * One client's cpg connection, which joins at most one group. Its listener runs directly on the loop, so messages go
+ * from the ring into the client's shared memory without an intermediate queue.
  */
 final class CpgIpcSession implements IpcSession {
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
 
-    /** The end of an iteration, as libcpg knows it ({@code CS_ERR_NO_SECTIONS}). */
+    /** The error at the end of an iteration ({@code CS_ERR_NO_SECTIONS}). */
     private static final int NO_SECTIONS = 27;
 
     private enum State {
@@ -53,7 +53,7 @@ final class CpgIpcSession implements IpcSession {
     private State state = State.UNJOINED;
     private @Nullable Membership membership;
     private @Nullable LongMessage longMessage;
-    /** The group changed while a long message was coming, or the message lost its reservation. */
+    /** Whether the group changed while a fragmented message was arriving, or the message lost its reservation. */
     private boolean longMessageInterrupted;
 
     CpgIpcSession(
@@ -70,7 +70,7 @@ final class CpgIpcSession implements IpcSession {
         replies = new Replies(client);
         client.setFlowGroup(new Object());
         ringSubscription = cpg.trackRing(client.loop(), (ring, members) -> {
-            if (membership == null) { // a member is told by its group
+            if (membership == null) { // a group member gets the event through its group listener
                 client.send(CpgResponses.ring(ring, members));
             }
         });
@@ -155,12 +155,12 @@ final class CpgIpcSession implements IpcSession {
     private Progress multicast(ByteBuffer request) {
         Membership joined = membership;
         if (joined == null || state == State.LEAVE_STARTED) {
-            LOG.warn("Process {} sends to a group that it is not in; nobody gets it.", client.processId());
+            LOG.warn("Dropped a message from process {}, which has not joined a group.", client.processId());
             return Progress.DONE;
         }
         ByteBuffer message = CpgRequests.message(request);
         if (message == null) {
-            LOG.warn("Process {} sends a message whose length is wrong; nobody gets it.", client.processId());
+            LOG.warn("Dropped a message from process {}, because its length field is invalid.", client.processId());
             return Progress.DONE;
         }
         try {
@@ -181,7 +181,7 @@ final class CpgIpcSession implements IpcSession {
         }
     }
 
-    /** A multicast whose message is in shared memory; unlike others it is answered. */
+    /** Multicasts a message from a zero-copy buffer. Unlike an ordinary multicast, it has a response. */
     private Progress execute(ByteBuffer request) {
         ByteBuffer shared = zeroCopy.request(CpgRequests.zeroCopyAddress(request));
         if (shared == null) {
@@ -192,7 +192,7 @@ final class CpgIpcSession implements IpcSession {
                 : respond(CpgResponses.ok(CpgResponses.MULTICAST));
     }
 
-    /** A part of a long message. The ring gets it when it is whole; the last part's answer says what became of it. */
+    /** Adds a fragment, and multicasts the message once it is complete. The last fragment's response has the result. */
     private Progress part(ByteBuffer request) {
         Membership joined = membership;
         if (joined == null || state != State.JOINED) {
@@ -201,9 +201,8 @@ final class CpgIpcSession implements IpcSession {
         }
         int type = CpgRequests.partType(request);
         if (type == CpgRequests.FIRST && client.isCongested()) {
-            // Not "no room": the program waits for the answer, and may be the one whose events are not read. Nor later:
-            // libcpg
-            // would begin the message anew.
+            // Holding the request could deadlock: the client blocks on the response and may be the slow reader itself.
+            // Only the first fragment is rejected, because libcpg would restart the message after a later one.
             return respond(CpgResponses.error(CpgResponses.PART, CorosyncStatus.TRY_AGAIN));
         }
         ByteBuffer bytes = CpgRequests.part(request);
@@ -304,7 +303,7 @@ final class CpgIpcSession implements IpcSession {
                         : CpgResponses.ok(CpgResponses.ITERATION_END));
     }
 
-    // ---- end
+    // ---- closing
 
     @Override
     public void closed() {
@@ -314,7 +313,7 @@ final class CpgIpcSession implements IpcSession {
         try {
             ringSubscription.close();
         } catch (Exception e) {
-            LOG.debug("The ring is followed on", e);
+            LOG.debug("Cannot cancel the subscription to ring changes", e);
         }
     }
 
@@ -334,7 +333,7 @@ final class CpgIpcSession implements IpcSession {
         client.setFlowGroup(new Object());
     }
 
-    /** The connection's place in its group. */
+    /** The connection's membership in its group. */
     private final class Membership implements GroupListener {
         private final GroupName group;
         private final int processId;
@@ -351,7 +350,7 @@ final class CpgIpcSession implements IpcSession {
         CpgSession session() {
             CpgSession joined = session;
             if (joined == null) {
-                throw new IllegalStateException("The join is not done yet.");
+                throw new IllegalStateException("The join has not completed yet.");
             }
             return joined;
         }
@@ -411,7 +410,7 @@ final class CpgIpcSession implements IpcSession {
 
         @Override
         public void sessionEnded(String reason) {
-            LOG.debug("Process {} loses its connection: {}", client.processId(), reason);
+            LOG.debug("Disconnecting process {}: {}", client.processId(), reason);
             client.close();
         }
     }

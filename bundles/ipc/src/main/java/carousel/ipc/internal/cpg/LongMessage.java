@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A long message that a client sends in parts. Takes as much memory as has come, not as is announced. */
+/** A message that a client sends in fragments. Memory is allocated as fragments arrive, not for the announced size. */
 final class LongMessage {
     private final int totalLength;
     private final List<byte[]> parts = new ArrayList<>();
@@ -21,7 +21,7 @@ final class LongMessage {
         return reservation;
     }
 
-    /** Adds a part; false when that is more than was announced. */
+    /** Adds a fragment. Returns false if it exceeds the announced length. */
     boolean add(ByteBuffer part) {
         if (part.remaining() > totalLength - length) {
             return false;
@@ -33,7 +33,7 @@ final class LongMessage {
         return true;
     }
 
-    /** The whole message, or null when something is missing. */
+    /** Returns the complete message, or null if bytes are missing. */
     @Nullable
     ByteBuffer reassemble() {
         if (length != totalLength) {

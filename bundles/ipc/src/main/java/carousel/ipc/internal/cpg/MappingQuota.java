@@ -31,7 +31,7 @@ final class MappingQuota {
         try (BufferedReader limit = Files.newBufferedReader(LIMIT)) {
             return new MappingQuota(Integer.parseInt(String.valueOf(limit.readLine())) / 4);
         } catch (IOException | NumberFormatException e) {
-            LOG.debug("Not to be read: {}", LIMIT, e);
+            LOG.debug("Cannot read {}", LIMIT, e);
             return new MappingQuota(DEFAULT_LIMIT / 4);
         }
     }

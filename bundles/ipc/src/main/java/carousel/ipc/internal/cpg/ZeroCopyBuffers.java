@@ -19,12 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Memory that a client shares to send messages from ({@code cpg_zcb_alloc}, to Corosync 3.1.10; ipc-wire 9). libcpg leaves it to the node to remove the
- * file, also when the node refuses it: the client is not told of that before it sends.
+ * The shared buffers from which one client sends messages ({@code cpg_zcb_alloc}, up to Corosync 3.1.10; ipc-wire 9).
+ * libcpg relies on the node to remove a buffer's file, even if the node rejects the buffer. The client learns of a
+ * rejection only when it sends.
  *
  * <pre>
- *  8  what the node calls it, u64
- * 16  the request of a multicast
+ *  8  the node's handle for the buffer, u64
+ * 16  a multicast request
  * </pre>
  */
 final class ZeroCopyBuffers {
@@ -35,7 +36,7 @@ final class ZeroCopyBuffers {
     private static final int REQUEST_SIZE = REQUEST + 8;
     private static final int MIN_BYTES = REQUEST + CpgRequests.MULTICAST_BYTES;
 
-    /** Bytes of a buffer that are read: libcpg sends no longer messages from it, however long it is. */
+    /** Only this much of a buffer is mapped, because libcpg sends no longer message from it. */
     private static final int MAX_MAPPED_BYTES = MIN_BYTES + (1 << 20);
 
     private final SharedMemory memory;
@@ -46,11 +47,11 @@ final class ZeroCopyBuffers {
     private long lastAddress;
 
     /**
-     * Of one client.
+     * Creates an empty set of buffers.
      *
      * @param directory {@code /dev/shm}
-     * @param userId whose files it may share
-     * @param quota how many buffers all clients may have
+     * @param userId the client's user, which must own the files
+     * @param quota limits the number of buffers of all clients
      */
     ZeroCopyBuffers(SharedMemory memory, Path directory, int userId, MappingQuota quota) {
         this.memory = memory;
@@ -60,9 +61,10 @@ final class ZeroCopyBuffers {
     }
 
     /**
-     * Takes a file of the client's into the node's memory, and its name away.
+     * Maps a client's file and unlinks it.
      *
-     * @throws CorosyncException INVALID_PARAM for a file that libcpg does not make, TRY_AGAIN for one too many, LIBRARY when the system refuses
+     * @throws CorosyncException INVALID_PARAM if libcpg cannot have created the file, TRY_AGAIN if the quota is
+     *     exhausted, LIBRARY if mapping fails
      */
     void allocate(String path, long sizeBytes) {
         // libcpg uses ASCII names. Path.of throws for other characters when the node has no UTF-8 locale.
@@ -71,8 +73,8 @@ final class ZeroCopyBuffers {
         if (!belongsToClient(file)) {
             throw new CorosyncException(
                     CorosyncStatus.INVALID_PARAM,
-                    "A program shares " + path + ", expected a file " + directory.resolve(NAME + "XXXXXX")
-                            + " of its user.");
+                    "Invalid zero-copy buffer " + path + ", expected a file " + directory.resolve(NAME + "XXXXXX")
+                            + " owned by the client's user.");
         }
         try {
             map(file, sizeBytes);
@@ -90,9 +92,9 @@ final class ZeroCopyBuffers {
             return Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS)
                     .equals(userId);
         } catch (NoSuchFileException e) {
-            return true; // who opens it is told
+            return true; // map() reports the missing file
         } catch (IOException e) {
-            LOG.debug("Not to be looked at: {}", file, e);
+            LOG.debug("Cannot read the owner of {}", file, e);
             return false;
         }
     }
@@ -101,11 +103,12 @@ final class ZeroCopyBuffers {
         if (sizeBytes < MIN_BYTES) {
             throw new CorosyncException(
                     CorosyncStatus.INVALID_PARAM,
-                    "A program shares " + sizeBytes + " bytes, expected at least " + MIN_BYTES + ".");
+                    "The zero-copy buffer has " + sizeBytes + " bytes, expected at least " + MIN_BYTES + ".");
         }
         if (!quota.tryAcquire()) {
             throw new CorosyncException(
-                    CorosyncStatus.TRY_AGAIN, "Programs share more than " + quota.maxMappings() + " buffers.");
+                    CorosyncStatus.TRY_AGAIN,
+                    "Clients have reached the limit of " + quota.maxMappings() + " zero-copy buffers.");
         }
         try {
             Region region = memory.open(file, (int) Math.min(sizeBytes, MAX_MAPPED_BYTES));
@@ -113,7 +116,7 @@ final class ZeroCopyBuffers {
             region.bytes().putLong(ADDRESS, lastAddress);
         } catch (IOException e) {
             quota.release(1);
-            LOG.warn("The memory that a program shares in {} cannot be used: {}", file, e.getMessage());
+            LOG.warn("Cannot map the zero-copy buffer {} of a client: {}", file, e.getMessage());
             throw new CorosyncException(CorosyncStatus.LIBRARY, "The file " + file + " cannot be used.");
         }
     }
@@ -126,7 +129,7 @@ final class ZeroCopyBuffers {
         }
     }
 
-    /** The request in a buffer, or null when there is no such buffer or it holds none. */
+    /** Returns the request in a buffer, or null if the buffer is unknown or the request's size is invalid. */
     @Nullable
     ByteBuffer request(long address) {
         Region region = buffers.get(address);
@@ -140,7 +143,7 @@ final class ZeroCopyBuffers {
                 : bytes.slice(REQUEST, size).order(ByteOrder.nativeOrder());
     }
 
-    /** Gives a buffer back; false when there is none. */
+    /** Unmaps a buffer. Returns false if it is unknown. */
     boolean free(long address) {
         Region region = buffers.remove(address);
         if (region != null) {

@@ -49,7 +49,7 @@ public final class Replies {
                 },
                 client.loop());
         responded.exceptionally(e -> {
-            LOG.warn("A client is not answered", e);
+            LOG.warn("Cannot send a response to a client", e);
             return null;
         });
         return Progress.RESPONSE_PENDING;

@@ -10,8 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Texts as programs in C have them: bytes, which are UTF-8 for most. A byte that is not goes into the text as a lone surrogate, from {@code U+DC80}
- * to {@code U+DCFF}, which no UTF-8 can make, and so comes back as it was.
+ * Converts between C strings and Java strings without loss. A byte that is not valid UTF-8 becomes a lone surrogate
+ * from {@code U+DC80} to {@code U+DCFF}. Valid UTF-8 never decodes to those, so encoding restores the byte.
  */
 public final class TextBytes {
     private static final char ESCAPE = '\uDC00';
@@ -39,7 +39,7 @@ public final class TextBytes {
         return text.flip().toString();
     }
 
-    /** The bytes of a text; a surrogate that stands for no byte is a question mark. */
+    /** Encodes a string. Any other lone surrogate becomes a question mark. */
     public static byte[] of(String text) {
         CharsetEncoder encoder = StandardCharsets.UTF_8
                 .newEncoder()

@@ -4,6 +4,7 @@ import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.AccessRules;
+import carousel.text.log.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -71,12 +72,12 @@ final class Admission {
             callback.accept(Decision.WELCOME);
             return;
         }
-        var unused = synchronisedOnce()
+        CompletableFuture<Void> decided = synchronisedOnce()
                 .thenCombine(
                         rules.get().thenCompose(configured -> allows(configured, userId, groupId)),
                         (known, allowed) -> !known ? Decision.NOT_READY : allowed ? Decision.WELCOME : Decision.DENIED)
                 .exceptionally(e -> {
-                    LOG.debug("The node is gone", e);
+                    LOG.debug("The node has stopped", e);
                     return Decision.NOT_READY;
                 })
                 .thenAcceptAsync(
@@ -84,11 +85,8 @@ final class Admission {
                             ready |= decision != Decision.NOT_READY;
                             callback.accept(decision);
                         },
-                        loop)
-                .exceptionally(e -> {
-                    LOG.debug("The event loop is gone", e);
-                    return null;
-                });
+                        loop);
+        Futures.logFailureAtDebug(decided, LOG, "Admitting a client");
     }
 
     /**

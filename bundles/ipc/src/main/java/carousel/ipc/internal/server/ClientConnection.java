@@ -14,44 +14,49 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One client of one service: hands its requests to the session one after another, and events to the client. On the loop only. */
+/**
+ * One client's connection to one service. It passes requests to the session one at a time, and sends or queues events.
+ * Use it on the event loop only.
+ */
 final class ClientConnection implements IpcClient, Channels.Listener {
-    /** The socket that the connection began with. */
+    /** The socket on which the connection was set up. */
     interface Setup {
-        /** An event is in the client's memory. */
+        /** Notifies the client of an event in shared memory. */
         void announceEvent();
 
-        /** The client sees that the connection is over. */
+        /** Closes the socket, which the client sees as the end of the connection. */
         void close();
     }
 
-    /** The client, from its first request to its end. */
+    /** The state of the connection. */
     private enum Lifecycle {
         OPEN,
-        /** The client is gone; what it sent before is still served. */
+        /** The client has disconnected. The requests that it sent earlier are still served. */
         HUNG_UP,
         CLOSED
     }
 
-    /** The present request. */
+    /** The state of the current request. */
     private enum RequestState {
-        /** There is none, or it has its answer. */
-        ANSWERED,
-        /** The session's answer is still to come. */
-        ASKED,
-        /** The session had no room for it, and is asked again. */
+        /** No request is in progress. */
+        IDLE,
+        /** The latest request got TRY_AGAIN, so the client is about to repeat it. */
+        REJECTED,
+        /** The session has not responded yet. */
+        PENDING,
+        /** The session had no capacity for the request, which will be retried. */
         HELD
     }
 
     private static final Logger LOG = LoggerFactory.getLogger("QB");
 
-    /** Requests that are served before others have their turn. */
+    /** The number of requests that are served before the loop runs other tasks. */
     private static final int REQUESTS_PER_TURN = 64;
 
-    /** More than fit into the memory that a client shares: what it sent last is served in one turn. */
+    /** More requests than fit into the ring buffer, so that a disconnected client's requests are served in one turn. */
     private static final int MAX_FINAL_REQUESTS = 1 << 16;
 
-    /** A client that has more than this to read, and reads, sends nothing meanwhile: it would only fill the queue that it is emptying. */
+    /** A client that is reading a larger backlog must not send, because its messages would refill that backlog. */
     private static final int MAX_SENDER_BACKLOG_BYTES = 256 << 10;
 
     private static final int ID = 0;
@@ -74,23 +79,15 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     private @Nullable IpcSession session;
     private Object flowGroup;
     private Lifecycle lifecycle = Lifecycle.OPEN;
-    private RequestState requestState = RequestState.ANSWERED;
-    /** True when the client had read all before it was last given more: it is not slow. */
-    private boolean caughtUp;
-    /** True when its last request was refused for now, as a part of a long message is. */
-    private boolean toldToTryAgain;
-    /** True when its present or last request is to send something: the session has asked whether there is room. */
-    private boolean sends;
-    /** False when the client got a message through while events waited for it, and has read nothing since. */
-    private boolean readSinceSent = true;
-    /** True when its next request is taken whatever waits. */
-    private boolean letThrough;
-    /** True from the moment the client is told to send nothing until a request of its is done. */
-    private boolean stopped;
-
-    private boolean serving;
-    private boolean serveScheduled;
+    private RequestState requestState = RequestState.IDLE;
+    private final FlowControl flowControl;
+    private final ClientActivity activity = new ClientActivity();
     private final BusyClientPolling polling;
+
+    /** Whether {@link #serve()} is on the stack. A session may respond or close the connection during a request. */
+    private boolean serving;
+
+    private boolean serveScheduled;
 
     ClientConnection(
             IpcService service,
@@ -111,10 +108,11 @@ final class ClientConnection implements IpcClient, Channels.Listener {
         queued = new EventQueue(backlog.memory());
         polling = new BusyClientPolling(loop, this::serve, Runtime.getRuntime().availableProcessors());
         this.statistics = statistics;
+        flowControl = new FlowControl(channels, statistics);
         this.onClosed = onClosed;
     }
 
-    /** The client knows its channels: from now on it may ask. */
+    /** Creates the session after the client has received the names of its channels. */
     void begin() {
         try {
             session = service.connected(this);
@@ -178,36 +176,43 @@ final class ClientConnection implements IpcClient, Channels.Listener {
 
     @Override
     public boolean isCongested() {
-        sends = true;
-        return lifecycle != Lifecycle.HUNG_UP && !letThrough && (isBehind() || backlog.delays(this));
+        activity.sendAttempted();
+        return lifecycle != Lifecycle.HUNG_UP && !flowControl.isExempt() && (isBehind() || backlog.delays(this));
     }
 
-    /** Whether the client has much to read, and will read it if it has to wait. One that reads only after its next message is not waited for. */
+    /**
+     * Returns whether the client has a large backlog that it will read if its request is held. This excludes a client
+     * that reads only after its next message is sent.
+     */
     private boolean isBehind() {
-        return queued.bytes() > MAX_SENDER_BACKLOG_BYTES && !caughtUp && backlog.isReading(this);
+        return queued.bytes() > MAX_SENDER_BACKLOG_BYTES && !activity.isCaughtUp() && backlog.isReading(this);
     }
 
-    /** Whether the client waits until it may send, or was told to try again. */
+    /** Returns whether the client's request is held or was rejected with TRY_AGAIN. */
     boolean wouldSend() {
-        return isHeld() || toldToTryAgain;
+        return isHeld() || requestState == RequestState.REJECTED;
     }
 
-    /** Whether the client waits until it may send, and can be expected to read then: it did so after its last message. */
+    /** Returns whether the client is waiting to send and will probably read afterwards, as it did last time. */
     boolean wouldSendAndRead() {
-        return readSinceSent && sends && (requestState != RequestState.ANSWERED || toldToTryAgain);
+        return activity.readsBetweenSends() && requestState != RequestState.IDLE;
     }
 
     private boolean isHeld() {
         return requestState == RequestState.HELD;
     }
 
-    /** Takes the client's next request whatever waits. */
+    private boolean acceptsNextRequest() {
+        return requestState == RequestState.IDLE || requestState == RequestState.REJECTED;
+    }
+
+    /** Accepts the client's next request regardless of any backlog. */
     void letThrough() {
-        letThrough = true;
+        flowControl.exemptNextRequest();
         resume();
     }
 
-    /** Tries again what the client would send, unless it has to wait for programs that read. */
+    /** Retries a held request, unless it still has to wait for slow readers. */
     void resumeUnlessCongested() {
         if (isHeld() && !isCongested()) {
             resume();
@@ -218,7 +223,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
 
     @Override
     public void requestsAvailable() {
-        if (!queued.isEmpty()) { // a client that asks is awake, and may have read
+        if (!queued.isEmpty()) { // a client that sends a request is running, and may have read events
             sendQueued();
         }
         serve();
@@ -240,25 +245,24 @@ final class ClientConnection implements IpcClient, Channels.Listener {
         });
     }
 
-    /** Lets a held request be read again. */
+    /** Makes a held request eligible to be read again. */
     private void release() {
         if (requestState == RequestState.HELD) {
-            requestState = RequestState.ANSWERED;
+            requestState = RequestState.IDLE;
         }
     }
 
-    /** InternalError is what a mapped file becomes that its owner made shorter. */
+    /** Serves pending requests. The JVM throws InternalError if the client has truncated a mapped file. */
     @SuppressWarnings("CatchingUnchecked")
     private void serve() {
-        if (serving
-                || !isOpen()) { // closed, its channels are too: a second time they would be written to where nothing is
-            // mapped any more
+        // The channels of a closed connection are unmapped and must not be closed twice.
+        if (serving || !isOpen()) {
             return;
         }
         serving = true;
         try {
             int maxRequests = lifecycle == Lifecycle.HUNG_UP ? MAX_FINAL_REQUESTS : REQUESTS_PER_TURN;
-            for (int served = 0; isOpen() && requestState == RequestState.ANSWERED; served++) {
+            for (int served = 0; isOpen() && acceptsNextRequest(); served++) {
                 if (served == maxRequests) {
                     if (!serveScheduled) {
                         serveLater();
@@ -299,49 +303,35 @@ final class ClientConnection implements IpcClient, Channels.Listener {
             done();
             return;
         }
-        requestState = RequestState.ASKED;
-        toldToTryAgain = false;
-        sends = false;
+        requestState = RequestState.PENDING;
+        activity.requestStarted();
         statistics.requests++;
         Progress progress = current.request(id, request);
         if (!isOpen()) {
             return;
         }
         if (progress == Progress.NO_CAPACITY) {
-            statistics.requests--; // it comes again
-            hold();
+            statistics.requests--; // the request is counted when it is retried
+            requestState = RequestState.HELD;
+            flowControl.block();
             return;
         }
-        letThrough = false;
-        if (sends && !toldToTryAgain) {
-            readSinceSent = queued.isEmpty();
+        flowControl.requestAccepted();
+        if (requestState != RequestState.REJECTED) {
+            activity.requestAccepted(!queued.isEmpty());
         }
-        if (progress == Progress.DONE) {
-            requestState = RequestState.ANSWERED;
+        if (progress == Progress.DONE && requestState == RequestState.PENDING) {
+            requestState = RequestState.IDLE;
         }
         done();
     }
 
-    private void hold() {
-        requestState = RequestState.HELD;
-        if (!stopped) {
-            stopped = true;
-            statistics.flowControlled++;
-            statistics.flowControl = true;
-            channels.flowControl(Channels.NO_MULTICAST);
-        }
-    }
-
     private void done() {
         channels.requestDone();
-        if (stopped) {
-            stopped = false;
-            statistics.flowControl = false;
-            channels.flowControl(Channels.FLOW);
-        }
+        flowControl.unblock();
     }
 
-    /** The answer to what is no request of the service (ipc-wire 6). */
+    /** Responds to an unknown or malformed request (ipc-wire 6). */
     private void rejectRequest() {
         respond(ByteBuffer.allocate(HEADER_BYTES)
                 .order(ByteOrder.nativeOrder())
@@ -355,9 +345,9 @@ final class ClientConnection implements IpcClient, Channels.Listener {
             return;
         }
         int error = response.getInt(response.position() + ERROR);
-        toldToTryAgain = error == CorosyncStatus.TRY_AGAIN.number();
+
         if (error == CorosyncStatus.INTERRUPT.number()) {
-            readSinceSent = true; // its long message did not get through after all, and it reads behind the next one
+            activity.sendInterrupted();
         }
         try {
             channels.respond(response);
@@ -372,8 +362,8 @@ final class ClientConnection implements IpcClient, Channels.Listener {
             fail(e);
             return;
         }
-        if (requestState == RequestState.ASKED) {
-            requestState = RequestState.ANSWERED;
+        if (!isHeld()) {
+            requestState = error == CorosyncStatus.TRY_AGAIN.number() ? RequestState.REJECTED : RequestState.IDLE;
         }
         if (!serving) {
             serve();
@@ -426,10 +416,10 @@ final class ClientConnection implements IpcClient, Channels.Listener {
         backlog.add(this);
     }
 
-    /** Sends what waits, as far as there is room. Answers whether something went. */
+    /** Sends as many queued events as fit. Returns whether any was sent. */
     boolean sendQueued() {
         boolean progress = false;
-        caughtUp = hasReadAll();
+        activity.setCaughtUp(hasReadAll());
         for (ByteBuffer event = queued.first();
                 event != null && isOpen() && put(event, noTail);
                 event = queued.first()) {
@@ -441,7 +431,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
             statistics.queuesEmpty();
         }
         if (progress) {
-            readSinceSent = true;
+            activity.eventsRead();
             backlog.progressed(this);
             resumeUnlessCongested();
         }
@@ -461,11 +451,11 @@ final class ClientConnection implements IpcClient, Channels.Listener {
         return !queued.isEmpty();
     }
 
-    // ---- end
+    // ---- closing
 
     /**
-     * The client is gone. What it sent before is still served, as far as nothing has to wait: it was told that it is sent, and a buffer that it was just
-     * sharing has a file to be removed.
+     * Serves the remaining requests that need not wait, and closes the connection. The client considers those messages
+     * sent, and a zero-copy request still has a file to remove.
      */
     void hungUp() {
         if (isOpen()) {
@@ -473,28 +463,28 @@ final class ClientConnection implements IpcClient, Channels.Listener {
         }
         release();
         serve();
-        broken("it hung up");
+        broken("the client disconnected");
     }
 
     @Override
     public void broken(String reason) {
         if (isOpen()) {
-            LOG.debug("Connection of process {} to {} ends: {}", processId(), service.name(), reason);
+            LOG.debug("Connection of process {} to {} is closed: {}", processId(), service.name(), reason);
             close();
         }
     }
 
-    /** Something is wrong with the session, or with the client's files. */
+    /** Closes the connection after an exception from the session or a fault in the client's mapped files. */
     private void fail(Throwable cause) {
         if (cause instanceof InternalError) {
-            disconnect("it made a file shorter that is in use.");
+            disconnect("it truncated one of the connection's shared memory files.");
         } else if (isOpen()) {
             LOG.warn("The connection of process {} to {} failed and is closed.", processId(), service.name(), cause);
             close();
         }
     }
 
-    /** The client does what it must not. */
+    /** Closes the connection and logs the reason as a warning. */
     void disconnect(String reason) {
         if (isOpen()) {
             LOG.warn("The connection of process {} to {} is closed: {}", processId(), service.name(), reason);
@@ -503,7 +493,7 @@ final class ClientConnection implements IpcClient, Channels.Listener {
     }
 
     @Override
-    @SuppressWarnings("CatchingUnchecked") // whatever a session throws, the rest is given back
+    @SuppressWarnings("CatchingUnchecked") // resources must be released whatever the session throws
     public void close() {
         if (!isOpen()) {
             return;
@@ -516,13 +506,13 @@ final class ClientConnection implements IpcClient, Channels.Listener {
                 ended.closed();
             }
         } catch (RuntimeException | LinkageError e) {
-            LOG.warn("A session of {} failed at its end.", service.name(), e);
+            LOG.warn("Closing a session of {} failed.", service.name(), e);
         }
         queued.clear();
         backlog.left(this);
         polling.stop();
         setup.close();
-        if (!serving) { // else the session may still read a request in memory that would be gone
+        if (!serving) { // otherwise the session may still be reading a request from the mapped memory
             channels.close();
         }
         onClosed.accept(this);

@@ -8,14 +8,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The folder in which everything of one connection is (ipc-wire 1.4). It becomes the client's when it is complete. */
+/** The directory for one connection's files (ipc-wire 1.4). The client becomes its owner once all files exist. */
 final class ConnectionDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("QB");
 
     private final Path path;
 
     /**
-     * Makes the folder.
+     * Creates the directory.
      *
      * @param parent {@code /dev/shm}
      */

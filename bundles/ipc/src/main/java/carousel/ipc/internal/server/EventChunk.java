@@ -5,18 +5,21 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
-/** Events one behind the other, each behind its length. One queue writes them, others may share them; the memory is free when none of them needs it. */
+/**
+ * A block of consecutive events, each preceded by its length. One queue writes it and others may share it. Its memory
+ * is released when the last queue releases it.
+ */
 final class EventChunk {
     private static final int LENGTH_BYTES = Integer.BYTES;
 
     private static final ByteBuffer NO_MEMORY = ByteBuffer.allocate(0);
 
-    /** Holds nothing, and has no room. */
+    /** An empty chunk without capacity. */
     static final EventChunk NONE = new EventChunk(null, null);
 
     private final @Nullable EventQueue writer;
     private final @Nullable Region region;
-    /** Written up to its position; none when nobody needs the chunk any more. */
+    /** Filled up to its position. Replaced by an empty buffer after the last release. */
     private ByteBuffer memory;
 
     private int holders;
@@ -27,7 +30,7 @@ final class EventChunk {
         memory = region == null ? NO_MEMORY : region.bytes().clear();
     }
 
-    /** Bytes of memory that an event needs. */
+    /** Returns the memory that an event of this length needs. */
     static int neededBytes(int eventBytes) {
         return LENGTH_BYTES + eventBytes;
     }
@@ -41,7 +44,7 @@ final class EventChunk {
         return memory.remaining() >= neededBytes(eventBytes);
     }
 
-    /** Writes a copy of an event that has two parts, which stay as they are. Answers where it is. */
+    /** Copies an event from two buffers without modifying them, and returns its offset. */
     int write(ByteBuffer head, ByteBuffer tail) {
         int at = memory.position();
         int length = head.remaining() + tail.remaining();
@@ -52,7 +55,7 @@ final class EventChunk {
         return at;
     }
 
-    /** Whether the same event is there. */
+    /** Returns whether an equal event is stored at the offset. */
     boolean holds(int at, ByteBuffer head, ByteBuffer tail) {
         return at < memory.position()
                 && memory.getInt(at) == head.remaining() + tail.remaining()
@@ -65,7 +68,7 @@ final class EventChunk {
         return memory.slice(at + LENGTH_BYTES, memory.getInt(at)).order(ByteOrder.nativeOrder());
     }
 
-    /** Where the event behind this one begins. */
+    /** Returns the offset of the next event. */
     int next(int at) {
         return at + neededBytes(memory.getInt(at));
     }
@@ -74,7 +77,7 @@ final class EventChunk {
         holders++;
     }
 
-    /** One holder less. Answers the memory when it was the last, and null when others need it. */
+    /** Removes a holder. Returns the memory if that was the last holder, otherwise null. */
     @Nullable
     Region release() {
         if (--holders > 0) {

@@ -6,15 +6,15 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory that events of all clients wait in. Clients in one group get the same events, one after the other: what was copied for the first of them is
- * shared by the others, so that a node with many slow programs needs no more memory than with one. On the loop only.
+ * Stores the queued events of all clients. Members of a group receive the same events, so they share the copy made for
+ * the first member. Many slow members therefore need no more memory than one. Use it on the event loop only.
  */
 final class EventMemory {
     private static final int INDEX_BITS = 8;
-    /** Spreads similar keys over all places: 2^32 divided by the golden ratio. */
+    /** The multiplier for Fibonacci hashing: 2^32 divided by the golden ratio. */
     private static final int SPREAD = 0x9E3779B9;
 
-    /** Where a copy was made lately, by a key of its content. */
+    /** The location of a recently copied event, indexed by a hash of its content. */
     private static final class RecentCopy {
         private EventChunk chunk = EventChunk.NONE;
         private int at;
@@ -55,7 +55,7 @@ final class EventMemory {
         queue.append(recent.chunk, recent.at, recent.copyNumber);
     }
 
-    /** All of the head, which says whose message it is and which part of it, and the ends of the tail. */
+    /** Hashes the whole header, which identifies the sender and the fragment, and both ends of the payload. */
     private static int key(ByteBuffer head, ByteBuffer tail) {
         int length = tail.remaining();
         int key = length;
@@ -82,7 +82,7 @@ final class EventMemory {
         }
     }
 
-    /** One queue less needs the chunk. */
+    /** Releases one queue's reference to the chunk. */
     void release(EventChunk chunk) {
         Region free = chunk.release();
         if (free != null) {

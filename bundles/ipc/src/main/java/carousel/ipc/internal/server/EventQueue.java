@@ -5,7 +5,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** Events that one client has no room for, in their order. Their memory is shared with other clients that wait for the same. On the loop only. */
+/**
+ * The events that do not fit into one client's channel, in order. Queues with equal events share their memory. Use it
+ * on the event loop only.
+ */
 final class EventQueue {
     private static final int MIN_CHUNK_BYTES = 16 << 10;
 
@@ -15,7 +18,7 @@ final class EventQueue {
     /** The header of a CPG message. It is not payload, so that the client limit does not depend on the message size. */
     private static final int HEADER_BYTES = 184;
 
-    /** Events of a chunk one behind the other, from the first that waits to behind the last. */
+    /** A run of consecutive events in one chunk, from offset {@code from} up to {@code to}, exclusive. */
     private static final class Span {
         private final EventChunk chunk;
         private int from;
@@ -30,7 +33,7 @@ final class EventQueue {
 
     private final EventMemory memory;
     private final ArrayDeque<Span> spans = new ArrayDeque<>();
-    /** What this queue writes into. */
+    /** The chunk that this queue appends to. */
     private EventChunk written = EventChunk.NONE;
 
     private long bytes;
@@ -48,7 +51,7 @@ final class EventQueue {
         return spans.isEmpty();
     }
 
-    /** Bytes of all events that wait. */
+    /** Returns the size of all queued events. */
     long bytes() {
         return bytes;
     }
@@ -59,9 +62,9 @@ final class EventQueue {
     }
 
     /**
-     * Adds a copy of an event that has two parts, which stay as they are.
+     * Adds a copy of an event from two buffers, without modifying them.
      *
-     * @throws IOException when the operating system has no memory
+     * @throws IOException if the operating system has no memory
      */
     void add(ByteBuffer head, ByteBuffer tail) throws IOException {
         memory.add(this, head, tail);
@@ -89,7 +92,7 @@ final class EventQueue {
         return lastCopyNumber;
     }
 
-    /** An event that somebody has written is the last of this queue. */
+    /** Appends an event that this queue or another one has written. */
     void append(EventChunk chunk, int at, long copyNumber) {
         lastCopyNumber = copyNumber;
         Span last = spans.peekLast();
@@ -108,7 +111,7 @@ final class EventQueue {
         return span == null ? null : span.chunk.event(span.from);
     }
 
-    /** The first event went. */
+    /** Removes the first event after it has been sent. */
     void removeFirst() {
         Span span = spans.getFirst();
         int next = span.chunk.next(span.from);

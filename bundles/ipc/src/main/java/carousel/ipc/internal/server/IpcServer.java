@@ -54,8 +54,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a socket for each {@link IpcService} while a node runs, and says who may come in. Its counters are the keys {@code stats.ipcs.}
- * (services reference 5).
+ * Opens a socket for each {@link IpcService} while the node runs, and controls which clients may connect. It publishes
+ * the counters {@code stats.ipcs.*} (services reference 5).
  */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = StatisticsSource.class, immediate = true)
 @Capability(namespace = "carousel.ipc", attribute = "name=libqb")
@@ -82,10 +82,10 @@ public final class IpcServer implements StatisticsSource {
     /** Changed by any thread. */
     private final List<CmapListener> keyListeners = new CopyOnWriteArrayList<>();
 
-    /** On the loop: sockets of services that are here, also of those that could not be opened. */
+    /** On the loop: the socket of each registered service, including sockets that could not be opened. */
     private final Map<IpcService, ServiceSocket> services = new LinkedHashMap<>();
 
-    /** On the loop: null before it is known. */
+    /** On the loop: null until the configuration has been read. */
     private @Nullable IpcType type;
 
     /** On the loop: null until the server has started. */
@@ -101,7 +101,6 @@ public final class IpcServer implements StatisticsSource {
     private long closedConnections;
     private boolean stopped;
 
-    /** Called by DS. */
     @Activate
     public IpcServer(
             @Reference EventLoop loop,
@@ -124,7 +123,7 @@ public final class IpcServer implements StatisticsSource {
         instance = bundle.getProperty("carousel.state");
     }
 
-    /** Called by DS when the services that are there are bound: their sockets open together. */
+    /** Starts the server after the available services are bound, so that their sockets open together. */
     @Activate
     void activate() {
         if (!IpcRequirements.isServerEnabled(bundle)) {
@@ -149,11 +148,11 @@ public final class IpcServer implements StatisticsSource {
             IpcRequirements.failStart(node, problem);
             return;
         }
-        // a program that asks before the ring is there shall find a socket, and be told to try again
+        // A client that connects before the first ring must find a socket and get TRY_AGAIN.
         node.delayStartUntil(node.configuration().thenAcceptAsync(configuration -> start(configuration, limits), loop));
     }
 
-    /** Called by DS: every client loses its connection. */
+    /** Closes all sockets and disconnects all clients. */
     @Deactivate
     void deactivate() {
         onLoop(() -> {
@@ -191,7 +190,7 @@ public final class IpcServer implements StatisticsSource {
                 }
             });
         } catch (RejectedExecutionException e) {
-            LOG.debug("The event loop is gone", e);
+            LOG.debug("The event loop has stopped", e);
         }
     }
 
@@ -200,7 +199,7 @@ public final class IpcServer implements StatisticsSource {
             ServiceSocket socket = services.remove(service);
             if (socket != null) {
                 socket.close();
-                // Another one of that name may have waited for it.
+                // Another service with the same name may be waiting for the socket.
                 services.values().stream()
                         .filter(other -> other.name().equals(socket.name()) && !other.isOpen() && !stopped)
                         .findFirst()
@@ -209,7 +208,7 @@ public final class IpcServer implements StatisticsSource {
         });
     }
 
-    /** Opens the sockets of all services that are there. */
+    /** Opens the sockets of all registered services. */
     private void start(ClusterConfiguration configuration, BacklogLimits limits) {
         type = configuration.system().ipcType();
         backlog = new EventBacklog(loop, limits, new EventMemory(chunks));
@@ -235,9 +234,9 @@ public final class IpcServer implements StatisticsSource {
                 continue;
             } catch (IOException e) {
                 isTaken = errno(e, 0) == EADDRINUSE;
-                reason = e.getMessage() + (isTaken ? ". Does another cluster engine run here?" : "");
+                reason = e.getMessage() + (isTaken ? ". Is another cluster engine running?" : "");
             } catch (RuntimeException e) {
-                LOG.debug("The socket {} does not open", socket.name(), e);
+                LOG.debug("Cannot open the socket {}", socket.name(), e);
                 reason = e.toString();
             }
             failures.computeIfAbsent(reason, any -> new ArrayList<>()).add(socket.name());
@@ -247,10 +246,11 @@ public final class IpcServer implements StatisticsSource {
             }
         }
         failures.forEach(
-                (reason, names) -> LOG.error("Programs cannot connect to {}: {}", String.join(", ", names), reason));
+                (reason, names) -> LOG.error("C clients cannot connect to {}: {}", String.join(", ", names), reason));
         if (taken) { // reported first: the engine has its own exit status when a link address is taken, too
-            node.delayStartUntil(CompletableFuture.failedFuture(
-                    new CorosyncException(CorosyncStatus.EXIST, "Another cluster engine has the sockets.")));
+            node.delayStartUntil(CompletableFuture.failedFuture(new CorosyncException(
+                    CorosyncStatus.EXIST,
+                    "Another cluster engine is using the client sockets. Stop that engine first.")));
         }
         if (fatal != null) {
             node.delayStartUntil(CompletableFuture.failedFuture(IpcRequirements.failure(fatal)));
@@ -264,7 +264,7 @@ public final class IpcServer implements StatisticsSource {
                         .noneMatch(other -> other.isOpen() && other.name().equals(socket.name()));
     }
 
-    /** Runs something on the loop and waits for it, so that what a service needs is there until its sessions are closed. */
+    /** Runs a task on the loop and waits, so that a service's dependencies remain until its sessions are closed. */
     private void onLoop(Runnable task) {
         if (loop.inEventLoop()) {
             task.run();
@@ -277,10 +277,10 @@ public final class IpcServer implements StatisticsSource {
                 done.countDown();
             });
             if (!loop.await(done)) {
-                LOG.warn("The connections of programs are not closed: the event loop has ended or hangs");
+                LOG.warn("Cannot close the client connections, because the event loop has stopped or is blocked");
             }
         } catch (RejectedExecutionException e) {
-            LOG.debug("The event loop is gone", e);
+            LOG.debug("The event loop has stopped", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -340,11 +340,11 @@ public final class IpcServer implements StatisticsSource {
             byte[] name = Files.readAllBytes(Path.of("/proc", Integer.toUnsignedString(processId), "comm"));
             return TextBytes.read(name, name.length).strip();
         } catch (IOException e) {
-            return ""; // it is gone already
+            return ""; // the process has already exited
         }
     }
 
-    /** The errno of a refusal by the system, which may have got more words. */
+    /** Returns the errno of a failed system call, even if its exception was wrapped. */
     static int errno(IOException failure, int defaultErrno) {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
         return cause instanceof SystemCallException call ? call.errno() : defaultErrno;
@@ -359,7 +359,7 @@ public final class IpcServer implements StatisticsSource {
     void disconnected(ClientConnection connection) {
         closedConnections++;
         orphanedBuffers.scheduleCleanup();
-        LOG.debug("Process {} is gone", connection.processId());
+        LOG.debug("Process {} has disconnected", connection.processId());
         keys(connection)
                 .forEach((key, value) -> notifyKeyListeners(new CmapEvent(CmapEvent.Kind.DELETE, key, null, value)));
     }

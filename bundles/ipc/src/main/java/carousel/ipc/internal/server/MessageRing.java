@@ -227,7 +227,7 @@ final class MessageRing implements AutoCloseable {
             int unused = (int) INTS.getAndAdd(header, REF_COUNT, -1);
             surfaceFaults();
         } catch (InternalError e) {
-            LOG.debug("The files of a client are shorter than they were: {}", e.toString());
+            LOG.debug("A client has truncated its shared memory files: {}", e.toString());
         }
     }
 

@@ -60,7 +60,7 @@ final class OrphanedBuffers {
                 removeOld(file, FileTime.from(before));
             }
         } catch (IOException e) {
-            LOG.debug("Not to be looked through: {}", sharedMemory, e);
+            LOG.debug("Cannot list {}", sharedMemory, e);
         }
     }
 
@@ -72,7 +72,10 @@ final class OrphanedBuffers {
                 Files.deleteIfExists(file);
             }
         } catch (IOException e) {
-            LOG.debug("{} stays: {}", file, e.toString()); // its client removed it first, or it belongs to another user
+            LOG.debug(
+                    "Cannot remove {}: {}",
+                    file,
+                    e.toString()); // its client removed it first, or it belongs to another user
         }
     }
 }

@@ -11,18 +11,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where programs look for a service (ipc-wire 1): under its name, which belongs to the network namespace, or at a file where the host has libqb's switch, which
- * containers on the host's network need. The folder of the files was chosen when their libqb was built, so there is one in each that is known.
+ * Opens the addresses at which clients look for a service (ipc-wire 1). The default is an abstract socket in the
+ * network namespace. If libqb's switch file exists, clients use socket files instead. Their directory is fixed when
+ * libqb is built, so the node listens in each known directory.
  */
 final class ServiceAddresses {
     private static final Logger LOG = LoggerFactory.getLogger("QB");
     private static final Path SWITCH = Path.of("/etc/libqb/force-filesystem-sockets");
-    /** Debian's, and libqb's own. */
+    /** The socket directories of Debian's build of libqb and of its default build. */
     private static final List<Path> DIRECTORIES = List.of(Path.of("/tmp"), Path.of("/var/run"));
 
-    /** A socket that listens, and its file if it has one. */
+    /** A listening socket, and its file if it has one. */
     record Listening(int descriptor, @Nullable Path file) {
-        /** Nobody can find it any more. */
+        /** Removes the socket file, if any. */
         void withdraw() {
             if (file != null) {
                 ConnectionDirectory.delete(file);
@@ -45,23 +46,23 @@ final class ServiceAddresses {
     }
 
     /**
-     * Listens wherever programs look.
+     * Listens at all addresses of the service.
      *
-     * @throws IOException when that is nowhere possible, or another program has a place
+     * @throws IOException if no address can be opened, or another process has one of them
      */
     List<Listening> listen(String name, int backlog) throws IOException {
         if (!usesFiles) {
             return List.of(new Listening(sockets.listen(name, backlog), null));
         }
         List<Listening> listening = new ArrayList<>();
-        IOException failure = new IOException("none of the folders " + directories + " is there");
+        IOException failure = new IOException("none of the directories " + directories + " exists");
         boolean taken = false;
         for (int i = 0; i < directories.size() && !taken; i++) {
             Path file = directories.get(i).resolve(name);
             try {
                 listening.add(new Listening(sockets.listen(file, backlog), file));
             } catch (IOException e) {
-                LOG.debug("Programs find no {}: {}", file, e.toString());
+                LOG.debug("Cannot listen on {}: {}", file, e.toString());
                 failure = new IOException(file + ": " + e.getMessage(), e);
                 taken = IpcServer.errno(e, 0) == IpcServer.EADDRINUSE;
             }
@@ -73,7 +74,7 @@ final class ServiceAddresses {
         return listening;
     }
 
-    /** Closes a socket that nobody has taken over. */
+    /** Closes a socket that has not been handed to Netty. */
     void close(Listening socket) {
         sockets.close(socket.descriptor());
         socket.withdraw();

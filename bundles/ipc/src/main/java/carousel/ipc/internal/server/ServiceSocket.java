@@ -2,6 +2,7 @@ package carousel.ipc.internal.server;
 
 import carousel.api.ipc.IpcService;
 import carousel.ipc.internal.server.ServiceAddresses.Listening;
+import carousel.text.log.Futures;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -30,10 +31,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The socket of one service, and the clients that came through it. On the loop only. */
+/** The listening socket of one service and its client connections. Use it on the event loop only. */
 final class ServiceSocket {
     private static final Logger LOG = LoggerFactory.getLogger("QB");
-    /** Connections that may wait; more than Corosync's 128, because a program that finds it full is told to try again. */
+    /** The listen backlog. It exceeds Corosync's 128, because a client gets TRY_AGAIN when it is full. */
     private static final int BACKLOG = 1024;
 
     private static final int READ_BYTES = 4096;
@@ -43,7 +44,7 @@ final class ServiceSocket {
     private static final int ENOMEM = 12;
     private static final int EACCES = 13;
 
-    /** Programs ask for 1 MiB. */
+    /** The largest message size that a client may request. Corosync's libraries request 1 MiB. */
     private static final int MAX_MESSAGE_BYTES = 64 << 20;
 
     private final IpcService service;
@@ -59,9 +60,9 @@ final class ServiceSocket {
     }
 
     /**
-     * Begins to listen.
+     * Starts listening.
      *
-     * @throws IOException when another program has the name, or the loop does not take the socket; nothing stays open
+     * @throws IOException if the name is in use or the socket cannot be registered with the loop; nothing stays open
      */
     void open() throws IOException {
         Deque<Listening> endpoints = new ArrayDeque<>(server.addresses().listen(service.name(), BACKLOG));
@@ -101,14 +102,15 @@ final class ServiceSocket {
         if (problem != null) {
             channel.unsafe().closeForcibly();
             endpoint.withdraw();
-            throw new IOException("the event loop does not take its socket: " + problem.getMessage(), problem);
+            throw new IOException(
+                    "the socket cannot be registered with the event loop: " + problem.getMessage(), problem);
         }
         return channel;
     }
 
     private void withdraw() {
         listeners.forEach((channel, endpoint) -> {
-            var unused = channel.close();
+            Futures.ignore(channel.close());
             endpoint.withdraw();
         });
         listeners.clear();
@@ -130,7 +132,7 @@ final class ServiceSocket {
         return connections;
     }
 
-    /** Closes the socket; every client loses its connection. */
+    /** Closes the socket and disconnects all its clients. */
     void close() {
         closed = true;
         if (isOpen()) {
@@ -139,7 +141,7 @@ final class ServiceSocket {
         }
         List.copyOf(connections).forEach(ClientConnection::close);
         for (Channel channel : List.copyOf(accepted)) {
-            var unused = channel.close();
+            Futures.ignore(channel.close());
         }
     }
 
@@ -149,7 +151,7 @@ final class ServiceSocket {
         }
     }
 
-    /** One client from its first byte on. */
+    /** Handles one client's setup socket. */
     private final class Client extends ChannelInboundHandlerAdapter {
         private final EpollDomainSocketChannel channel;
         private final ByteBuffer request =
@@ -163,7 +165,7 @@ final class ServiceSocket {
         @Override
         public void channelActive(ChannelHandlerContext context) {
             if (closed) {
-                var unused = channel.close();
+                Futures.ignore(channel.close());
             } else {
                 accepted.add(channel);
             }
@@ -186,7 +188,7 @@ final class ServiceSocket {
             }
         }
 
-        /** Takes all that came: any number of bytes says that there are requests. */
+        /** After the setup, any bytes on this socket only signal that requests are pending. */
         @Override
         public void channelReadComplete(ChannelHandlerContext context) {
             ClientConnection served = connection;
@@ -201,30 +203,30 @@ final class ServiceSocket {
             ClientConnection served = connection;
             if (served != null) {
                 server.loop()
-                        .execute(served::hungUp); // behind the datagrams that the kernel told of together with this
+                        .execute(served::hungUp); // after the datagrams that epoll reported together with this event
             }
         }
 
         @Override
-        @SuppressWarnings("MissingSuperCall") // nobody is behind it
+        @SuppressWarnings("MissingSuperCall") // this is the last handler
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             LOG.debug("The socket of a client of {} failed: {}", service.name(), cause.toString());
-            var unused = channel.close();
+            Futures.ignore(channel.close());
         }
 
         private void setupRequestReceived() {
             String error = SetupMessages.validate(request);
             if (error != null) {
-                LOG.debug("A client of {} is not let in: {}", service.name(), error);
-                var unused = channel.close();
+                LOG.debug("Rejected a client of {}: {}", service.name(), error);
+                Futures.ignore(channel.close());
                 return;
             }
             PeerCredentials peer;
             try {
                 peer = channel.peerCredentials();
             } catch (IOException e) {
-                LOG.debug("A client of {} is gone: {}", service.name(), e.toString());
-                var unused = channel.close();
+                LOG.debug("A client of {} has disconnected: {}", service.name(), e.toString());
+                Futures.ignore(channel.close());
                 return;
             }
             int groupId = peer.gids().length == 0 ? -1 : peer.gids()[0];
@@ -246,7 +248,7 @@ final class ServiceSocket {
                     int requestedBytes = SetupMessages.maxMessageBytes(request);
                     if (requestedBytes > MAX_MESSAGE_BYTES || requestedBytes < 0) {
                         LOG.warn(
-                                "Process {} would exchange messages of {} bytes with {}, at most {} are allowed.",
+                                "Rejected process {}: it requested a maximum message size of {} bytes for {}, but the limit is {}.",
                                 processId,
                                 Integer.toUnsignedString(requestedBytes),
                                 service.name(),
@@ -261,8 +263,8 @@ final class ServiceSocket {
         }
 
         private void reject(int errno) {
-            var unused = channel.writeAndFlush(Unpooled.wrappedBuffer(SetupMessages.refusal(errno)))
-                    .addListener(ChannelFutureListener.CLOSE);
+            Futures.ignore(channel.writeAndFlush(Unpooled.wrappedBuffer(SetupMessages.refusal(errno)))
+                    .addListener(ChannelFutureListener.CLOSE));
         }
 
         private void accept(ClientIdentity identity) {
@@ -299,8 +301,8 @@ final class ServiceSocket {
                     server.connection(service, identity, channels, channel, ServiceSocket.this::connectionClosed);
             connection = created;
             connections.add(created);
-            var unused = channel.writeAndFlush(
-                    Unpooled.wrappedBuffer(SetupMessages.welcome(channels.names(), identity.maxMessageBytes())));
+            Futures.ignore(channel.writeAndFlush(
+                    Unpooled.wrappedBuffer(SetupMessages.welcome(channels.names(), identity.maxMessageBytes()))));
             created.begin();
             server.connected(created);
         }

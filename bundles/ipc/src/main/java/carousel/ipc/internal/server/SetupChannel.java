@@ -2,6 +2,7 @@ package carousel.ipc.internal.server;
 
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
+import carousel.text.log.Futures;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -56,14 +57,14 @@ final class SetupChannel implements ClientConnection.Setup {
             }
             announcing = false;
         } catch (IOException e) {
-            LOG.debug("A client is gone: {}", e.toString());
-            var unused = channel.close();
+            LOG.debug("A client has disconnected: {}", e.toString());
+            Futures.ignore(channel.close());
         }
     }
 
     @Override
     public void close() {
         retryTimer.cancel();
-        var unused = channel.close();
+        Futures.ignore(channel.close());
     }
 }

@@ -73,7 +73,7 @@ final class SharedMemoryChannels implements Channels {
     @Override
     public void respond(ByteBuffer response) throws ProtocolException {
         if (!responses.write(response, NOTHING)) {
-            throw new ProtocolException("it does not read its answers");
+            throw new ProtocolException("it does not read its responses");
         }
     }
 

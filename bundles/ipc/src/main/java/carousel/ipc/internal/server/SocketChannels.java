@@ -4,6 +4,7 @@ import carousel.api.os.LocalSockets;
 import carousel.api.os.SharedMemory;
 import carousel.api.os.SharedMemory.Region;
 import carousel.loop.NettyEventLoop;
+import carousel.text.log.Futures;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufHolder;
 import io.netty.channel.ChannelHandlerContext;
@@ -105,7 +106,7 @@ final class SocketChannels implements Channels {
         requests = new EpollDomainDatagramChannel(requestDescriptor);
         requests.config().setRecvByteBufAllocator(new FixedRecvByteBufAllocator(client.maxMessageBytes()));
         requests.pipeline().addLast(new RequestReader());
-        var unused = loop.netty().register(requests);
+        Futures.ignore(loop.netty().register(requests));
     }
 
     @Override
@@ -122,7 +123,8 @@ final class SocketChannels implements Channels {
         int length = request.readableBytes();
         ByteBuffer bytes = request.nioBuffer().slice().order(ByteOrder.nativeOrder());
         if (length < HEADER_BYTES || bytes.getInt(SIZE) != length) {
-            throw new ProtocolException("a datagram of " + length + " bytes is no message of that size");
+            throw new ProtocolException(
+                    "the size field of a request does not match its datagram of " + length + " bytes");
         }
         return bytes;
     }
@@ -147,7 +149,7 @@ final class SocketChannels implements Channels {
             requestsConnected = true;
         }
         if (!write(requests.fd(), response)) {
-            throw new ProtocolException("it does not read its answers");
+            throw new ProtocolException("it does not read its responses");
         }
         count(RESPONSE, 1);
     }
@@ -159,7 +161,7 @@ final class SocketChannels implements Channels {
             eventsConnected = true;
         }
         if (head.remaining() + tail.remaining() > outgoing.capacity()) {
-            throw new ProtocolException("an event is longer than its messages may be");
+            throw new ProtocolException("an event exceeds the connection's maximum message size");
         }
         outgoing.clear()
                 .put(0, head, head.position(), head.remaining())
@@ -203,7 +205,7 @@ final class SocketChannels implements Channels {
         flowControl(FLOW); // a client blocked by flow control would never notice that the node has gone
         received.forEach(ByteBuf::release);
         received.clear();
-        var unused = requests.close();
+        Futures.ignore(requests.close());
         try {
             events.close();
         } catch (IOException e) {

@@ -55,7 +55,7 @@ final class StaleConnectionFiles {
             }
             Files.write(file, own);
         } catch (IOException e) {
-            LOG.warn("What an earlier process left in {} stays there: {}", sharedMemory, e.toString());
+            LOG.warn("Cannot remove the files that a previous node process left in {}: {}", sharedMemory, e.toString());
         }
     }
 
@@ -73,7 +73,7 @@ final class StaleConnectionFiles {
         int removed = 0;
         try (DirectoryStream<Path> all = Files.newDirectoryStream(sharedMemory)) {
             if (!(all instanceof SecureDirectoryStream<Path> directories)) {
-                throw new IOException("folders cannot be held open while they are emptied");
+                throw new IOException("the file system does not support secure directory streams");
             }
             for (Path directory : directories) {
                 Path name = directory.getFileName();
@@ -81,7 +81,10 @@ final class StaleConnectionFiles {
             }
         }
         if (removed > 0) {
-            LOG.info("Removed what {} connections of an earlier process left in {}", removed, sharedMemory);
+            LOG.info(
+                    "Removed the files of {} connections that a previous node process left in {}",
+                    removed,
+                    sharedMemory);
         }
     }
 
@@ -95,7 +98,7 @@ final class StaleConnectionFiles {
             directories.deleteDirectory(name);
             return true;
         } catch (IOException | DirectoryIteratorException e) {
-            LOG.debug("{} stays: {}", name, e.toString()); // not a directory, or the client removed it
+            LOG.debug("Cannot remove {}: {}", name, e.toString()); // not a directory, or the client removed it
             return false;
         }
     }

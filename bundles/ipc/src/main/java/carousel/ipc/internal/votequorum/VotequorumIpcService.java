@@ -20,9 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Service votequorum for clients of libqb (ipc-wire 11), while the service and a node are there that counts votes: without {@code
- * quorum.provider: corosync_votequorum} there is no socket of that name, as with Corosync. A satellite
- * always has the socket, because the provider is in its parent's configuration and not in its own.
+ * Serves votequorum to libqb clients (ipc-wire 11). As in Corosync, the socket exists only with {@code quorum.provider:
+ * corosync_votequorum}. A satellite always has the socket, because the provider is set in its parent's configuration.
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
@@ -40,7 +39,6 @@ public final class VotequorumIpcService implements IpcService {
     /** Guarded by this. */
     private boolean deactivated;
 
-    /** Called by DS. */
     @Activate
     public VotequorumIpcService(BundleContext bundle, @Reference Votequorum votequorum, @Reference Node node) {
         this.votequorum = votequorum;
@@ -51,7 +49,7 @@ public final class VotequorumIpcService implements IpcService {
         });
         node.delayStartUntil(decided);
         decided.exceptionally(e -> {
-            LOG.debug("The node is gone", e);
+            LOG.debug("The node has stopped", e);
             return null;
         });
     }
@@ -69,10 +67,9 @@ public final class VotequorumIpcService implements IpcService {
                 return;
             }
         }
-        created.unregister(); // the component went in the meantime
+        created.unregister(); // the component was deactivated in the meantime
     }
 
-    /** Called by DS. */
     @Deactivate
     void deactivate() {
         ServiceRegistration<IpcService> registered;

@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** A program's connection to votequorum. */
+/** One client's votequorum connection. */
 final class VotequorumIpcSession implements IpcSession {
     private final Votequorum votequorum;
     private final IpcClient client;
@@ -116,7 +116,7 @@ final class VotequorumIpcSession implements IpcSession {
         tracking.end();
     }
 
-    /** Told by another thread, does all on the loop. */
+    /** Creates a listener that is called on another thread and does its work on the event loop. */
     private VotequorumListener listener(long context, Tracking.Subscriber subscriber) {
         int processId = client.processId();
         return new VotequorumListener() {

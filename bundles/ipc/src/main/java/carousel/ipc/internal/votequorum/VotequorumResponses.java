@@ -9,18 +9,19 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Answers and events of service votequorum (ipc-wire 11), behind the header of 24 bytes.
+ * Builds the responses and events of the votequorum service (ipc-wire 11). Each field is listed with its offset; the
+ * header takes 24 bytes.
  *
  * <pre>
- * id                       size    fields
- * 0 status                  24
- * 1 information            320     node 24, state 28, votes 32, expected votes 36, highest expected 40, total votes 44, quorum 48, flags 52,
- *                                  device's votes 56, its name 60 (255 bytes)
- * 3 quorum (event)        48+8n    quorate 24, context u64 32, count 40, pairs of node and state from 48
- * 4 expected votes (event)  40     context u64 24, votes 32
- * 5 nodes (event)         56+4n    context u64 24, ring 32, count 48, nodes from 56
- * 6 extra information      32+n    length 24, data from 28
- * 7 extra information (event)  48+n  context u64 24, node 32, length 40, data from 48
+ * id                           size   fields
+ * 0 status                      24
+ * 1 information                320    node 24, state 28, votes 32, expected votes 36, highest expected 40,
+ *                                     total votes 44, quorum 48, flags 52, device votes 56, device name 60 (255)
+ * 3 quorum (event)              48+8n quorate 24, context u64 32, count 40, pairs of node and state from 48
+ * 4 expected votes (event)      40    context u64 24, votes 32
+ * 5 nodes (event)               56+4n context u64 24, ring 32, count 48, nodes from 56
+ * 6 extra information           32+n  length 24, data from 28
+ * 7 extra information (event)   48+n  context u64 24, node 32, length 40, data from 48
  * </pre>
  */
 final class VotequorumResponses {
@@ -107,7 +108,7 @@ final class VotequorumResponses {
         return event;
     }
 
-    /** Also dead nodes are listed. */
+    /** Builds a quorum event. The list includes dead nodes. */
     static ByteBuffer quorum(long context, boolean quorate, List<NodeVotes> nodes) {
         ByteBuffer event = Messages.message(QUORUM, 48 + nodes.size() * Long.BYTES)
                 .putInt(24, quorate ? 1 : 0)

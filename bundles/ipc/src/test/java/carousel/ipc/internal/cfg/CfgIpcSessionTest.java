@@ -31,7 +31,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** ipc-wire 8: a client of cfg, with recorded requests and a service that writes down what it is asked. */
+/** Tests a cfg session (ipc-wire 8) with recorded requests and a service that records its calls. */
 class CfgIpcSessionTest {
     private static final String RECORDING = "api-cfg";
 

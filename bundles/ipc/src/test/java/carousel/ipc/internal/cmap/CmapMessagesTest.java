@@ -20,7 +20,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** ipc-wire 7: requests and answers as programs and a real daemon exchanged them, and requests that nobody would send. */
+/** Tests the cmap messages (ipc-wire 7) against recordings of a real daemon and with malformed requests. */
 class CmapMessagesTest {
     private static final String FILE = "api-cmap";
 
@@ -72,7 +72,7 @@ class CmapMessagesTest {
         assertNull(ValueBytes.read(13, new byte[1]));
     }
 
-    /** As {@code borderpeer} sees it at a daemon. */
+    /** {@code borderpeer} gets the same results from a daemon. */
     @Test
     void rejectsBytesAfterStringTerminator() {
         int text = CmapType.STRING.code();
@@ -84,7 +84,7 @@ class CmapMessagesTest {
         assertEquals(CmapValue.of(""), ValueBytes.read(text, new byte[0]));
     }
 
-    /** Whatever a program writes, nothing is read beyond the request, and nothing thrown. */
+    /** No request may cause an exception or a read beyond its end. */
     @Test
     void readsRandomBytesWithinBounds() {
         Random random = new Random(11);
@@ -111,7 +111,7 @@ class CmapMessagesTest {
         }
     }
 
-    /** A length is unsigned: what is above the largest signed number is much too long, not nothing. */
+    /** Lengths are unsigned, so one above the signed maximum is too long rather than negative. */
     @Test
     void rejectsOversizedLengths() {
         FakeClient client = new FakeClient();

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** ipc-wire 9: events as a real daemon sent them, written from their fields, and requests as programs sent them. */
+/** Tests the cpg messages (ipc-wire 9) against recordings of a real daemon and its clients. */
 class CpgMessagesTest {
     private static GroupName group(ByteBuffer event) {
         byte[] name = new byte[event.getInt(24)];
@@ -45,7 +45,7 @@ class CpgMessagesTest {
         return all;
     }
 
-    /** Padding of four bytes behind each number is what was in the daemon's memory. */
+    /** The four bytes of padding after each number are uninitialised in the recordings. */
     private static void assertSameNumbers(ByteBuffer wanted, ByteBuffer written, int from) {
         assertEquals(wanted.capacity(), written.capacity());
         assertEquals(wanted.getInt(0), written.getInt(0));
@@ -115,7 +115,7 @@ class CpgMessagesTest {
         }
     }
 
-    /** Whatever a program writes, nothing is read beyond the request, and nothing thrown. */
+    /** No request may cause an exception or a read beyond its end. */
     @Test
     void readsRandomBytesWithinBounds() {
         Random random = new Random(12);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files that programs share to send from, and that none of them stays (ipc-wire 9). */
+/** Tests that zero-copy buffers are mapped and that their files are always removed (ipc-wire 9). */
 @EnabledOnOs(OS.LINUX)
 class ZeroCopyBuffersTest {
     private static final int MAX_BUFFERS = 300;
@@ -51,7 +51,7 @@ class ZeroCopyBuffersTest {
         return new ZeroCopyBuffers(new LibCSharedMemory(), directory, user, allowance);
     }
 
-    /** As libcpg makes it: with a request for a message of some bytes. */
+    /** Creates a buffer file as libcpg does, with a multicast request in it. */
     private Path file(String name, int messageBytes) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(56 + messageBytes)
                 .order(ByteOrder.nativeOrder())
@@ -111,7 +111,7 @@ class ZeroCopyBuffersTest {
         buffers.allocate(file("corosync_zerocopy-c", 0).toString(), 56);
     }
 
-    /** The node may be root, and the path is what the program says. */
+    /** The node may run as root, and the client chooses the path. */
     @Test
     void leavesOtherFilesUntouched() throws IOException {
         Path other = file("other", 1);

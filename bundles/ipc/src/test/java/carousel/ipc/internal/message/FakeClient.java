@@ -8,13 +8,13 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A client whose loop runs when the test says so, and which keeps what it is sent. */
+/** A client that records its messages and whose loop the test runs manually. */
 public final class FakeClient implements IpcClient {
     private final ManualLoop loop = new ManualLoop();
     private final List<ByteBuffer> messages = new ArrayList<>();
     private boolean open = true;
 
-    /** A request of this size, its fields still to be put. */
+    /** Creates a request of this size with empty fields. */
     public static ByteBuffer request(int id, int sizeBytes) {
         return ByteBuffer.allocate(sizeBytes)
                 .order(ByteOrder.nativeOrder())
@@ -22,12 +22,12 @@ public final class FakeClient implements IpcClient {
                 .putInt(8, sizeBytes);
     }
 
-    /** Runs what is to be done on the loop. */
+    /** Runs the loop's pending tasks. */
     public void runLoop() {
         loop.run();
     }
 
-    /** Answers and events in the order in which they came, each as its id and its error; forgets them. */
+    /** Removes all responses and events, and returns their ids and error codes in order. */
     public List<String> taken() {
         List<String> lines = new ArrayList<>();
         for (ByteBuffer message : messages) {
@@ -37,7 +37,7 @@ public final class FakeClient implements IpcClient {
         return lines;
     }
 
-    /** All messages that were sent and are not forgotten yet. */
+    /** Returns the messages that have not been removed yet. */
     public List<ByteBuffer> messages() {
         return messages;
     }

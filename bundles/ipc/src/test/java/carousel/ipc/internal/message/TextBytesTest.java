@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Texts that are UTF-8, and those that are not. */
 class TextBytesTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "plain", "Größe", "\u20ac\ud83d\ude00"})
@@ -20,7 +19,7 @@ class TextBytesTest {
         assertArrayEquals(bytes, TextBytes.of(text));
     }
 
-    /** Latin 1, a character that is cut, one that is too long for itself, a surrogate, and one behind a whole character. */
+    /** Covers Latin-1, truncated and overlong sequences, a surrogate, and an invalid byte after a valid character. */
     @ParameterizedTest
     @ValueSource(strings = {"4772f6df65", "61e282", "c0af", "eda080", "f09f9880f6", "ff", "80808041"})
     void roundTripsInvalidUtf8(String hex) {

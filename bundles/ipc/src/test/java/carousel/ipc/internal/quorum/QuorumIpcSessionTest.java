@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** ipc-wire 10: a client of quorum, with recorded requests and a quorum that says what the test wants. */
+/** Tests a quorum session (ipc-wire 10) with recorded requests and a fake quorum service. */
 class QuorumIpcSessionTest {
     private static final RingId RING = new RingId(1, 32);
     private static final QuorumState QUORATE = new QuorumState(true, true, RING, List.of(1, 2));

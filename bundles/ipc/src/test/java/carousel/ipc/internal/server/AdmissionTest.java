@@ -16,7 +16,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Who may connect, and when. */
 class AdmissionTest {
     private static final int USER = 1000;
     private static final int GROUP = 100;

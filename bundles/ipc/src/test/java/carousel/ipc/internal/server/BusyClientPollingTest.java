@@ -66,7 +66,7 @@ class BusyClientPollingTest {
         assertEquals(0, polls);
     }
 
-    /** The client could not go on until the loop sleeps. */
+    /** With one CPU, the client cannot run until the loop sleeps. */
     @Test
     void doesNotPollWithOneCpu() {
         BusyClientPolling alone = new BusyClientPolling(loop, () -> polls++, 1);

@@ -19,7 +19,7 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of requests and events (ipc-wire 5.2, 6), with channels in memory and a loop that runs when told. */
+/** Tests request and event handling (ipc-wire 5.2, 6) with in-memory channels and a manual loop. */
 class ClientConnectionTest {
     private static final long CLIENT_LIMIT_BYTES = 64 << 10;
     private static final int MAX_BYTES = 1000;
@@ -249,7 +249,7 @@ class ClientConnectionTest {
         assertFalse(statistics.queueing);
     }
 
-    /** All were tried again as often as the one that reads most: a hundred that do not read kept the loop busy. */
+    /** Without a backoff per client, a hundred clients that do not read would keep the loop busy. */
     @Test
     void backsOffWhenClientDoesNotRead() {
         channels.eventCapacity = 0;
@@ -350,7 +350,7 @@ class ClientConnectionTest {
         assertEquals(0, sender.requests.size());
     }
 
-    /** A stopped program stopped all that send, for ever: nothing more came that would have cost it its connection. */
+    /** Otherwise a stopped client would block all senders forever, because its backlog would never reach the limit. */
     @Test
     void sendersDoNotWaitForAClientThatReadsNothing() {
         channels.eventCapacity = 0;
@@ -372,7 +372,7 @@ class ClientConnectionTest {
         assertFalse(connection.isOpen(), "memory has an end");
     }
 
-    /** Its own queue would only grow by what it sends: others, whose events are read, go on. */
+    /** Its messages would only add to its own backlog. Clients without a backlog keep sending. */
     @Test
     void senderThatReadsWaitsBeforeOthersDo() {
         EventBacklog hasCapacity = backlog(256 << 20, 512 << 20);
@@ -395,8 +395,8 @@ class ClientConnectionTest {
     }
 
     /**
-     * As Corosync's cpgverify does: who sends again until it got through, and reads only then, gets through; at first soon, and more slowly the more it
-     * leaves unread. Who never reads loses its connection in the end.
+     * Corosync's cpgverify retries until a send succeeds and reads only afterwards. Such a client is admitted, with a
+     * delay that grows with its backlog. A client that never reads is eventually disconnected.
      */
     @Test
     void admitsNonReadingSenderUpToMemoryLimit() {
@@ -419,7 +419,7 @@ class ClientConnectionTest {
         assertTrue(millis.get(64) > 9000, millis::toString);
     }
 
-    /** Several programs that read a little behind each message waited seconds for each other as soon as much waited for them. */
+    /** Otherwise clients that read a little after each message would wait seconds for each other. */
     @Test
     void quicklyAdmitsSenderThatReadsAfterEachMessage() {
         ClientConnection sender = connect(backlog(64 << 20, 512 << 20));
@@ -439,7 +439,7 @@ class ClientConnectionTest {
         }
     }
 
-    /** Members that leave interrupt long messages: two programs that then sent theirs again waited seconds for each other. */
+    /** A leaving member interrupts fragmented messages. Clients that resend them must not wait for each other. */
     @Test
     void quicklyAdmitsSenderAfterInterruptedMessage() {
         ClientConnection sender = connect(backlog(64 << 20, 512 << 20));
@@ -456,7 +456,7 @@ class ClientConnectionTest {
         }
     }
 
-    /** What waits for one program must not hold up another. */
+    /** One client's backlog must not delay another client. */
     @Test
     void admitsSenderWithSmallerBacklogFirst() {
         EventBacklog hasCapacity = backlog(64 << 20, 512 << 20);
@@ -487,7 +487,7 @@ class ClientConnectionTest {
         assertEquals(0, both.get(0).requests.size());
     }
 
-    /** It reads all that it is given between two messages, so it is the node that is slow. */
+    /** The client empties its channel between two messages, so the node is the slow side. */
     @Test
     void resumesSenderThatHasCaughtUp() {
         ClientConnection sender = connect(backlog(64 << 20, 512 << 20));
@@ -541,13 +541,13 @@ class ClientConnectionTest {
 
     private final class FakeService implements IpcService {
         static final int LONG_REQUEST = 5;
-        /** The last part of a long message that others have interrupted by coming or going. */
+        /** The last fragment of a message that a membership change has interrupted. */
         static final int INTERRUPTED = 6;
 
         final List<Integer> served = new ArrayList<>();
         IpcSession.Progress progress = IpcSession.Progress.DONE;
         boolean respondsImmediately;
-        /** Each request is a message to its sender of so many bytes, unless that has to wait. */
+        /** Each request sends a message of this size back to the client, unless the client is congested. */
         int echoBytes;
 
         boolean failing;

@@ -102,7 +102,7 @@ class EventQueueTest {
         assertEquals(0, allocator.mappedBytes);
     }
 
-    /** As programs in one group, each as fast as it likes, with events of their own between. */
+    /** Simulates group members that read at different speeds and also have private events. */
     @Test
     void clientsOfOneGroupShareTheirMemory() throws IOException {
         for (long seed = 1; seed <= 20; seed++) {
@@ -156,15 +156,14 @@ class EventQueueTest {
         long bytes = 0;
         for (int i = 0; i < 100; i++) {
             ByteBuffer head = bytes(random, 24);
-            for (EventQueue each : all) { // parts of a message of zeros differ in their heads alone
+            for (EventQueue each : all) { // the fragments of a message of zeros differ only in their headers
                 each.add(head.putInt(16, 1), ByteBuffer.allocate(100_000));
                 each.add(head.putInt(16, 2), ByteBuffer.allocate(100_000));
                 each.add(head.putInt(16, 3), ByteBuffer.allocate(1 + i));
             }
             bytes += 3 * 24 + 200_001 + i;
         }
-        assertTrue(
-                memory.bytes() < memoryOfOne.bytes() * 1.1, memory.bytes() + " for " + bytes); // two keys may be equal
+        assertTrue(memory.bytes() < memoryOfOne.bytes() * 1.1, memory.bytes() + " for " + bytes); // hashes may collide
         assertEquals(bytes, queues.get(2).bytes());
         queues.get(0).clear();
         queues.get(1).clear();
@@ -173,7 +172,7 @@ class EventQueueTest {
         assertEquals(0, memory.bytes());
     }
 
-    /** Events that are equal by chance are as many as they are, or a client that reads nothing would never fill its share. */
+    /** Equal events must count separately, or a client that reads nothing would never reach its limit. */
     @Test
     void queueUsesEachCopyOnlyOnce() throws IOException {
         new EventQueue(memory).add(ByteBuffer.allocate(24), ByteBuffer.allocate(1000));

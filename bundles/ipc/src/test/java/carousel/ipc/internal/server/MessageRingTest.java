@@ -37,7 +37,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The rules of ipc-wire 2.1 and 2.2, against recorded files and a client that maps them once and wraps by hand. */
+/** Tests the ring buffer (ipc-wire 2.1, 2.2) against recorded files and an independent client implementation. */
 @EnabledOnOs(OS.LINUX)
 class MessageRingTest {
     private static final int PROGRAMS_MESSAGE_BYTES = 1_048_576;
@@ -79,7 +79,7 @@ class MessageRingTest {
         }
     }
 
-    /** libqb's clients compare the count of those who use the ring before they heed its flow control. */
+    /** libqb clients check the ring's reference count before they honour flow control. */
     @Test
     void clientSeesThatTheNodeHasLeftTheRing() {
         int users = header.getInt(8204);
@@ -97,7 +97,7 @@ class MessageRingTest {
         return data.capacity() / Integer.BYTES;
     }
 
-    /** The client's read of what must be there. */
+    /** Reads a message as the client. Fails if there is none. */
     private byte[] read() {
         assertTrue(header.getInt(SEMAPHORE) > 0, "something waits");
         header.putInt(SEMAPHORE, header.getInt(SEMAPHORE) - 1);
@@ -114,7 +114,7 @@ class MessageRingTest {
         return message;
     }
 
-    /** The client's write. */
+    /** Writes a message as the client. */
     private void write(byte[] message) {
         int chunk = header.getInt(0);
         for (int i = 0; i < message.length; i++) {
@@ -172,7 +172,7 @@ class MessageRingTest {
         assertEquals(directory.resolve("qb-request-cmap").toString(), ring.name());
     }
 
-    /** Clients work the length out for themselves, with the pages of their machine. */
+    /** Clients calculate the length themselves, from the page size. */
     @Test
     void dataFileHasWholePages() throws Exception {
         assertEquals(16_384, MessageRing.dataBytes(12_328, 4096));
@@ -185,7 +185,7 @@ class MessageRingTest {
             ring.close();
             open(PROGRAMS_MESSAGE_BYTES, new MemoryOfPages(pageBytes));
             assertEquals(MessageRing.dataBytes(PROGRAMS_MESSAGE_BYTES, pageBytes), data.capacity());
-            for (int i = 0; i < 4; i++) { // also over the end
+            for (int i = 0; i < 4; i++) { // including the wraparound
                 byte[] message = new byte[700_000 + i];
                 message[700_000 - 1] = (byte) i;
                 assertTrue(ring.write(ByteBuffer.wrap(message), NOTHING));
@@ -249,7 +249,7 @@ class MessageRingTest {
         writeAsRecorded(recorded, recorded.get("read_pt").asInt());
     }
 
-    /** Writes what waits in a recorded ring, and compares the files from the first of it to the last. */
+    /** Writes the unread messages of a recorded ring, and compares that range of the files. */
     private void writeAsRecorded(JsonNode recorded, int readPoint) throws Exception {
         ByteBuffer wanted = ByteBuffer.allocate(data.capacity()).order(ByteOrder.LITTLE_ENDIAN);
         put(wanted, recorded.get("data_parts"));
@@ -367,7 +367,7 @@ class MessageRingTest {
                     ring.write(ByteBuffer.allocate(random.nextInt(12_328)), NOTHING);
                 } catch (ProtocolException e) {
                     foundOut++;
-                    break; // it loses its connection
+                    break; // the client would be disconnected
                 }
             }
         }
@@ -375,7 +375,7 @@ class MessageRingTest {
         assertTrue(foundOut > 100, "clients that were found out: " + foundOut);
     }
 
-    /** A word that matters gets a value of the border, or any. */
+    /** Overwrites a significant word with a boundary value or a random one. */
     private void damage(Random random) {
         int[] values = {
             0, 1, -1, 2, words() - 1, words(), data.capacity(), Integer.MIN_VALUE, COMPLETE, random.nextInt()

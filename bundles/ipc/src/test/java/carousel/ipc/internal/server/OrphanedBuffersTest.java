@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A program may be killed between making a file and telling the node of it. */
+/** A client may be killed after it creates a buffer file and before it sends the path to the node. */
 class OrphanedBuffersTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:10:00Z");
 

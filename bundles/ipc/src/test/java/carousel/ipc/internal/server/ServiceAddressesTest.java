@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Names, and files where the host has libqb's switch (ipc-wire 1). */
+/** Tests abstract sockets, and socket files on hosts with libqb's switch file (ipc-wire 1). */
 @EnabledOnOs(OS.LINUX)
 class ServiceAddressesTest {
     private static final String NAME =
@@ -65,7 +65,7 @@ class ServiceAddressesTest {
         assertEquals(
                 List.of(one.resolve(NAME)), places.stream().map(Listening::file).toList());
         assertEquals(List.of(NAME), files());
-        sockets.close(sockets.listen(NAME, 1)); // the name is another's, perhaps the host's
+        sockets.close(sockets.listen(NAME, 1)); // another process, perhaps on the host, has the name
         addresses.close(places.get(0));
         assertEquals(List.of(), files());
         Files.createDirectory(other);

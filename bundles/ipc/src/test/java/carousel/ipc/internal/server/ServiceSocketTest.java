@@ -22,7 +22,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.osgi.framework.BundleContext;
 
-/** The socket of a service on a loop that does not take it. */
 class ServiceSocketTest {
     private static final String NAME =
             "carousel-test-" + ProcessHandle.current().pid();
@@ -54,9 +53,9 @@ class ServiceSocketTest {
 
         IOException problem = assertThrows(IOException.class, socket::open);
 
-        assertTrue(problem.toString().contains("the event loop does not take its socket"), problem::toString);
+        assertTrue(problem.toString().contains("the socket cannot be registered with the event loop"), problem::toString);
         assertFalse(socket.isOpen());
-        // the name is free again, and so nobody has the socket any more
+        // the name can be bound again, so the socket was closed
         system.close(system.listen(NAME, 1));
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a killed process left in shared memory goes when the next one of its instance begins. */
+/** Tests that a restarted node removes the shared memory files of its killed predecessor. */
 class StaleConnectionFilesTest {
     private static final long OWN = ProcessHandle.current().pid();
 
@@ -48,7 +48,7 @@ class StaleConnectionFilesTest {
         new StaleConnectionFiles(shared, instance).clear();
     }
 
-    /** Of a process that has ended and been waited for. */
+    /** Returns the pid of a process that has exited and been reaped. */
     private static long deadProcess() throws Exception {
         Process process = new ProcessBuilder("true").start();
         process.waitFor();
@@ -93,7 +93,7 @@ class StaleConnectionFilesTest {
         assertEquals(List.of("corosync_zerocopy-fresh", "other-AbCdEf"), left());
     }
 
-    /** The folders belong to users whom nobody has to trust, and root removes them. */
+    /** The directories belong to untrusted users, and root removes them. */
     @Test
     void doesNotFollowSymbolicLinks() throws Exception {
         long dead = deadProcess();
@@ -108,7 +108,7 @@ class StaleConnectionFilesTest {
         assertTrue(Files.exists(precious));
     }
 
-    /** In a container each process may have the same number. */
+    /** In a container, each start may get the same pid. */
     @Test
     void detectsReusedPid() throws Exception {
         Files.write(file, List.of(Long.toString(OWN), "2026-01-01T00:00:00Z"));

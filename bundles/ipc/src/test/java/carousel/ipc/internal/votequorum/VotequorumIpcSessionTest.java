@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** ipc-wire 11: a client of votequorum, with recorded requests and a service that writes down what it is asked. */
+/** Tests a votequorum session (ipc-wire 11) with recorded requests and a service that records its calls. */
 class VotequorumIpcSessionTest {
     private static final RingId RING = new RingId(1, 14);
     private static final String RECORDING = "events-votequorum-two-nodes";
@@ -34,7 +34,7 @@ class VotequorumIpcSessionTest {
     private final VotequorumIpcSession session =
             new VotequorumIpcSession(votequorum, client, processId -> hasNewLibrary);
 
-    /** Writes down questions, too. */
+    /** Also records queries. */
     private static final class RecordingVotequorum extends FakeVotequorum {
         RecordingVotequorum() {
             device = new NodeVotes.DeviceFlags(true, true, false, false);
