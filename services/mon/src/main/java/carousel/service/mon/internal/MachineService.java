@@ -9,7 +9,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** A service that looks after its own machine: it sends no messages. The map may come and go, on any thread. */
+/**
+ * The base of the services that monitor the local machine and send no messages. The map may be bound or unbound on any
+ * thread.
+ */
 abstract class MachineService implements ClusterService {
     private final Logger log;
     private volatile @Nullable Icmap map;
@@ -19,15 +22,18 @@ abstract class MachineService implements ClusterService {
         this.log = log;
     }
 
-    /** There is a node and its map; on the loop. */
+    /** Starts the service when the node and its map are available. Called on the loop. */
     abstract void start(ServiceContext node, Icmap keys);
 
-    /** One of them goes, or another comes; on the loop. Called also when nothing was begun. */
+    /**
+     * Stops the service before the node or the map is removed or replaced. Called on the loop, even if the service was
+     * not started.
+     */
     abstract void stop();
 
     /** Called on the loop after {@link #stop}, when the service leaves its node. */
     void detached() {
-        // Most state depends on the map and is released in end().
+        // Most state depends on the map and is released in stop().
     }
 
     final void bind(Icmap newMap) {
@@ -42,15 +48,15 @@ abstract class MachineService implements ClusterService {
         }
     }
 
-    /** For what other threads tell; without a node it does not matter. */
+    /** Runs a task on the loop. Drops it if the service is not attached to a node. */
     final void onLoop(Runnable task) {
         ServiceContext node = context;
         if (node != null) {
-            var unused = node.loop().tryExecute(task);
+            node.loop().tryExecute(task);
         }
     }
 
-    /** What the service works with may be another one: it begins again. On the loop. */
+    /** Restarts the service after one of its dependencies has changed. Call on the loop. */
     final void restart() {
         stop();
         Icmap keys = map;
@@ -75,7 +81,7 @@ abstract class MachineService implements ClusterService {
 
     @Override
     public final void deliver(int function, int senderNodeId, ByteBuffer message) {
-        log.warn("Dropped message {} of node {}: unknown", function, Integer.toUnsignedString(senderNodeId));
+        log.warn("Dropped a message of unknown type {} from node {}", function, Integer.toUnsignedString(senderNodeId));
     }
 
     @Override

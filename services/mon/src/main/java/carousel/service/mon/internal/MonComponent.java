@@ -32,7 +32,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives the engine its services 6 and 7. */
+/** Registers the resource monitoring service (6) and the watchdog service (7) with the engine. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = {},
@@ -57,9 +57,9 @@ public final class MonComponent {
     private List<ServiceRegistration<ClusterService>> registrations = List.of();
 
     /**
-     * Called by DS.
+     * Creates the services without registering them.
      *
-     * @param exitStatus the launcher's; null in a framework of another program
+     * @param exitStatus supplies the launcher's exit status; null if another application hosts the framework
      */
     @Activate
     public MonComponent(
@@ -94,7 +94,7 @@ public final class MonComponent {
         return expiry;
     }
 
-    /** Called by DS when it has bound what is there: the watchdog looks for its device once. */
+    /** Registers the services after the optional references are bound, so that the watchdog can open its device. */
     @Activate
     void activate(BundleContext bundle) {
         registrations = Stream.of(monitoring, watchdog)
@@ -102,7 +102,6 @@ public final class MonComponent {
                 .toList();
     }
 
-    /** Called by DS. */
     @Deactivate
     void deactivate() throws InterruptedException {
         registrations.forEach(ServiceRegistration::unregister);

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One thing that is supervised, {@code resources.system.NAME.*} (services reference 8). It is read while there is a {@code max};
- * above it, the resource has failed, and stays so until somebody changes {@code max}. To be used on the loop.
+ * A monitored system resource with the keys {@code resources.system.NAME.*} (services reference 8). It is polled while
+ * the key {@code max} is set. Once the value exceeds that limit, the resource stays failed until {@code max} changes.
+ * Use only on the loop.
  */
 final class MonitoredResource {
     private static final Logger LOG = LoggerFactory.getLogger("MON");
@@ -36,7 +37,7 @@ final class MonitoredResource {
         }
     }
 
-    /** Reads the machine. */
+    /** Reads the resource's current value. */
     interface Reading {
         double get() throws IOException;
     }
@@ -53,8 +54,10 @@ final class MonitoredResource {
     private double max;
 
     /**
-     * @param initialValue the value of {@code current} before anything was read
-     * @param toValue the value of {@code current} for what was read
+     * Creates a stopped resource.
+     *
+     * @param initialValue the value of {@code current} before the first reading
+     * @param toValue converts a reading to the value of {@code current}
      */
     MonitoredResource(
             String name,
@@ -86,7 +89,7 @@ final class MonitoredResource {
         timer.cancel();
     }
 
-    /** A key of the map has changed. */
+    /** Handles a change of a key in the map. */
     void changed(String key) {
         if (key.equals(prefix + "max")) {
             maxChanged();
@@ -133,7 +136,9 @@ final class MonitoredResource {
         transitionTo(State.STOPPED, "config_changed");
     }
 
-    /** A daemon takes text only, which is what a file has. */
+    /**
+     * Parses a limit; null if it is invalid. Like Corosync, accepts only strings, the type that corosync.conf yields.
+     */
     static @Nullable Double limit(@Nullable CmapValue value) {
         if (!(value instanceof CmapValue.StringValue text)) {
             return null;

@@ -93,7 +93,7 @@ final class WatchdogDevice {
             device.close();
             marker.clear();
         } catch (IOException e) {
-            LOG.error("The watchdog may restart this machine: {}", e.getMessage());
+            LOG.error("Cannot disarm the watchdog, so it may reset this machine: {}", e.getMessage());
         }
     }
 
@@ -111,7 +111,10 @@ final class WatchdogDevice {
         try {
             device = system.open(Path.of(path), configuredSeconds);
         } catch (IOException | InvalidPathException e) {
-            LOG.warn("Watchdog {} cannot be opened, so nothing restarts this machine: {}", path, FileErrors.reason(e));
+            LOG.warn(
+                    "Watchdog {} cannot be opened, so the node runs without a watchdog: {}",
+                    path,
+                    FileErrors.reason(e));
             marker.clear();
             return;
         }
@@ -141,14 +144,14 @@ final class WatchdogDevice {
             try {
                 device.keepAlive();
             } catch (IOException e) {
-                LOG.error("The watchdog cannot be tickled: {}", e.getMessage());
+                LOG.error("Cannot send a keepalive to the watchdog: {}", e.getMessage());
             }
         }
         keepalive.start(TimeUnit.SECONDS.toNanos(timeoutSeconds(device)) / 2);
     }
 
     private void onLoop(Runnable task) {
-        var unused = loop.tryExecute(() -> {
+        loop.tryExecute(() -> {
             if (!isStopped) {
                 task.run();
             }

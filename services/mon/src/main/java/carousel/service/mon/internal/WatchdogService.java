@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Service 7: keeps a watchdog device from restarting the machine as long as the node's loop turns and no resource has failed, and does what else a resource's
- * {@code recovery} asks for (services reference 8).
+ * Service 7: sends keepalives to a watchdog device while the node's loop runs and no resource has failed. It also
+ * performs the {@code recovery} action of a failed resource (services reference 8).
  */
 final class WatchdogService extends MachineService implements NodeFailureListener {
     private static final Logger LOG = LoggerFactory.getLogger("WD");
@@ -35,7 +35,7 @@ final class WatchdogService extends MachineService implements NodeFailureListene
     private final NodeProcess process;
     private volatile @Nullable Watchdogs watchdogs;
 
-    // All that follows is the loop's.
+    // The following fields are confined to the loop.
     private final SortedMap<String, WatchedResource> resources = new TreeMap<>();
     private @Nullable CmapTrack track;
 
@@ -45,7 +45,7 @@ final class WatchdogService extends MachineService implements NodeFailureListene
     private boolean hasJoined;
     private boolean hasFailed;
 
-    /** A device is configured, and nobody is there to open it. */
+    /** Whether a device is configured but the native service that opens it is not available yet. */
     private boolean isAwaitingSystem;
 
     WatchdogService(NodeProcess process) {
@@ -53,7 +53,7 @@ final class WatchdogService extends MachineService implements NodeFailureListene
         this.process = process;
     }
 
-    /** Who can open devices is there. An open one stays as it is. */
+    /** Sets the native service that opens devices. A device that is already open is not affected. */
     void bindSystem(Watchdogs system) {
         watchdogs = system;
         onLoop(() -> {
@@ -95,7 +95,7 @@ final class WatchdogService extends MachineService implements NodeFailureListene
             LOG.error(Priority.ALERT, "NOT tickling the watchdog!");
         } else if (system == null) {
             isAwaitingSystem = true;
-            LOG.warn("The watchdog is not opened: the bundle carousel.native does not run.");
+            LOG.warn("Cannot open the watchdog, because the bundle carousel.native is not running.");
         } else {
             WatchdogDevice started = new WatchdogDevice(
                     path, timeoutSeconds, system, node.control().stateDirectory(), process, node.loop());
@@ -148,7 +148,9 @@ final class WatchdogService extends MachineService implements NodeFailureListene
     private void rebootOrPowerOff(String recovery) {
         Watchdogs system = watchdogs;
         if (system == null) {
-            LOG.error("There is no {}: the bundle carousel.native does not run.", recovery);
+            LOG.error(
+                    "Cannot perform the recovery action {}, because the bundle carousel.native is not running.",
+                    recovery);
             return;
         }
         try {
@@ -158,7 +160,7 @@ final class WatchdogService extends MachineService implements NodeFailureListene
                 system.powerOff();
             }
         } catch (IOException e) {
-            LOG.error("The system refuses a {}: {}", recovery, e.getMessage());
+            LOG.error("The recovery action {} failed: {}", recovery, e.getMessage());
         }
     }
 

@@ -62,6 +62,6 @@ record WatchdogSettings(@Nullable String device, int timeoutSeconds) {
             return null;
         }
         return TIMEOUT + " is " + value + ", expected " + MIN_TIMEOUT_SECONDS + " to " + MAX_TIMEOUT_SECONDS
-                + " seconds; it is " + DEFAULT_TIMEOUT_SECONDS + " now.";
+                + " seconds; the default of " + DEFAULT_TIMEOUT_SECONDS + " is used.";
     }
 }

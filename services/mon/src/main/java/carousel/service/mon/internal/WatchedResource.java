@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A resource whose failure has a consequence, {@code resources.system.NAME} or {@code resources.process.PID} (services reference 8): one with the key {@code
- * recovery}. To be used on the loop.
+ * Checks a resource, {@code resources.system.NAME} or {@code resources.process.PID}, and triggers the action in its key
+ * {@code recovery} when it fails (services reference 8). Use only on the loop.
  */
 final class WatchedResource {
     private static final Logger LOG = LoggerFactory.getLogger("WD");
@@ -35,8 +35,10 @@ final class WatchedResource {
     private long lastPeriodMillis;
 
     /**
-     * @param prefix of its keys, with the last dot
-     * @param recovery told the word in {@code recovery} when the resource has failed
+     * Creates a resource that is not checked yet.
+     *
+     * @param prefix the prefix of its keys, including the trailing dot
+     * @param recovery called with the value of the key {@code recovery} when the resource fails
      */
     WatchedResource(String prefix, Icmap map, EventLoop loop, Consumer<String> recovery) {
         this.name = prefix.substring(prefix.lastIndexOf('.', prefix.length() - 2) + 1, prefix.length() - 1);
@@ -71,7 +73,7 @@ final class WatchedResource {
         }
     }
 
-    /** Whether anything follows its failure. */
+    /** Returns whether the resource has a recovery action. */
     boolean isWatched() {
         return !text("recovery").isEmpty();
     }

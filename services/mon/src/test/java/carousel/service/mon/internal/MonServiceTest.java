@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Memory and load as a daemon supervises them (services reference 8; types, states and words seen with 3.1.7). */
+/** Tests memory and load monitoring against the types, states and values of Corosync 3.1.7 (services reference 8). */
 class MonServiceTest {
     private static final String MEMORY = "resources.system.memory_used.";
     private static final String LOAD = "resources.system.load_15min.";
@@ -41,7 +41,7 @@ class MonServiceTest {
         service.attach(node);
     }
 
-    /** What it does with them, it does in its map alone. */
+    /** An invalid period is replaced only in the map. */
     @AfterEach
     void theNodeAndTheRingAreLeftAlone() {
         assertEquals(List.of(), node.log);
@@ -160,7 +160,7 @@ class MonServiceTest {
         assertEquals(0, node.loop.runningTimers());
     }
 
-    /** What daemons of 3.1.7 and 3.1.10 make of the same numbers. */
+    /** Corosync 3.1.7 and 3.1.10 calculate the same value from these numbers. */
     @ParameterizedTest
     @CsvSource({"1000, 1000, 2000, 10000, 4000, 65", "1000, 1000, 2000, 0, 0, 70", "1000, 9000, 0, 0, 0, 90"})
     void memoryUseIncludesSwapAndExcludesPageCache(

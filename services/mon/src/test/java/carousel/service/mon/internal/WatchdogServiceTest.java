@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is done about resources that fail. Device and system are the test's: nothing here can restart a machine. */
+/** Tests the handling of failed resources. The device and the system calls are fakes, so no machine is reset. */
 class WatchdogServiceTest {
     private static final String PROCESS = "resources.process.77.";
 

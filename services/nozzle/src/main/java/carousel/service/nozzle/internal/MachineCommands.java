@@ -44,7 +44,7 @@ final class MachineCommands implements Commands {
                 .start();
         try {
             if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                throw new IOException("it did not end within " + TIMEOUT_SECONDS + " s");
+                throw new IOException("it did not exit within " + TIMEOUT_SECONDS + " s");
             }
             if (process.exitValue() != 0) {
                 throw new IOException("status " + process.exitValue() + " " + firstOutput(output.toPath()));

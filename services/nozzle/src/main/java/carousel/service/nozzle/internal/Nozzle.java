@@ -10,7 +10,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An open interface. A thread of its own takes what the kernel sends; what comes from other nodes is handed to the kernel on the loop. */
+/**
+ * An open virtual interface. A dedicated thread reads the frames that the kernel sends. Frames from other nodes are
+ * written to the kernel on the loop.
+ */
 final class Nozzle implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
@@ -20,13 +23,13 @@ final class Nozzle implements AutoCloseable {
     private final NozzleSettings settings;
     private final VirtualInterface device;
 
-    /** While the loop has them all, nothing is read, and the kernel drops what its own queue has no room for. */
+    /** Reading pauses while the loop holds all batches. The kernel then drops frames that overflow its own queue. */
     private final PacketBatches<NozzleSettings> outgoing;
 
     private final Thread reader;
     private volatile boolean isClosed;
 
-    /** @param receiver gets each frame of the kernel, on the loop */
+    /** Creates the reader thread. {@code receiver} is called on the loop with each frame from the kernel. */
     Nozzle(NozzleSettings settings, VirtualInterface device, EventLoop loop, Consumer<ByteBuffer> receiver) {
         this.settings = settings;
         this.device = device;
@@ -63,14 +66,17 @@ final class Nozzle implements AutoCloseable {
             }
         } catch (IOException e) {
             if (!isClosed) {
-                LOG.error("The virtual interface {} cannot be read any more: {}", settings.name(), e.getMessage());
+                LOG.error(
+                        "Cannot read from the virtual interface {}: {}. Reload the configuration to recreate it.",
+                        settings.name(),
+                        e.getMessage());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** A frame of another node. */
+    /** Passes a frame from another node to the kernel. */
     void write(ByteBuffer frame) {
         device.write(frame);
     }

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has the interface that corosync.conf asks for. Takes no part in synchronisations: frames travel beside the ring. */
+/** Maintains the virtual interface that corosync.conf defines. Frames use a link channel and bypass the ring. */
 final class NozzleService implements LocalService {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final int SERVICE_ID = 34;
 
-    /** Corosync's. */
+    /** The knet channel that Corosync uses for the nozzle device. */
     private static final int CHANNEL = 1;
 
     private static final int NODE_ID_OFFSET = 4;
@@ -58,8 +58,10 @@ final class NozzleService implements LocalService {
     private String lastFailure = "";
 
     /**
-     * @param worker runs one task after the other; may wait
+     * Creates a service that is not attached to a node yet.
+     *
      * @param commands runs {@code ip} and the administrator's scripts
+     * @param worker runs tasks one at a time; the tasks may block
      */
     NozzleService(VirtualInterfaces interfaces, Commands commands, Executor worker) {
         this.interfaces = interfaces;
@@ -105,7 +107,7 @@ final class NozzleService implements LocalService {
         });
     }
 
-    /** Also when nothing is different: what could not be made before may be possible now. */
+    /** Applies the section even if it has not changed, because a setup that failed earlier may succeed now. */
     @Override
     public void configurationReread(ReloadPlan change) {
         ServiceContext node = context;
@@ -147,7 +149,7 @@ final class NozzleService implements LocalService {
         }
     }
 
-    /** A frame of another node, for this one or for all. */
+    /** Handles a unicast or broadcast frame from another node. */
     private void received(ByteBuffer frame) {
         Nozzle nozzle = open;
         if (nozzle != null) {
@@ -155,7 +157,7 @@ final class NozzleService implements LocalService {
         }
     }
 
-    /** A frame of this machine: the last bytes of the address that it is for name the node. */
+    /** Sends a local frame. The last two bytes of its destination MAC address are the id of the receiving node. */
     private void send(ByteBuffer frame) {
         Channel current = channel;
         if (current == null || frame.remaining() < ETHERNET_HEADER_BYTES) {
@@ -169,7 +171,7 @@ final class NozzleService implements LocalService {
         }
     }
 
-    // ---- by the worker
+    // ---- on the worker
 
     /** Replaces the interface unless it works and has the wanted settings. */
     private void reconcile(EventLoop loop) {
@@ -214,7 +216,7 @@ final class NozzleService implements LocalService {
         }
         long delayMillis = retryMillis;
         retryMillis = Math.min(2 * retryMillis, MAX_RETRY_MILLIS);
-        var unused = loop.tryExecute(() -> startRetryTimer(delayMillis));
+        loop.tryExecute(() -> startRetryTimer(delayMillis));
     }
 
     private void setUp(NozzleSettings settings) throws IOException {
@@ -223,7 +225,7 @@ final class NozzleService implements LocalService {
         List<String> address = new ArrayList<>(
                 List.of("ip", "address", "add", settings.address() + "/" + settings.prefixLength(), "dev", name));
         if (settings.address().contains(":")) {
-            address.add("nodad"); // nobody else has the node's id, and the address is there at once
+            address.add("nodad"); // the node id makes the address unique, so duplicate detection would only delay it
         }
         run(address.toArray(String[]::new));
         runScript("pre-up", settings);
@@ -237,7 +239,7 @@ final class NozzleService implements LocalService {
             runScript("down", nozzle.settings());
             nozzle.close();
             runScript("post-down", nozzle.settings());
-            LOG.info("The virtual interface {} is gone", nozzle.settings().name());
+            LOG.info("The virtual interface {} was removed", nozzle.settings().name());
         }
     }
 
@@ -249,7 +251,7 @@ final class NozzleService implements LocalService {
         }
     }
 
-    /** One that fails changes nothing. */
+    /** Runs the administrator's script for a stage, if it exists. A failure is logged and otherwise ignored. */
     private void runScript(String stage, NozzleSettings settings) {
         Path script = scripts.resolve(stage + ".d").resolve(settings.name());
         if (Files.exists(script)) {

@@ -7,12 +7,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the interface of one node is like (config reference 4.10).
+ * The settings of one node's virtual interface (config reference 4.10).
  *
- * @param name the interface's name
- * @param address its address: that of the file, with the node's id in the host's part
- * @param prefixLength how much of it is the network's
- * @param hardwareAddress that of the file, with the node's id in the last two bytes: by them a frame finds its node
+ * @param name the name of the interface
+ * @param address the configured network address, with the node id as its host part
+ * @param prefixLength the length of the network prefix in bits
+ * @param hardwareAddress the configured MAC address, with the node id in its last two bytes; frames are routed by them
  */
 record NozzleSettings(String name, String address, int prefixLength, String hardwareAddress) {
     private static final String DEFAULT_HARDWARE_ADDRESS = "54:54:01:00:00:00";
@@ -23,14 +23,14 @@ record NozzleSettings(String name, String address, int prefixLength, String hard
     private static final Pattern IPV6_NETWORK = Pattern.compile("([0-9A-Fa-f]{1,4}(:[0-9A-Fa-f]{1,4}){0,5})?");
     private static final Pattern LEADING_NUMBER = Pattern.compile("\\s*([+-]?0*[0-9]{1,9})");
 
-    /** What the kernel takes for a name, and a file's name can be. */
+    /** Matches names that are valid both for a network interface and for a script file. */
     private static final Pattern NAME = Pattern.compile("(?!\\.\\.?$)[^/\\s\\p{Cntrl}]{1,15}");
 
     private static final int MAX_IPV4_PREFIX = 30;
     private static final int MAX_IPV6_PREFIX = 64;
     private static final int MIN_PREFIX = 8;
 
-    /** The section cannot be used; the message is Corosync's, where it has one. */
+    /** Thrown if the section is invalid. The message is Corosync's wherever Corosync has one. */
     static final class InvalidSettingsException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -43,7 +43,7 @@ record NozzleSettings(String name, String address, int prefixLength, String hard
      * Reads the section. Blocks if {@code ipaddr} is a host name.
      *
      * @param keys all keys of corosync.conf
-     * @return null when the file has none
+     * @return the settings, or null if {@code nozzle.name} is not set
      */
     static @Nullable NozzleSettings read(Map<String, String> keys, int nodeId) throws InvalidSettingsException {
         return read(keys, nodeId, InetAddress::getAllByName);
@@ -57,7 +57,7 @@ record NozzleSettings(String name, String address, int prefixLength, String hard
         }
         if (!NAME.matcher(name).matches()) {
             throw new InvalidSettingsException("nozzle.name " + name
-                    + " is no name of an interface: it has at most 15 bytes and no slash or blank");
+                    + " is not a valid interface name: use at most 15 bytes, without slashes or spaces");
         }
         String hardware = keys.getOrDefault("nozzle.macaddr", DEFAULT_HARDWARE_ADDRESS);
         if (!HARDWARE_ADDRESS.matcher(hardware).matches()) {

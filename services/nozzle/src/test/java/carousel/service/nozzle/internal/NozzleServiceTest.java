@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is done to the machine, and where frames go. */
+/** Tests the commands that set up the interface, and the routing of frames. */
 class NozzleServiceTest {
     @TempDir
     Path directory;
@@ -62,7 +62,7 @@ class NozzleServiceTest {
         }
     }
 
-    /** An interface whose kernel says what the test does. */
+    /** An interface whose frames the test supplies. */
     private static final class Device implements VirtualInterfaces.VirtualInterface {
         final BlockingQueue<byte[]> fromKernel = new LinkedBlockingQueue<>();
         final List<String> toKernel = new ArrayList<>();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Addresses as libnozzle's users get them from a daemon, and its sentences. */
+/** Checks addresses and error messages against those of a Corosync daemon. */
 class NozzleSettingsTest {
     private static NozzleSettings read(int nodeId, String... others) throws NozzleSettings.InvalidSettingsException {
         Map<String, String> keys =
@@ -101,8 +101,8 @@ class NozzleSettingsTest {
                 "ipaddr   | 10.1.2.3.4         | Failed to parse IPv4 nozzle IP address",
                 "ipaddr   | fd00:1:2:3:4:5:6:7 | Failed to parse IPv4 nozzle IP address",
                 "ipaddr   | fdxx::             | nozzle.ipaddr fdxx:: is not an IPv6 network: expected up to 6 groups of hexadecimal digits before '::'",
-                "name     | ../../bin/sh       | nozzle.name ../../bin/sh is no name of an interface: it has at most 15 bytes and no slash or blank",
-                "name     | aNameOfSixteenCh   | nozzle.name aNameOfSixteenCh is no name of an interface: it has at most 15 bytes and no slash or blank",
+                "name     | ../../bin/sh       | nozzle.name ../../bin/sh is not a valid interface name: use at most 15 bytes, without slashes or spaces",
+                "name     | aNameOfSixteenCh   | nozzle.name aNameOfSixteenCh is not a valid interface name: use at most 15 bytes, without slashes or spaces",
             })
     void reportsInvalidSettings(String key, String value, String sentence) {
         assertEquals(
