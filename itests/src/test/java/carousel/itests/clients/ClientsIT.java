@@ -104,7 +104,8 @@ class ClientsIT {
     }
 
     private static String[] arguments(Path program, String... arguments) {
-        return Stream.concat(Stream.of(program.toString()), Stream.of(arguments)).toArray(String[]::new);
+        return Stream.concat(Stream.of(program.toString()), Stream.of(arguments))
+                .toArray(String[]::new);
     }
 
     private static GroupPeer member(int node, String group) throws IOException, InterruptedException {

@@ -91,8 +91,8 @@ public class PacemakerIT {
     private void startPacemaker(int node) throws IOException, InterruptedException {
         done(node, "sh", "-ec", PREPARE);
         List<String> command = new ArrayList<>(ring.cluster().inside(node));
-        command.addAll(
-                List.of("env", "PCMK_logfile=" + directory.resolve("pacemaker" + node + ".log"), "/usr/sbin/pacemakerd"));
+        command.addAll(List.of(
+                "env", "PCMK_logfile=" + directory.resolve("pacemaker" + node + ".log"), "/usr/sbin/pacemakerd"));
         daemons.put(
                 node,
                 new ProcessBuilder(command)

@@ -192,9 +192,14 @@ class TrackingClientsIT {
     private static void awaitNotices(String reported, long times) throws InterruptedException {
         for (int node : new int[] {DAEMON, NODE}) {
             Await.until(
-                    "notifyd at " + node + " tells " + times + " times or more " + reported, NamespaceRing.PATIENCE, () -> {
+                    "notifyd at " + node + " tells " + times + " times or more " + reported,
+                    NamespaceRing.PATIENCE,
+                    () -> {
                         List<String> notices = allNotices(node);
-                        if (notices.stream().filter(line -> line.endsWith(reported)).count() >= times) {
+                        if (notices.stream()
+                                        .filter(line -> line.endsWith(reported))
+                                        .count()
+                                >= times) {
                             return true;
                         }
                         throw new IllegalStateException(notices.toString());

@@ -237,7 +237,7 @@ abstract class BalancerCluster {
         Await.until(
                 "balancer 1 finds it dead",
                 MaglevLab.TIMEOUT,
-                () -> lab.node(1).log().contains(backend + " is found dead"));
+                () -> lab.node(1).log().contains(backend + " was found dead"));
         // after balancer 1 has sent its results to the others
         String before = lab.digest(1);
         set(1, "pool.web.backend.more.addr", "10.88.0.13");
