@@ -53,7 +53,8 @@ class ServiceSocketTest {
 
         IOException problem = assertThrows(IOException.class, socket::open);
 
-        assertTrue(problem.toString().contains("the socket cannot be registered with the event loop"), problem::toString);
+        assertTrue(
+                problem.toString().contains("the socket cannot be registered with the event loop"), problem::toString);
         assertFalse(socket.isOpen());
         // the name can be bound again, so the socket was closed
         system.close(system.listen(NAME, 1));

@@ -3,9 +3,7 @@ package carousel.service.mon.internal;
 import carousel.api.cmap.Icmap;
 import carousel.api.service.ClusterService;
 import carousel.api.service.ServiceContext;
-import carousel.api.totem.RingId;
 import java.nio.ByteBuffer;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -82,35 +80,5 @@ abstract class MachineService implements ClusterService {
     @Override
     public final void deliver(int function, int senderNodeId, ByteBuffer message) {
         log.warn("Dropped a message of unknown type {} from node {}", function, Integer.toUnsignedString(senderNodeId));
-    }
-
-    @Override
-    public final void syncInit(List<Integer> transitional, List<Integer> members, RingId ring) {
-        // the machine is its own
-    }
-
-    @Override
-    public final boolean syncProcess() {
-        return true;
-    }
-
-    @Override
-    public final void syncActivate() {
-        // nothing was agreed on
-    }
-
-    @Override
-    public final void syncAbort() {
-        // nothing was begun
-    }
-
-    @Override
-    public void synchronised() {
-        // it did not wait for that
-    }
-
-    @Override
-    public final void sendQueueAvailable() {
-        // nothing waits
     }
 }
