@@ -28,7 +28,7 @@ public final class SatelliteRingFactory implements KnetFactory, TotemFactory {
 
     @Override
     public Knet open(KnetSettings settings, EventLoop loop, KnetListener listener) {
-        return new NoLinks();
+        return Knet.withoutLinks();
     }
 
     @Override
