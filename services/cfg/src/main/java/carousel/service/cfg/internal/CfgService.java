@@ -314,21 +314,6 @@ final class CfgService implements ClusterService {
     }
 
     @Override
-    public boolean syncProcess() {
-        return true;
-    }
-
-    @Override
-    public void syncActivate() {
-        // no state to synchronise
-    }
-
-    @Override
-    public void syncAbort() {
-        // no state to synchronise
-    }
-
-    @Override
     public void synchronised() {
         sendQueued();
     }

@@ -124,11 +124,6 @@ final class CmapService implements ClusterService {
     }
 
     @Override
-    public void syncAbort() {
-        // the next synchronisation starts from scratch
-    }
-
-    @Override
     public void synchronised() {
         ServiceContext ring = context;
         if (ring != null) {
@@ -139,10 +134,5 @@ final class CmapService implements ClusterService {
     @Override
     public void configurationChanged(ReloadPlan change) {
         keys.configurationChanged(change);
-    }
-
-    @Override
-    public void sendQueueAvailable() {
-        // this service queues no messages
     }
 }

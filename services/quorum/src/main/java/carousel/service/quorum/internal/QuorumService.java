@@ -189,11 +189,6 @@ final class QuorumService implements GroupService {
     }
 
     @Override
-    public void syncAbort() {
-        // the reported membership remains valid until the next ring
-    }
-
-    @Override
     public void synchronised() {
         syncProcess();
     }

@@ -312,11 +312,6 @@ final class VotequorumService implements ClusterService, VoteCount.Observer, Quo
     }
 
     @Override
-    public void syncAbort() {
-        // the next synchronisation starts from scratch
-    }
-
-    @Override
     public void synchronised() {
         Session running = session;
         if (running != null) {
