@@ -64,12 +64,12 @@ class AdministrationIT {
     void deploysRunsAndConfiguresOnThreeNodes() throws Exception {
         startNodes();
         onlyNodesWithTheKeyTakePart();
-        answersAreGathered();
-        wrongUseIsNamed();
-        nothingStartsWhenOneRefuses();
-        failedStartBringsTheEarlierVersionBack();
+        collectsCommandOutput();
+        reportsUsageErrors();
+        startsNothingWhenOneNodeRejects();
+        failedStartRestoresEarlierVersion();
         configurationIsSharedByGroup();
-        deadInitiatorIsUndoneAndCatchesUp();
+        rollsBackWhenInitiatorDiesAndUpdatesItLater();
 
         node(2).shell("undeploy orders");
         assertEquals(List.of("", "", ""), orders());
@@ -77,7 +77,8 @@ class AdministrationIT {
     }
 
     private void onlyNodesWithTheKeyTakePart() throws Exception {
-        Await.untilHolds("the commands are there", TIMEOUT, () -> assertFails("on all ring", "is disabled on this node"));
+        Await.untilHolds(
+                "the commands are there", TIMEOUT, () -> assertFails("on all ring", "is disabled on this node"));
         assertFalse(node(1).shell("cpg groups").contains("carousel.administration"));
         node(1).shell("keygen -k " + directory.resolve("key"));
         giveKey(1, "");
@@ -91,7 +92,7 @@ class AdministrationIT {
         }
     }
 
-    private void answersAreGathered() throws Exception {
+    private void collectsCommandOutput() throws Exception {
         assertEquals("node2: 2\nnode3: 3", node(1).shell("on 3,node2 'cmapctl -q -g runtime.votequorum.this_node_id'"));
         assertContains(assertFails("on --json all nonsense", "failed on node1, node2, node3"), "\"status\": 127");
         assertContains(
@@ -99,7 +100,7 @@ class AdministrationIT {
                 "\"status\": 2,");
     }
 
-    private void wrongUseIsNamed() throws Exception {
+    private void reportsUsageErrors() throws Exception {
         assertContains(node(1).shell("help carousel:deploy"), "node by node");
         assertContains(node(1).shell("config -h"), "FACTORY~NAME");
         assertFails("on node4 ring", "There is no node \"node4\"");
@@ -107,11 +108,11 @@ class AdministrationIT {
         assertFails("deploy " + directory.resolve("none.jar"), "No such file");
         assertFails("deploy " + directory.resolve("corosync.conf"), "is not a bundle");
         assertFails("undeploy carousel.engine", "No bundle carousel.engine is deployed");
-        assertFails("config set orders limit", "takes KEY=VALUE");
+        assertFails("config set orders limit", "expected KEY=VALUE");
         assertFails("config set carousel.administration key=other", "cannot be shared");
     }
 
-    private void nothingStartsWhenOneRefuses() throws Exception {
+    private void startsNothingWhenOneNodeRejects() throws Exception {
         assertFails(
                 "deploy " + OrdersBundle.write(directory.resolve("unsigned.jar"), "1", Map.of()),
                 "node3: it is not signed");
@@ -121,7 +122,7 @@ class AdministrationIT {
         assertFalse(node(1).log().contains("bundle orders"), node(1)::log);
     }
 
-    private void failedStartBringsTheEarlierVersionBack() throws Exception {
+    private void failedStartRestoresEarlierVersion() throws Exception {
         assertEquals(
                 "node1: started\nnode2: started\nnode3: started\norders 1.0.0 is deployed.",
                 node(2).shell("deploy " + signed("1", Map.of())));
@@ -141,7 +142,7 @@ class AdministrationIT {
 
         Path own = Files.writeString(etc(2).resolve("orders.cfg"), "limit=own\n");
         awaitOrders("1 10", "1 own", "1 a lot");
-        assertFails("config set orders limit=20", "node2: the node's own configuration");
+        assertFails("config set orders limit=20", "node2: the node's local configuration");
         Files.delete(own);
         awaitOrders("1 20", "1 20", "1 a lot");
         for (int limit = 21; limit < 30; limit++) {
@@ -153,7 +154,7 @@ class AdministrationIT {
         awaitOrders("1 -", "1 -", "1 a lot");
     }
 
-    private void deadInitiatorIsUndoneAndCatchesUp() throws Exception {
+    private void rollsBackWhenInitiatorDiesAndUpdatesItLater() throws Exception {
         Path deadly = signed("3", Map.of("Kills", "node3"));
         assertThrows(IOException.class, () -> node(3).shell("deploy " + deadly));
         assertEquals(9, node(3).awaitExit());
@@ -215,13 +216,15 @@ class AdministrationIT {
     /** As an editor of Windows saves it. */
     private void giveKey(int id, String groups) throws IOException {
         Path written = Files.writeString(
-                directory.resolve("settings"), "\uFEFFkey=" + directory.resolve("key") + "\r\ngroups = " + groups + "\r\n");
+                directory.resolve("settings"),
+                "\uFEFFkey=" + directory.resolve("key") + "\r\ngroups = " + groups + "\r\n");
         Files.move(written, etc(id).resolve("carousel.administration.cfg"));
     }
 
     private Path signed(String version, Map<String, String> headers) throws Exception {
         char[] password = PASSWORD.toCharArray();
-        KeyStore.Entry key = KeyStore.getInstance(directory.resolve("signers.p12").toFile(), password)
+        KeyStore.Entry key = KeyStore.getInstance(
+                        directory.resolve("signers.p12").toFile(), password)
                 .getEntry("mykey", new KeyStore.PasswordProtection(password));
         Path jar = directory.resolve("orders.jar");
         try (ZipFile unsigned = new ZipFile(OrdersBundle.write(directory.resolve("unsigned.jar"), version, headers)

@@ -95,8 +95,7 @@ class SignedDeploymentIT {
                     () -> node.console().contains("bundle " + ProbeBundle.NAME + " 1.0.1 was deployed from file:"));
             String providers = node.shell("carousel:providers");
             assertTrue(
-                    providers.contains("Deployed at run time:") && providers.contains("deploy/signed.jar"),
-                    providers);
+                    providers.contains("Deployed at run time:") && providers.contains("deploy/signed.jar"), providers);
             String json = node.shell("carousel:providers --json");
             assertTrue(json.contains("\"deployed\"") && json.contains("deploy/signed.jar\""), json);
         } finally {

@@ -19,10 +19,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -173,10 +173,13 @@ class SwapSoakIT {
         }
         assertTrue(sent >= 10L * SWAPS, "only " + sent + " messages were sent beside " + SWAPS + " swaps");
         try {
- for (GroupPeer peer : peers) { peer.awaitCount(sent, NamespaceRing.PATIENCE); peer.messages().assertSameAs(peers.get(0).messages()); }
- } catch (AssertionError e) {
- throw new AssertionError(e.getMessage() + "\n" + keepAndCompareLogs(peers), e);
- }
+            for (GroupPeer peer : peers) {
+                peer.awaitCount(sent, NamespaceRing.PATIENCE);
+                peer.messages().assertSameAs(peers.get(0).messages());
+            }
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + "\n" + keepAndCompareLogs(peers), e);
+        }
         assertEquals(3, peers.get(0).members().size());
         awaitNothingLeft(before);
     }
@@ -193,14 +196,19 @@ class SwapSoakIT {
         for (int i = 0; i < NODES.length; i++) {
             Path log = peers.get(i).log();
             Files.copy(log, kept.resolve(log.getFileName()), StandardCopyOption.REPLACE_EXISTING);
-            Files.writeString(kept.resolve("node" + NODES[i] + ".log"), ring.node(NODES[i]).log());
+            Files.writeString(
+                    kept.resolve("node" + NODES[i] + ".log"),
+                    ring.node(NODES[i]).log());
             int missing = Arrays.mismatch(logs.get(i).toArray(), longest.toArray());
-            report.append("\nNode %d has %d messages".formatted(NODES[i], logs.get(i).size()));
+            report.append(
+                    "\nNode %d has %d messages".formatted(NODES[i], logs.get(i).size()));
             if (missing >= 0) {
-                report.append("; the first missing one is number %d (M node pid length crc): %s".formatted(missing, longest.get(missing)));
+                report.append("; the first missing one is number %d (M node pid length crc): %s"
+                        .formatted(missing, longest.get(missing)));
             }
             try (Stream<String> lines = Files.lines(log)) {
-                report.append("; group changes: ").append(lines.filter(line -> line.startsWith("C ")).toList());
+                report.append("; group changes: ")
+                        .append(lines.filter(line -> line.startsWith("C ")).toList());
             }
         }
         return report.toString();

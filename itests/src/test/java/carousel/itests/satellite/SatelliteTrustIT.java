@@ -93,7 +93,9 @@ class SatelliteTrustIT {
         Await.untilHolds(
                 "the parent is refused",
                 NamespaceRing.PATIENCE,
-                () -> assertTrue(parent.log().contains("Cannot connect to satellite 1001 (edge): it failed to authenticate"), parent::log));
+                () -> assertTrue(
+                        parent.log().contains("Cannot connect to satellite 1001 (edge): it failed to authenticate"),
+                        parent::log));
         configure(1, secret("a"));
         parent.shell("carousel:cfgtool -R");
         awaitHeld(parent);
@@ -129,7 +131,8 @@ class SatelliteTrustIT {
     }
 
     private void make(String commands) throws IOException, InterruptedException {
-        ProgramRun made = ProgramRun.of(directory, List.of("sh", "-ec", "cd \"$0\"\n" + commands, directory.toString()));
+        ProgramRun made =
+                ProgramRun.of(directory, List.of("sh", "-ec", "cd \"$0\"\n" + commands, directory.toString()));
         assertEquals(0, made.status(), made::toString);
     }
 }
