@@ -50,7 +50,7 @@ class SignedDeploymentIT {
         ProbeBundle.drop(home.resolve("deploy/probe.jar"), ProbeBundle.HANGING, directory.resolve("told"));
         unsecured.await(
                 "the one that hangs is interrupted",
-                () -> unsecured.console().contains("bundle " + ProbeBundle.NAME + " 0.0.9 hangs in its start"));
+                () -> unsecured.console().contains("bundle " + ProbeBundle.NAME + " 0.0.9 did not start within"));
         Files.delete(home.resolve("deploy/probe.jar"));
         ProbeBundle.drop(home.resolve("deploy/next.jar"), "0.9.1", directory.resolve("next"));
         unsecured.await("the next one runs", () -> Files.exists(directory.resolve("next")));

@@ -52,7 +52,7 @@ public final class ConsoleTarget implements ConsolePeers.Handler {
             case PERFORM ->
                 subject = JsonBytes.read(body, Action.Signed.class)
                         .confirmed()
-                        .act()
+                        .action()
                         .subject();
             case DIAGNOSTICS -> {
                 return JsonBytes.of(JsonBytes.read(body, Integer.class));
