@@ -95,7 +95,9 @@ public record ClusterConfiguration(
                 ClusterSecret.NONE);
     }
 
-    /** Returns whether a link authenticates its peers with the cluster key, which it needs even without knet's crypto. */
+    /**
+     * Returns whether a link authenticates its peers with the cluster key, which it needs even without knet's crypto.
+     */
     public boolean hasTlsLink() {
         return interfaces.values().stream().anyMatch(link -> link.transport().equals("tls"));
     }
