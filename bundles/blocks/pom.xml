@@ -9,5 +9,6 @@
   <properties><baseline2.skip>false</baseline2.skip><maven.javadoc.skip>false</maven.javadoc.skip></properties>
   <dependencies>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.text</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
   </dependencies>
 </project>

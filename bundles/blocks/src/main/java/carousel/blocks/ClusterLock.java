@@ -3,6 +3,7 @@ package carousel.blocks;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cpg.Cpg;
+import carousel.text.log.Futures;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +14,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A distributed lock that is granted to the members of a group in the order of their requests. It is not reentrant.
@@ -33,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * machine. Do not block in their callbacks: that can delay all other results, including {@link Holding#lost}.
  */
 public final class ClusterLock implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterLock.class);
     private static final long NO_TICKET = -1;
 
     private final Executor completionExecutor;
@@ -42,7 +46,7 @@ public final class ClusterLock implements AutoCloseable {
     // Guarded by this. To avoid deadlock, take the monitor of state first and this monitor second.
     private final Map<Long, CompletableFuture<Holding>> waiting = new HashMap<>();
 
-    /** Tickets whose DRAW command is in flight. */
+    /** Tickets whose ENQUEUE command is in flight. */
     private final Set<Long> enqueuing = new HashSet<>();
 
     private final Set<Long> releasing = new HashSet<>();
@@ -132,7 +136,7 @@ public final class ClusterLock implements AutoCloseable {
             waiting.put(ticket, result);
             enqueuing.add(ticket);
         }
-        var unused = result.whenComplete((held, problem) -> {
+        Futures.whenDone(result, LOG, "Withdrawing a lock request", (held, problem) -> {
             if (problem != null && removeRequest(ticket)) {
                 release(ticket);
             }
@@ -151,9 +155,10 @@ public final class ClusterLock implements AutoCloseable {
 
     /** Submits the ticket as soon as there is a majority. */
     private void enqueue(long ticket) {
-        var unused = state.ready()
-                .thenCompose(ready -> state.submit(LockTable.command(LockTable.ENQUEUE, ticket)))
-                .whenComplete((response, problem) -> enqueueCompleted(ticket, problem));
+        CompletableFuture<byte[]> enqueued =
+                state.ready().thenCompose(ready -> state.submit(LockTable.command(LockTable.ENQUEUE, ticket)));
+        Futures.whenDone(
+                enqueued, LOG, "Requesting the lock", (response, problem) -> enqueueCompleted(ticket, problem));
     }
 
     private void enqueueCompleted(long ticket, @Nullable Throwable problem) {
@@ -175,19 +180,20 @@ public final class ClusterLock implements AutoCloseable {
         }
     }
 
-    /** Returns a ticket and retries until that succeeds, because an abandoned ticket would block the other members. */
+    /** Releases a ticket and retries until that succeeds, because an abandoned ticket would block the other members. */
     private void release(long ticket) {
         synchronized (this) {
             if (!releasing.add(ticket)) {
                 return;
             }
         }
-        var unused = state.submit(LockTable.command(LockTable.RELEASE, ticket)).whenComplete((response, problem) -> {
+        CompletableFuture<byte[]> released = state.submit(LockTable.command(LockTable.RELEASE, ticket));
+        Futures.whenDone(released, LOG, "Releasing the lock", (response, problem) -> {
             synchronized (this) {
                 releasing.remove(ticket);
             }
             if (problem != null) {
-                var unusedNext = state.ready().thenRun(() -> release(ticket));
+                Futures.logFailureAtDebug(state.ready().thenRun(() -> release(ticket)), LOG, "Releasing the lock");
             }
         });
     }
@@ -200,7 +206,7 @@ public final class ClusterLock implements AutoCloseable {
 
     /** Arranges for pending requests to fail if the state is closed while it is unavailable. */
     private void failRequestsOnClose() {
-        var unused = state.ready().whenComplete((ready, problem) -> {
+        Futures.whenDone(state.ready(), LOG, "Cancelling the lock requests", (ready, problem) -> {
             if (problem != null) {
                 failPendingRequests(cause(problem));
             }
@@ -264,7 +270,7 @@ public final class ClusterLock implements AutoCloseable {
                 own.add(ticket.number());
             }
         }
-        for (long number : own) { // Return the tickets that no caller waits for any more.
+        for (long number : own) { // Release the tickets that no caller waits for any more.
             if (!waiting.containsKey(number) && (holding == null || holding.ticket != number)) {
                 release(number);
             }

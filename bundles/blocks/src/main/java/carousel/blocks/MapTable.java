@@ -87,7 +87,7 @@ final class MapTable implements StateMachine {
     @Override
     public byte[] apply(GroupMember sender, long stamp, ByteBuffer command) {
         byte kind = command.get();
-        String key = Objects.requireNonNull(readString(command), "of every command");
+        String key = Objects.requireNonNull(readString(command), "key");
         String expected = readString(command);
         String value = readString(command);
         String before;
@@ -139,8 +139,8 @@ final class MapTable implements StateMachine {
         TreeMap<String, String> loaded = new TreeMap<>();
         long loadedBytes = 0;
         for (ByteBuffer source = ByteBuffer.wrap(saved); source.hasRemaining(); ) {
-            String key = Objects.requireNonNull(readString(source), "of every entry");
-            String value = Objects.requireNonNull(readString(source), "of every entry");
+            String key = Objects.requireNonNull(readString(source), "key");
+            String value = Objects.requireNonNull(readString(source), "value");
             loaded.put(key, value);
             loadedBytes += size(key, value);
         }

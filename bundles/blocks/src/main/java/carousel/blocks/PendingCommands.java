@@ -101,7 +101,8 @@ final class PendingCommands {
                         pending,
                         new CorosyncException(
                                 CorosyncStatus.INTERRUPT,
-                                "The command was applied while this member was cut off: it does not know the answer."));
+                                "The command was applied while this member was partitioned, so its result is unknown. "
+                                        + "Do not retry it."));
             } else {
                 completionExecutor.execute(() -> pending.result.complete(response));
             }

@@ -120,7 +120,8 @@ public final class ReplicatedMap implements AutoCloseable {
             if (MapTable.isMapFull(response)) {
                 throw new CorosyncException(
                         CorosyncStatus.BUSY,
-                        "The map is full: keys and values have " + MAX_BYTES + " bytes together at most.");
+                        "The map is full: its keys and values would exceed " + MAX_BYTES
+                                + " bytes. Remove entries first.");
             }
             return Optional.ofNullable(MapTable.readString(ByteBuffer.wrap(response)));
         });

@@ -10,6 +10,7 @@ import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.totem.RingId;
 import carousel.blocks.StateMessage.Author;
+import carousel.text.log.Futures;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -117,7 +118,7 @@ public final class ReplicatedState implements AutoCloseable {
             LongSupplier clockMillis) {
         if (size < 1) {
             throw new CorosyncException(
-                    CorosyncStatus.INVALID_PARAM, "The group has members on " + size + " nodes, expected 1 or more.");
+                    CorosyncStatus.INVALID_PARAM, "The group size is " + size + ", expected 1 or more.");
         }
         this.machine = machine;
         this.completionExecutor = completionExecutor;
@@ -162,7 +163,8 @@ public final class ReplicatedState implements AutoCloseable {
                     "The command has " + command.remaining() + " bytes, expected at most " + MAX_COMMAND_BYTES + ".");
         }
         if (pendingCommands.count() >= MAX_WAITING) {
-            return rejection(CorosyncStatus.BUSY, MAX_WAITING + " commands wait already: wait for their answers.");
+            return rejection(
+                    CorosyncStatus.BUSY, MAX_WAITING + " commands are already pending. Wait for some to complete.");
         }
         if (exchange == null && !available) {
             return CompletableFuture.failedFuture(tryAgain());
@@ -179,7 +181,8 @@ public final class ReplicatedState implements AutoCloseable {
     private CorosyncException tryAgain() {
         return new CorosyncException(
                 CorosyncStatus.TRY_AGAIN,
-                "Members are on " + nodes() + " nodes, expected " + majority + " or more for a change.");
+                "The group has no majority: it has members on " + nodes() + " nodes and needs " + majority
+                        + ". Retry when ready() completes.");
     }
 
     /**
@@ -213,8 +216,8 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     private void send(StateMessage message) {
-        // The result is ignored: if a membership change interrupts the message, a new exchange starts anyway.
-        var unused = session.multicast(message.encode());
+        // A failure is harmless: if a membership change interrupts the message, a new exchange starts anyway.
+        Futures.logFailureAtDebug(session.multicast(message.encode()), LOG, "Sending a replication message");
     }
 
     private void send(long number, ByteBuffer command) {
@@ -395,7 +398,10 @@ public final class ReplicatedState implements AutoCloseable {
                 pendingCommands.applied(entry.number(), response);
             }
         } catch (RuntimeException e) { // The state machine is deterministic, so all members get the same exception.
-            LOG.error("A command of {} is not applied", entry.author().member(), e);
+            LOG.error(
+                    "The state machine threw an exception for a command from {}",
+                    entry.author().member(),
+                    e);
             if (isOwn) {
                 pendingCommands.failed(entry.number(), e);
             }
@@ -421,6 +427,13 @@ public final class ReplicatedState implements AutoCloseable {
         @Override
         public void sessionEnded(String reason) {
             terminate(new CorosyncException(CorosyncStatus.LIBRARY, reason));
+        }
+
+        /** Receives the event from a {@link Cpg} implementation that was compiled against 0.2.0. */
+        @Override
+        @SuppressWarnings("deprecation")
+        public void ended(String reason) {
+            sessionEnded(reason);
         }
     }
 }

@@ -14,22 +14,23 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Locks in groups whose rings break and meet, and whose members die, by chance. */
+/** Tests the lock under random partitions, merges and member crashes. */
 class ClusterLockTest {
     private static final int SEEDS = 500;
     private static final int NODES = 3;
 
     private record Grant(int node, ClusterLock.Holding holding) {}
 
+    @SuppressWarnings("FutureReturnValueIgnored") // The callbacks record the results.
     private static final class Run {
         final Random random;
         final SimulatedGroup group;
         final ClusterLock[] locks = new ClusterLock[NODES + 1];
 
-        /** Of processes that live. */
+        /** The grants to live processes. */
         final List<Grant> grants = new ArrayList<>();
 
-        /** Of processes that live, by their nodes. */
+        /** The lock requests of live processes, with their nodes. */
         final Map<CompletableFuture<?>, Integer> requests = new HashMap<>();
 
         final Set<Long> tokens = new TreeSet<>();
@@ -57,7 +58,7 @@ class ClusterLockTest {
             ClusterLock lock = locks[node];
             CompletableFuture<ClusterLock.Holding> request = lock.acquire();
             requests.put(request, node);
-            var unused = request.thenAccept(held -> {
+            request.thenAccept(held -> {
                 if (!tokens.add(held.token())) {
                     duplicateTokens.add(held.token());
                 }
@@ -113,9 +114,9 @@ class ClusterLockTest {
                 }
             }
             run.group.change(List.of(Set.of(1, 2, 3)));
-            for (int i = 0; i < 20; i++) { // who waits has it in turn
+            for (int i = 0; i < 20; i++) { // Each waiting member gets the lock in turn.
                 run.group.settle();
-                assertTrue(run.held() <= 1, "seed " + seed + ": " + run.held() + " hold it together");
+                assertTrue(run.held() <= 1, "seed " + seed + ": " + run.held() + " concurrent holders");
                 run.closeAll();
             }
             run.group.settle();
@@ -151,7 +152,7 @@ class ClusterLockTest {
         }
         assertEquals(List.of(2), nodes(run));
         long first = run.grants.get(0).holding().token();
-        run.kill(2); // with the lock
+        run.kill(2); // while it holds the lock
         run.group.settle();
         assertEquals(List.of(3), nodes(run));
         long second = run.grants.get(0).holding().token();

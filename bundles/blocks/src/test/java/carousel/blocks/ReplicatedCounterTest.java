@@ -76,7 +76,7 @@ class ReplicatedCounterTest {
             }
             issued += numbers.size();
         }
-        assertTrue(issued > SEEDS, "numbers that were given: " + issued);
+        assertTrue(issued > SEEDS, "numbers issued: " + issued);
     }
 
     private static List<CompletableFuture<Long>> countWhileRingsChange(

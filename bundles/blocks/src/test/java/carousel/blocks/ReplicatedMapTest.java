@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.text.log.Futures;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -91,14 +92,14 @@ class ReplicatedMapTest {
             }
             changes += notifications.size();
         }
-        assertTrue(changes > 1000, "changes that were told: " + changes);
+        assertTrue(changes > 1000, "changes reported: " + changes);
     }
 
     private void changeWhileRingsChange(Random random) {
         for (int i = 0; i < 30; i++) {
             ReplicatedMap map = maps.get(random.nextInt(3));
             String key = Character.toString('a' + random.nextInt(4));
-            var unused = random.nextInt(4) == 0 ? map.remove(key) : map.put(key, Integer.toString(i));
+            Futures.ignore(random.nextInt(4) == 0 ? map.remove(key) : map.put(key, Integer.toString(i)));
             group.stepWithRandomPartitions(random);
         }
         group.change(List.of(Set.of(1, 2, 3)));

@@ -19,12 +19,12 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Against groups whose rings break and meet by chance. */
+/** Tests the replication under random partitions and merges. */
 class ReplicatedStateTest {
     private static final int SEEDS = 500;
     private static final int NODES = 3;
 
-    /** All commands in their order, with their stamps. */
+    /** Records all commands in order, with their stamps. */
     private static final class Journal implements StateMachine {
         final List<Long> commands = new ArrayList<>();
         final List<Long> stamps = new ArrayList<>();
@@ -56,7 +56,8 @@ class ReplicatedStateTest {
         }
     }
 
-    /** A group and its members; what was answered, what was refused, and what was applied without an answer. */
+    /** A group, its members, and the commands that completed, were rejected, or were applied with a lost result. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The callbacks record the results.
     private static final class Run {
         final Random random;
         final SimulatedGroup group;
@@ -83,7 +84,7 @@ class ReplicatedStateTest {
         void submit(int node) {
             long command = ++last;
             authors.add(node);
-            var unused = states[node]
+            states[node]
                     .submit(ByteBuffer.allocate(Long.BYTES).putLong(command).flip())
                     .whenComplete((response, problem) -> {
                         if (problem == null) {
@@ -101,7 +102,7 @@ class ReplicatedStateTest {
             }
         }
 
-        /** Any parts of three nodes. */
+        /** Splits the three nodes into random partitions. */
         void partitionRandomly() {
             Map<Integer, Set<Integer>> partitions = new TreeMap<>();
             for (int node = 1; node <= NODES; node++) {
@@ -118,7 +119,7 @@ class ReplicatedStateTest {
         }
     }
 
-    /** What was answered is there, once, on all; what was refused is nowhere; stamps ascend. */
+    /** Completed commands are applied once on all members, rejected ones are never applied, and stamps increase. */
     @Test
     void partitionsNeverUndoAppliedCommands() {
         int done = 0;
@@ -154,7 +155,8 @@ class ReplicatedStateTest {
             Set<Long> expected = new HashSet<>(run.done);
             expected.addAll(run.resultsLost);
             assertEquals(expected, applied, "seed " + seed);
-            assertEquals(run.last, expected.size() + run.rejected.size(), "seed " + seed + ": nobody waits for ever");
+            assertEquals(
+                    run.last, expected.size() + run.rejected.size(), "seed " + seed + ": no command stays pending");
             for (int node = 1; node <= NODES; node++) {
                 int author = node;
                 List<Long> own = first.commands.stream()
@@ -171,7 +173,7 @@ class ReplicatedStateTest {
         assertTrue(done > 5 * SEEDS && rejected > SEEDS / 2, done + " done, " + rejected + " refused");
     }
 
-    /** One member at a time starts anew, and is given the state; the others go on. */
+    /** One member restarts repeatedly and receives the state, while the others keep running. */
     @Test
     void lateJoinerReceivesFullState() {
         for (long seed = 1; seed <= SEEDS; seed++) {

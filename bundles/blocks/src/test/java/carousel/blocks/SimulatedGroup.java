@@ -28,13 +28,14 @@ import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
 /**
- * One process group as docs/cpg.md promises it, in one thread, with all that it leaves open chosen by a seed: who sends when, how far each member is, and which of
- * the last messages the parts of a broken ring have heard. A part may have heard its own members' messages behind a gap, as Totem has it.
+ * Simulates one process group on one thread, with the guarantees of docs/cpg.md. A seed decides everything else: when
+ * members send, how far each member has got, and which of a failed ring's last messages each partition receives. As in
+ * Totem, a partition may receive its own members' messages after a gap.
  */
 final class SimulatedGroup {
     private static final int RING_STEP = 4;
 
-    /** Something in a ring's order. */
+    /** An entry in a ring's total order. */
     private record Event(Session sender, Kind kind, ByteBuffer bytes) {}
 
     private enum Kind {
@@ -43,13 +44,13 @@ final class SimulatedGroup {
         MESSAGE
     }
 
-    /** Nodes that hear each other. */
+    /** A set of nodes that can reach each other. */
     private static final class Ring {
         final long sequence;
         final Set<Integer> nodes;
         final List<Event> order = new ArrayList<>();
 
-        /** The group's members that came into the ring with it. */
+        /** The group's members at the time the ring was formed. */
         final Set<GroupMember> joinedAtStart = new TreeSet<>();
 
         Ring(long sequence, Set<Integer> nodes) {
@@ -78,17 +79,17 @@ final class SimulatedGroup {
         rings = List.of(new Ring(RING_STEP, all));
     }
 
-    /** The service of a node. Each join is a process of its own. */
+    /** Returns a node's service. Each join simulates a separate process. */
     Cpg cpg(int node) {
         return new Node(node);
     }
 
-    /** Goes on with each step. */
+    /** Returns the simulated time, which advances with each step. */
     long clockMillis() {
         return clockMillis;
     }
 
-    /** Runs tasks at some time, in any order. */
+    /** Returns an executor that runs tasks in later steps, in random order. */
     Executor executor() {
         return tasks::add;
     }
@@ -100,7 +101,7 @@ final class SimulatedGroup {
                 .orElseThrow();
     }
 
-    /** One thing that may happen next; false when nothing can. */
+    /** Runs one randomly chosen pending action. Returns false if there is none. */
     boolean step() {
         clockMillis++;
         List<Runnable> possible = new ArrayList<>();
@@ -126,16 +127,16 @@ final class SimulatedGroup {
         return true;
     }
 
-    /** Until nothing is under way. */
+    /** Runs steps until no action is pending. */
     void settle() {
         for (int i = 0; step(); i++) {
             if (i > 1_000_000) {
-                throw new AssertionError("The group never comes to rest");
+                throw new AssertionError("The group is still active after a million steps");
             }
         }
     }
 
-    /** The nodes' rings break or meet, all at once. */
+    /** Replaces the current rings with the given partitions, in one step. */
     void change(Collection<Set<Integer>> partitions) {
         List<Ring> before = rings;
         List<Ring> after = new ArrayList<>();
@@ -161,7 +162,7 @@ final class SimulatedGroup {
         sessions.forEach(session -> session.enter(ring(session.node)));
     }
 
-    /** Takes some steps, and now and then parts or heals a group of three nodes. */
+    /** Runs some steps, and sometimes partitions or heals a group of three nodes. */
     void stepWithRandomPartitions(Random source) {
         List<List<Set<Integer>>> layouts = List.of(
                 List.of(Set.of(1, 2, 3)),
@@ -176,7 +177,7 @@ final class SimulatedGroup {
         }
     }
 
-    /** Those who stay together hear the same of the old ring. */
+    /** Delivers the same last messages of the old ring to all members that stay together. */
     private void finish(Ring old, Set<Integer> together) {
         List<Session> staying = sessions.stream()
                 .filter(session -> together.contains(session.node))
@@ -196,7 +197,7 @@ final class SimulatedGroup {
         }
     }
 
-    /** Processes end without a word. The others hear of it in the ring's order. */
+    /** Kills a node's processes. The other members see them leave in the ring's order. */
     void kill(int node) {
         for (Session session : List.copyOf(sessions)) {
             if (session.node == node) {
@@ -246,7 +247,7 @@ final class SimulatedGroup {
         final Deque<Runnable> calls = new ArrayDeque<>();
         final TreeSet<GroupMember> members = new TreeSet<>();
 
-        /** How much of its ring's order has come here. */
+        /** The number of the ring's events that this session has received. */
         int deliveredCount;
 
         boolean joined;
@@ -287,7 +288,7 @@ final class SimulatedGroup {
             }
         }
 
-        /** Who is in the group where the own join stands in the order. */
+        /** Returns the group's members at the position of this session's join. */
         private Set<GroupMember> membersBefore() {
             Ring ring = ring(node);
             Set<GroupMember> before = new TreeSet<>(ring.joinedAtStart);
@@ -309,7 +310,7 @@ final class SimulatedGroup {
             calls.add(() -> listener.membershipChanged(change));
         }
 
-        /** Of another ring: who was lost, who came, the ring. */
+        /** Reports a new ring: first the members that left, then those that joined, then the ring itself. */
         void enter(Ring ring) {
             if (!joined) {
                 return;
