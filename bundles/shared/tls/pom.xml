@@ -3,7 +3,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>carousel</groupId><artifactId>carousel.cnf</artifactId><version>0.3.0</version><relativePath>../../../cnf</relativePath></parent>
-  <!-- TLS by the cluster's key, for links and satellites; each takes a private copy, so that none needs another. -->
+  <!-- TLS authenticated with the cluster key, for links and satellites. Each bundle that uses it embeds a private copy. -->
   <artifactId>carousel.tls</artifactId>
   <name>Carousel TLS</name>
   <dependencies>

@@ -16,7 +16,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** TLS 1.3 between those that have the cluster's key, and nobody else. */
+/** TLS 1.3 in which both ends authenticate with the cluster key. Thread-safe. */
 public final class ClusterTls {
     private static final String VERSION = "TLSv1.3";
 
@@ -32,10 +32,10 @@ public final class ClusterTls {
     private final SSLContext context;
 
     /**
-     * Makes credentials for this process, and tries them: takes longer than a loop may wait.
+     * Creates the credentials and tests them with an in-memory handshake. This is too slow for the event loop.
      *
-     * @param ownRole what this end proves to be, besides having the key
-     * @param peerRole what the other end has to prove; the same where both ends are alike
+     * @param ownRole the role that this end's certificate states
+     * @param peerRole the role that the peer's certificate must state; the same as {@code ownRole} between equal peers
      */
     public ClusterTls(byte[] clusterKey, String ownRole, String peerRole) throws GeneralSecurityException {
         this(clusterKey, List.of(clusterKey), ownRole, peerRole);
@@ -58,8 +58,8 @@ public final class ClusterTls {
      * Returns an instance with the same roles and other keys. May be called on the event loop, because the first
      * handshake creates the credentials on another thread.
      *
-     * @param ownKey the key that this end proves to have
-     * @param acceptedKeys the keys of which the peer must have one
+     * @param ownKey the key with which this end authenticates
+     * @param acceptedKeys the keys with which a peer may authenticate
      */
     public ClusterTls withKeys(byte[] ownKey, List<byte[]> acceptedKeys) {
         try {
@@ -69,7 +69,10 @@ public final class ClusterTls {
         }
     }
 
-    /** Returns whether the peer has completed its handshake with an accepted key. The handler may be of another instance. */
+    /**
+     * Returns whether the peer completed its handshake with an accepted key. Another instance may have created the
+     * handler.
+     */
     public boolean trustsPeer(SslHandler handler) {
         try {
             return handler.engine().getSession().getPeerCertificates()[0] instanceof X509Certificate certificate
@@ -80,9 +83,10 @@ public final class ClusterTls {
     }
 
     /**
-     * What seals one connection. The costly parts of the handshake are done on other threads than the connection's; it has no deadline.
+     * Creates the TLS handler for one connection. The expensive parts of the handshake run on the common pool. The
+     * handshake has no timeout, so the caller must enforce one.
      *
-     * @param isClient whether this end makes the connection
+     * @param isClient whether this end opens the connection
      */
     public SslHandler newHandler(boolean isClient) {
         return newHandler(context, isClient, ForkJoinPool.commonPool());
@@ -100,7 +104,9 @@ public final class ClusterTls {
         return handler;
     }
 
-    /** Connects to an end in memory: all classes are there then, and the first handshake does not hold up the node's loop. */
+    /**
+     * Runs a handshake in memory to load all classes, so that the first real handshake does not block the event loop.
+     */
     private void warmUp(SSLContext other) throws GeneralSecurityException {
         SslHandler outgoing = newHandler(context, true, ImmediateExecutor.INSTANCE);
         EmbeddedChannel server = new EmbeddedChannel(newHandler(other, false, ImmediateExecutor.INSTANCE));
@@ -115,7 +121,7 @@ public final class ClusterTls {
         client.finishAndReleaseAll();
         server.finishAndReleaseAll();
         if (!isDone) {
-            throw new GeneralSecurityException("this Java cannot do TLS 1.3 with it: " + cause, cause);
+            throw new GeneralSecurityException("a test handshake with TLS 1.3 failed in this JVM: " + cause, cause);
         }
     }
 
@@ -128,7 +134,7 @@ public final class ClusterTls {
         return hasMoved;
     }
 
-    /** Goes by the proof in the certificate alone: its name, its issuer and its dates say nothing. */
+    /** Checks only the HMAC in the certificate. The issuer and the validity period are ignored. */
     private static final class ClusterKeyTrustManager implements X509TrustManager {
         private final List<byte[]> keys;
         private final String expected;
@@ -155,7 +161,7 @@ public final class ClusterTls {
                 throw new CertificateException(e);
             }
             if (!isTrusted) {
-                throw new CertificateException("it does not have this cluster's key");
+                throw new CertificateException("the peer did not authenticate with the cluster key");
             }
         }
 

@@ -3,7 +3,11 @@ package carousel.tls;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** Encodes the few DER types that a certificate without extensions needs (X.690). */
+/**
+ * Encodes the few DER types that a certificate without extensions needs (X.690). The JDK has no public API that creates
+ * certificates. This class only encodes locally generated values; the JDK parses the result and every certificate that
+ * a peer sends.
+ */
 final class Der {
     private static final int INTEGER = 0x02;
     private static final int BIT_STRING = 0x03;

@@ -12,9 +12,9 @@ public final class KeyFiles {
     private KeyFiles() {}
 
     /**
-     * The key in a file as corosync-keygen makes it.
+     * Reads a key file in the format of corosync-keygen.
      *
-     * @throws IOException when there is none, with a sentence
+     * @throws IOException if the file cannot be read or is too short; the message is meant for the administrator
      */
     public static byte[] read(Path file) throws IOException {
         return checkLength(readBytes(file), file.toString());
@@ -25,7 +25,7 @@ public final class KeyFiles {
             return in.readNBytes(CryptoSettings.MAX_KEY_BYTES);
         } catch (IOException e) {
             String reason = FileErrors.reason(e);
-            throw new IOException(file + " cannot be read (" + reason + "); corosync-keygen makes one.", e);
+            throw new IOException(file + " cannot be read (" + reason + "). Create it with corosync-keygen.", e);
         }
     }
 

@@ -10,7 +10,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/** Hands one key to TLS. The JDK's managers want a key store, which would stretch a password ten thousand times for a key that is never stored. */
+/**
+ * Provides one key and certificate to TLS. The JDK's key managers need a key store, which would spend 10,000 rounds of
+ * password hashing on a key that is never stored.
+ */
 final class SingleKeyManager extends X509ExtendedKeyManager {
     private static final String ALIAS = "own";
 

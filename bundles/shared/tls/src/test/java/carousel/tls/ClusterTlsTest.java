@@ -19,7 +19,7 @@ import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Two ends in memory. */
+/** Runs handshakes between two in-memory channels. */
 @Timeout(60)
 class ClusterTlsTest {
     private static byte[] key(int fill) {
@@ -28,7 +28,7 @@ class ClusterTlsTest {
         return key;
     }
 
-    /** Whether both ends accept each other; what one then says gets to the other. */
+    /** Returns whether both ends accept each other. If they do, also checks that data gets through. */
     private static boolean canConnect(ClusterTls caller, ClusterTls listener) throws InterruptedException {
         SslHandler outgoing = caller.newHandler(true);
         SslHandler incoming = listener.newHandler(false);
@@ -39,7 +39,7 @@ class ClusterTlsTest {
                     || !incoming.handshakeFuture().isDone()) {
                 move(client, server);
                 move(server, client);
-                TimeUnit.MILLISECONDS.sleep(1); // other threads have a part of it
+                TimeUnit.MILLISECONDS.sleep(1); // Part of the handshake runs on other threads.
             }
             client.writeOutbound(Unpooled.copiedBuffer("hello", StandardCharsets.US_ASCII));
             move(client, server);
@@ -74,7 +74,7 @@ class ClusterTlsTest {
         assertFalse(canConnect(new ClusterTls(key(1), "node", "node"), new ClusterTls(key(2), "node", "node")));
     }
 
-    /** Whoever has the key, and is something else, is refused nevertheless. */
+    /** A peer with the right key is still rejected if it has the wrong role. */
     @Test
     void rejectsPeerWithWrongRole() throws GeneralSecurityException, InterruptedException {
         assertFalse(canConnect(new ClusterTls(key(1), "parent", "child"), new ClusterTls(key(1), "parent", "child")));
