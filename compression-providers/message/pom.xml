@@ -3,7 +3,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>carousel</groupId><artifactId>carousel.cnf</artifactId><version>0.3.0</version><relativePath>../../cnf</relativePath></parent>
-  <!-- What several compression providers do alike; each takes a private copy into its bundle, so that none needs another. -->
+  <!-- Code that several compression providers share. Each provider embeds a private copy. -->
   <artifactId>carousel.compression.message</artifactId>
   <name>Carousel Compression Message</name>
   <dependencies>

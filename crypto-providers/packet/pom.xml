@@ -3,7 +3,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>carousel</groupId><artifactId>carousel.cnf</artifactId><version>0.3.0</version><relativePath>../../cnf</relativePath></parent>
-  <!-- What every crypto provider does alike; each takes a private copy into its bundle, so that none needs another. -->
+  <!-- Code that all crypto providers share. Each provider embeds a private copy. -->
   <artifactId>carousel.crypto.packet</artifactId>
   <name>Carousel Crypto Packet</name>
   <dependencies>

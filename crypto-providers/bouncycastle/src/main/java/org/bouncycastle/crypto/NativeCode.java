@@ -9,11 +9,11 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The library's native code, in the variant that fits the processor. It is unpacked to a temporary file of a new name each time,
- * since the JVM loads no file for two class loaders, and the file is removed once it is loaded.
+ * Loads the variant of the library's native code that matches the CPU. The code is extracted to a new temporary file
+ * each time, because the JVM does not load one file into two class loaders. The file is deleted after loading.
  *
- * @param services the services it has, of those named in {@link NativeServices}
- * @param status its variant, or why there is none
+ * @param services the {@link NativeServices} that have native code
+ * @param status the name of the variant, or the reason why none was loaded
  */
 record NativeCode(Set<String> services, String status) {
     private static final String RESOURCE_DIRECTORY = "/native/linux/x86_64/";
@@ -21,13 +21,13 @@ record NativeCode(Set<String> services, String status) {
     static NativeCode load() {
         if (!System.getProperty("os.name", "").equals("Linux")
                 || !System.getProperty("os.arch", "").equals("amd64")) {
-            return none("there is none for this system");
+            return none("native code exists only for Linux on x86_64");
         }
         try {
             load("probe/libbc-probe.so");
             String variant = VariantSelector.getBestVariantName();
             if (variant.equals("none")) {
-                return none("the processor lacks what it needs");
+                return none("the CPU lacks the required instructions");
             }
             load(variant + "/libbc-lts-" + variant + ".so");
             return new NativeCode(Set.copyOf(available()), variant);
@@ -40,7 +40,7 @@ record NativeCode(Set<String> services, String status) {
         return new NativeCode(Set.of(), reason);
     }
 
-    /** Ciphers and hashes of knet; the rest of the embedded classes is never asked for. */
+    /** Returns the native services among the ciphers and hashes that knet uses. */
     private static Set<String> available() {
         Set<String> services = new HashSet<>();
         if (NativeFeatures.hasAESHardwareSupport() && NativeFeatures.hasCBCHardwareSupport()) {

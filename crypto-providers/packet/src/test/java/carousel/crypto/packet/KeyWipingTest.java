@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What close() leaves behind. */
+/** Checks that no key material or plaintext stays in memory after {@code close()}. */
 class KeyWipingTest {
     private final FakeHmac hmac = new FakeHmac();
     private final FakeCipher cipher = new FakeCipher();
@@ -62,7 +62,7 @@ class KeyWipingTest {
         assertZero(first);
     }
 
-    /** A longer packet than any before takes a new array; the old one must not keep the packet. */
+    /** When the buffer grows, the old array must not keep its packet. */
     @Test
     void wipesOldArrayWhenBufferGrows() {
         WorkBuffer buffer = new WorkBuffer();
@@ -84,7 +84,7 @@ class KeyWipingTest {
         assertArrayEquals(new byte[bytes.length], bytes);
     }
 
-    /** Copies, and remembers the arrays. */
+    /** Copies instead of encrypting, and records the arrays that it is given. */
     private static final class FakeCipher implements CbcCipher {
         private final List<byte[]> seen = new ArrayList<>();
         private boolean isWiped;
@@ -111,7 +111,7 @@ class KeyWipingTest {
         }
     }
 
-    /** Adds up, and remembers the arrays. */
+    /** Sums the bytes instead of hashing, and records the arrays that it is given. */
     private static final class FakeHmac implements PacketHmac {
         private final List<byte[]> seen = new ArrayList<>();
         private boolean isWiped;

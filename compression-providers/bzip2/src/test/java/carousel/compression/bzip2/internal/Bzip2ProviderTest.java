@@ -77,7 +77,7 @@ class Bzip2ProviderTest extends CompressionContract {
         }
     }
 
-    /** Four equal bytes become five in a block: no message needs larger ones. */
+    /** The worst case for the initial run-length encoding is runs of four bytes, which grow to five. */
     @Test
     void worstCaseRunLengthExpansionFitsSmallestBlock() {
         assertEquals(1, Bzip2Header.digitFor(LARGEST_MESSAGE_BYTES));

@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Only some classes of the library are embedded: in the framework, where the bundle sees no other, they have to do. */
+/** The bundle embeds only part of the library, and cannot see the rest when it runs in an OSGi framework. */
 class EmbeddedLibraryTest {
     @Test
     void runsWithOnlyEmbeddedAndImportedClasses() throws Exception {
@@ -51,7 +51,7 @@ class EmbeddedLibraryTest {
         }
     }
 
-    /** What the framework gives to the bundle: the JDK and its imports. */
+    /** Provides only the classes that a framework would: those of the JDK and of the bundle's imports. */
     private static final class ImportedPackages extends ClassLoader {
         ImportedPackages() {
             super(getPlatformClassLoader());

@@ -25,8 +25,7 @@ final class Lz4Library {
             return new Lz4Library(LZ4Factory.nativeInstance(), true);
         } catch (LinkageError | AssertionError e) { // The library reports some load failures as AssertionError.
             LOGGER.warn(
-                    "compress: The native library of lz4 cannot be loaded, lz4 and lz4hc run in Java: {}",
-                    e.toString());
+                    "compress: Cannot load the native lz4 library, so lz4 and lz4hc use Java code: {}", e.toString());
             return inJava();
         }
     }

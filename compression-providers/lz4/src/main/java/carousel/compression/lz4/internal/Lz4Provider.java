@@ -47,7 +47,7 @@ public final class Lz4Provider implements CompressionProvider {
     @Override
     public Compressor newCompressor(int level) {
         if (level > 1 && !library.isNative()) {
-            LOGGER.warn("Compression level {} of model lz4 needs the native library of lz4, 1 is used instead.", level);
+            LOGGER.warn("Compression level {} of model lz4 needs the native lz4 library. Using level 1.", level);
         }
         return Lz4BlockCompressor.fast(library, Math.max(1, level));
     }

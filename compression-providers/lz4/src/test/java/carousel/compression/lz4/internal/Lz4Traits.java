@@ -4,9 +4,9 @@ import carousel.itest.compression.CompressionTraits;
 import java.util.List;
 import java.util.Map;
 
-/** The two models as the library's two implementations make them. */
+/** The expected properties of lz4 and lz4hc, for the native and the Java implementation. */
 final class Lz4Traits {
-    /** The Java implementation's exceptions and tables. */
+    /** The Java implementation allocates hash tables and exceptions. */
     static final int JAVA_ALLOCATION_LIMIT_BYTES = 500_000;
 
     static final int NATIVE_ALLOCATION_LIMIT_BYTES = 1000;

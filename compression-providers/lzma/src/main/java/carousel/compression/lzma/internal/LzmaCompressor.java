@@ -32,7 +32,7 @@ final class LzmaCompressor implements Compressor {
             options = new LZMA2Options(preset);
             options.setDictSize(DICTIONARY_BYTES);
         } catch (IOException e) {
-            throw new IllegalArgumentException("The compression level of model lzma is " + preset + ".", e);
+            throw new IllegalArgumentException("Model lzma does not support compression level " + preset + ".", e);
         }
     }
 

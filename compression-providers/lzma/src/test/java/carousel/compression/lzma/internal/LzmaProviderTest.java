@@ -33,7 +33,7 @@ import org.tukaani.xz.XZOutputStream;
 
 class LzmaProviderTest extends CompressionContract {
     private static final String RANGE = ", expected 0 to 9.";
-    /** Of the dictionary's size in a file of one block that declares no lengths. */
+    /** The offset of the dictionary size in a file with one block and no size fields. */
     private static final int SIZE_CODE_OFFSET = 16;
 
     private final LzmaProvider provider = new LzmaProvider();
@@ -98,7 +98,7 @@ class LzmaProviderTest extends CompressionContract {
         byte[] stream = encode(check, message, new LZMA2Options(6));
         try (Decompressor decompressor = provider.newDecompressor()) {
             assertArrayEquals(message, decompress(decompressor, stream, message.length));
-            stream[1000] ^= 1; // noise is stored as it is, so only the check can tell
+            stream[1000] ^= 1; // Random data is stored uncompressed, so only the check detects this.
             assertEquals(
                     check == XZ.CHECK_NONE,
                     decompressor.decompress(ByteBuffer.wrap(stream), ByteBuffer.allocate(LARGEST_MESSAGE_BYTES)));
@@ -129,7 +129,7 @@ class LzmaProviderTest extends CompressionContract {
             }
             declare(stream, 41);
             assertFalse(decompressor.decompress(ByteBuffer.wrap(stream), target.clear()), "there is no such size");
-            declare(stream, 2); // 8 KiB: less than the matches of this stream may need, which is the encoder's affair
+            declare(stream, 2); // 8 KiB may be too small for this stream, so only check that nothing throws.
             decompressor.decompress(ByteBuffer.wrap(stream), target.clear());
             declare(stream, 28);
             stream[SIZE_CODE_OFFSET + 4] ^= 1;

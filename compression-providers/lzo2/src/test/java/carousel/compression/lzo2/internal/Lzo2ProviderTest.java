@@ -50,7 +50,7 @@ class Lzo2ProviderTest extends CompressionContract {
                         60));
     }
 
-    /** Streams by the table of knet-wire Appendix A, one for each instruction. */
+    /** Decodes one stream for each instruction in knet-wire Appendix A. */
     @ParameterizedTest
     @CsvSource({
         "the end, 110000, ''",
@@ -87,9 +87,9 @@ class Lzo2ProviderTest extends CompressionContract {
     @CsvSource({
         "nothing, ''",
         "no end mark, 1261",
-        "a byte behind the end, 126111000000",
+        "a byte after the end, 126111000000",
         "a match before the beginning, 12612d0400110000",
-        "a run that is cut, 1661626364",
+        "a truncated run, 1661626364",
     })
     void rejectsMalformedStreams(String what, String stream) {
         ByteBuffer target = ByteBuffer.allocate(100);
@@ -130,7 +130,7 @@ class Lzo2ProviderTest extends CompressionContract {
         }
     }
 
-    /** Whatever the bytes are: the same message as another decoder gives. */
+    /** If a corrupt stream is accepted, the output must equal that of an independent decoder. */
     @Test
     void agreesWithIndependentDecoderOnCorruptStreams() {
         Random random = new Random(6);
@@ -179,7 +179,7 @@ class Lzo2ProviderTest extends CompressionContract {
         }
     }
 
-    /** Zero bytes lengthen a length by 255 each: many of them must neither overflow nor take long. */
+    /** Each zero byte adds 255 to a length. A long run of them must neither overflow nor be slow. */
     @Test
     void rejectsUnterminatedLengths() {
         try (Decompressor decompressor = provider.newDecompressor()) {

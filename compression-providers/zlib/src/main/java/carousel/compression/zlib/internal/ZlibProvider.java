@@ -27,9 +27,9 @@ public final class ZlibProvider implements CompressionProvider {
     }
 
     /**
-     * An encoder.
+     * Creates a compressor.
      *
-     * @param level -1 (zlib's own choice) to 9; 0 would never shrink anything and means -1, as libknet does it
+     * @param level -1 (zlib's default) to 9. As in libknet, 0 is treated as -1, because it would not compress
      */
     @Override
     public Compressor newCompressor(int level) {
@@ -38,7 +38,7 @@ public final class ZlibProvider implements CompressionProvider {
                     + Deflater.DEFAULT_COMPRESSION + " to " + Deflater.BEST_COMPRESSION + ".");
         }
         if (level == Deflater.NO_COMPRESSION) {
-            LOGGER.info("Compression level 0 of model zlib never shrinks anything, -1 is used instead.");
+            LOGGER.info("Compression level 0 of model zlib does not compress. Using the default level, -1.");
             return new ZlibCompressor(Deflater.DEFAULT_COMPRESSION);
         }
         return new ZlibCompressor(level);

@@ -189,7 +189,7 @@ class ZlibProviderTest {
         return text.substring(0, lengthBytes).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** The bytes in buffers of every kind, with something before and after them. */
+    /** Returns the bytes in every kind of buffer, with padding before and after them. */
     private static List<ByteBuffer> sources(byte[] bytes) {
         List<ByteBuffer> sources = new ArrayList<>();
         for (ByteBuffer empty :

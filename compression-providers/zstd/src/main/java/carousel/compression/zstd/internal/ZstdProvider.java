@@ -36,9 +36,9 @@ public final class ZstdProvider implements CompressionProvider {
     }
 
     /**
-     * An encoder.
+     * Creates a compressor.
      *
-     * @param level any number; zstd takes the nearest level it has, and its own choice for 0
+     * @param level any number. It is clamped to zstd's range, and 0 selects zstd's default
      */
     @Override
     public Compressor newCompressor(int level) {

@@ -139,7 +139,7 @@ class ZstdProviderTest {
         }
     }
 
-    /** Without a checksum zstd cannot find all damage; but it stays within the target and works on. */
+    /** Without a checksum, zstd cannot detect all corruption. It must stay within the target and remain usable. */
     @Test
     void corruptStreamsStayWithinTarget() {
         Random random = new Random(20);
@@ -211,7 +211,7 @@ class ZstdProviderTest {
         return text.substring(0, lengthBytes).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** The bytes in buffers of every kind, with something before and after them. */
+    /** Returns the bytes in every kind of buffer, with padding before and after them. */
     private static List<ByteBuffer> sources(byte[] bytes) {
         List<ByteBuffer> sources = new ArrayList<>();
         for (ByteBuffer empty :

@@ -18,7 +18,7 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The model {@code nss}; models are equivalent on the wire. */
+/** The model {@code nss}. All models have the same wire format. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
 @Capability(namespace = CryptoProvider.NAMESPACE, attribute = "model=nss")
 public final class BouncyCastleCryptoProvider implements CryptoProvider {
@@ -26,16 +26,15 @@ public final class BouncyCastleCryptoProvider implements CryptoProvider {
 
     private final SecureRandom random = new SecureRandom();
 
-    /** Says what the crypto runs on: without native code it takes several times as long. */
+    /** Logs whether native code is available, because the Java implementation is several times slower. */
     @Activate
     void activate() {
         random.nextLong(); // the first use opens a device, which the event loop must not do
         if (CryptoServicesRegistrar.hasEnabledService(NativeServices.AES_CBC)) {
-            LOG.debug(
-                    "crypto model nss runs on Bouncy Castle's native code: {}", CryptoServicesRegistrar.nativeStatus());
+            LOG.debug("crypto model nss uses Bouncy Castle's native code: {}", CryptoServicesRegistrar.nativeStatus());
         } else {
             LOG.info(
-                    "crypto model nss runs without Bouncy Castle's native code: {}",
+                    "crypto model nss uses slower Java code instead of Bouncy Castle's native code: {}",
                     CryptoServicesRegistrar.nativeStatus());
         }
     }

@@ -7,7 +7,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import org.bouncycastle.crypto.CryptoServicesRegistrar;
 
-/** Loads what the bundle holds once more, as a framework does for each version that is deployed. */
+/** Loads a fresh copy of the bundle's classes, as a framework does for each deployed version. */
 final class BundleClassLoader extends URLClassLoader {
     BundleClassLoader() throws Exception {
         super(new URL[] {bundle().toUri().toURL()}, CryptoProvider.class.getClassLoader());

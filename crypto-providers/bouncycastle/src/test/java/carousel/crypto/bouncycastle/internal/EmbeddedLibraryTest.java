@@ -27,7 +27,7 @@ import org.bouncycastle.crypto.NativeServices;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
-/** The part of Bouncy Castle that this bundle holds: complete, with native code, and loaded and forgotten as often as one likes. */
+/** Checks that the embedded part of Bouncy Castle is complete, uses native code and can be unloaded. */
 class EmbeddedLibraryTest {
     @Test
     void embedsEveryReferencedClass() throws Exception {
@@ -106,7 +106,7 @@ class EmbeddedLibraryTest {
                 System.gc();
                 Thread.onSpinWait();
             }
-            assertNull(loader.get(), "the classes and the native library are still there");
+            assertNull(loader.get(), "the class loader was not garbage collected");
         }
     }
 

@@ -7,7 +7,7 @@ import carousel.api.crypto.CryptoProvider;
 import carousel.itest.crypto.CryptoProviderContract;
 import org.junit.jupiter.api.Test;
 
-/** On a system that the library has no native code for, its Java code does the same. */
+/** Runs the provider contract on the library's Java code, as on a system without native code. */
 class WithoutNativeCodeTest extends CryptoProviderContract {
     private static final BundleClassLoader COPY;
     private static final CryptoProvider PROVIDER;
@@ -32,7 +32,7 @@ class WithoutNativeCodeTest extends CryptoProviderContract {
 
     @Test
     void fallsBackToJavaCode() throws Exception {
-        assertEquals("there is none for this system", COPY.nativeStatus());
+        assertEquals("native code exists only for Linux on x86_64", COPY.nativeStatus());
         assertNotSame(BouncyCastleCryptoProvider.class, PROVIDER.getClass());
     }
 }

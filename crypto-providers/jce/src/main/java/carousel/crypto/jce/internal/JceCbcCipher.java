@@ -62,7 +62,7 @@ final class JceCbcCipher implements CbcCipher {
     }
 
     private static IllegalStateException cipherFailure(GeneralSecurityException cause) {
-        return new IllegalStateException("AES refuses whole blocks.", cause);
+        return new IllegalStateException("The JDK's AES cipher failed on valid input.", cause);
     }
 
     private static Cipher newCipher(int mode, SecretKeySpec key) throws GeneralSecurityException {

@@ -43,7 +43,7 @@ final class JceHmac implements PacketHmac {
             digest.update(inner);
             digest.digest(target, targetOffset, inner.length);
         } catch (DigestException e) {
-            throw new IllegalStateException("There is no room for an HMAC.", e);
+            throw new IllegalStateException("The output buffer is too small for the HMAC.", e);
         }
     }
 

@@ -15,7 +15,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 
-/** The model {@code openssl}; models are equivalent on the wire. */
+/** The model {@code openssl}. All models have the same wire format. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
 @Capability(namespace = CryptoProvider.NAMESPACE, attribute = "model=openssl")
 public final class JceProvider implements CryptoProvider {

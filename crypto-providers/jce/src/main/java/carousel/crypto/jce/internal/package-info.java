@@ -1,4 +1,4 @@
-/** Crypto models openssl and gcrypt on the JDK's own providers (knet-wire 2.6). */
+/** The crypto models openssl and gcrypt, implemented with the JDK's providers (knet-wire 2.6). */
 @NullMarked
 package carousel.crypto.jce.internal;
 
