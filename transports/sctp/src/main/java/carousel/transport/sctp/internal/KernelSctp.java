@@ -22,16 +22,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The kernel's SCTP by the JDK's channels. The node's loop makes associations and sends; a thread of its own waits for all sockets and reads, since
- * the loop waits for Netty's alone.
+ * Implements SCTP with the JDK's channels. The event loop opens associations and sends. A separate socket thread
+ * selects and reads, because the event loop can wait only for Netty's channels.
  */
 final class KernelSctp implements Sctp {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
 
-    /** Read from one association before others have their turn. */
+    /** The maximum number of messages read from one association before the others are served. */
     private static final int MAX_MESSAGES_PER_READ = 64;
 
-    /** For what the peer is slow to take; the kernel gives less when its own limit is lower. */
+    /** The requested send buffer size. The kernel caps it at its own limit. */
     private static final int SEND_BUFFER_BYTES = 1 << 21;
 
     private static final class IgnoreNotifications extends AbstractNotificationHandler<Void> {}
@@ -43,17 +43,17 @@ final class KernelSctp implements Sctp {
     private final SctpServerChannel server;
     private final IgnoreNotifications ignoreNotifications = new IgnoreNotifications();
 
-    /** While the loop has them all, the thread reads nothing, and the kernel tells peers to wait. */
+    /** While the event loop holds all batches, the socket thread stops reading, and flow control slows the peers. */
     private final PacketBatches<KernelAssociation> incoming;
 
     private final InetSocketAddress localAddress;
     private volatile boolean isClosed;
 
     /**
-     * Listens.
+     * Binds the address and starts the socket thread.
      *
-     * @throws IOException when the address cannot be had
-     * @throws UnsupportedOperationException when the system has no SCTP
+     * @throws IOException if the address cannot be bound
+     * @throws UnsupportedOperationException if the system does not support SCTP
      */
     KernelSctp(EventLoop loop, InetSocketAddress local, Acceptor acceptor, SocketMarker marker) throws IOException {
         this.marker = marker;
@@ -86,7 +86,7 @@ final class KernelSctp implements Sctp {
         return ((InetSocketAddress) channel.getAllLocalAddresses().iterator().next()).getPort();
     }
 
-    // ---- on the loop
+    // ---- Called on the event loop
 
     @Override
     public InetSocketAddress localAddress() {
@@ -99,7 +99,7 @@ final class KernelSctp implements Sctp {
         KernelAssociation association = new KernelAssociation(this, channel, listener);
         try {
             prepare(channel);
-            // from the link's address, for the peer knows it by that
+            // Bind to the link's address, by which the peer identifies this node.
             channel.bind(new InetSocketAddress(localAddress.getAddress(), 0));
             marker.apply((InetSocketAddress)
                     channel.getAllLocalAddresses().iterator().next());
@@ -108,7 +108,7 @@ final class KernelSctp implements Sctp {
             if (isConnected) {
                 loop.execute(association::connected);
             }
-        } catch (ConnectException e) { // over loopback at once
+        } catch (ConnectException e) { // Over loopback, the connect fails immediately.
             channel.close();
             loop.execute(() -> association.ended(reason(e), true));
         } catch (IOException | RuntimeException e) {
@@ -122,7 +122,7 @@ final class KernelSctp implements Sctp {
         channel.configureBlocking(false);
         channel.setOption(SctpStandardSocketOptions.SCTP_NODELAY, true);
         channel.setOption(SctpStandardSocketOptions.SO_SNDBUF, SEND_BUFFER_BYTES);
-        // closing is aborting: what the kernel would still deliver, it may deliver many seconds later
+        // Abort on close. Otherwise the kernel could deliver stale packets many seconds later.
         channel.setOption(SctpStandardSocketOptions.SO_LINGER, 0);
     }
 
@@ -141,16 +141,16 @@ final class KernelSctp implements Sctp {
         try {
             register(association, SelectionKey.OP_READ);
         } catch (IOException | ClosedSelectorException e) {
-            association.ended(reason(e), false); // it was ended while it waited
+            association.ended(reason(e), false); // It was closed before it could be registered.
         }
     }
 
-    /** Closes a channel; the selector lets go of it when it next looks. */
+    /** Closes a channel and wakes the selector, which then releases the socket. */
     void close(Channel channel) {
         try {
             channel.close();
         } catch (IOException e) {
-            LOG.debug("transport: a socket of SCTP cannot be closed", e);
+            LOG.debug("transport: Cannot close an SCTP socket", e);
         }
         selector.wakeup();
     }
@@ -162,7 +162,7 @@ final class KernelSctp implements Sctp {
         selector.wakeup();
     }
 
-    // ---- on the thread of the sockets
+    // ---- Called on the socket thread
 
     private void run() {
         try {
@@ -171,7 +171,7 @@ final class KernelSctp implements Sctp {
                 incoming.submit();
             }
         } catch (IOException e) {
-            LOG.error("transport: SCTP at {} cannot go on", localAddress, e);
+            LOG.error("transport: The SCTP socket thread for {} failed, so its links stop receiving", localAddress, e);
         } finally {
             Set<SelectionKey> keys = Set.copyOf(selector.keys());
             keys.forEach(key -> close(key.channel()));
@@ -183,7 +183,7 @@ final class KernelSctp implements Sctp {
         try {
             selector.close();
         } catch (IOException e) {
-            LOG.debug("transport: a selector cannot be closed", e);
+            LOG.debug("transport: Cannot close the SCTP selector", e);
         }
     }
 
@@ -204,7 +204,7 @@ final class KernelSctp implements Sctp {
             boolean isRefused = e instanceof ConnectException;
             loop.tryExecute(() -> association.ended(reason(e), isRefused));
         } catch (CancelledKeyException e) {
-            // the loop has just ended it
+            // The event loop has just closed the association.
         }
     }
 
@@ -222,7 +222,7 @@ final class KernelSctp implements Sctp {
                 }
             }
         } catch (IOException | RuntimeException e) {
-            LOG.debug("transport: an association ended before it was accepted: {}", e.getMessage());
+            LOG.debug("transport: An SCTP association closed before it was accepted: {}", e.getMessage());
         }
     }
 

@@ -24,7 +24,7 @@ final class MessageReassembler {
         int length = buffer.position() - start + (joined == null ? 0 : joined.position());
         if (length > SctpLink.MAX_PACKET_BYTES) {
             buffer.position(start);
-            throw new IOException("a message of more than " + SctpLink.MAX_PACKET_BYTES + " bytes");
+            throw new IOException("the peer sent a message of more than " + SctpLink.MAX_PACKET_BYTES + " bytes");
         }
         if (joined == null && isLast) {
             return true;

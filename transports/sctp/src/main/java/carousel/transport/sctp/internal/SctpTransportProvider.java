@@ -21,16 +21,19 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** The transport {@code sctp}. There also where the system has no SCTP: each link then says so, and comes up when that changes. */
+/**
+ * The transport {@code sctp}. It is registered even if the system lacks SCTP. Each link then reports the reason, and
+ * comes up once SCTP is available.
+ */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
 @Capability(namespace = TransportProvider.NAMESPACE, attribute = "name=sctp")
 public final class SctpTransportProvider implements TransportProvider {
-    /** The common header and that of a data chunk. */
+    /** The length of the SCTP common header plus the header of a data chunk. */
     private static final int HEADER_BYTES = 28;
 
     private final Set<SctpEndpoint> endpoints = ConcurrentHashMap.newKeySet();
 
-    /** Absent where the C library cannot be called. */
+    /** Null if the native bundle is not running. */
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
@@ -62,7 +65,8 @@ public final class SctpTransportProvider implements TransportProvider {
         } catch (UnsupportedOperationException e) {
             throw new IOException(format(local) + ": " + describeMissingSupport(e), e);
         } catch (NoClassDefFoundError e) {
-            throw new IOException(format(local) + ": this Java has no module jdk.sctp; use a whole JDK or JRE", e);
+            throw new IOException(
+                    format(local) + ": this Java runtime lacks the module jdk.sctp; use a full JDK or JRE", e);
         }
         endpoints.add(endpoint);
         return endpoint;
@@ -80,7 +84,7 @@ public final class SctpTransportProvider implements TransportProvider {
         return (local.getAddress() instanceof Inet6Address ? "[" + host + "]" : host) + ":" + local.getPort();
     }
 
-    /** Closes what is still open, each on its own loop. */
+    /** Closes the remaining endpoints, each on its own event loop. */
     @Deactivate
     void deactivate() {
         for (SctpEndpoint endpoint : endpoints) {

@@ -7,11 +7,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A kernel that does as the test says. */
+/** A fake SCTP stack that the test controls. */
 final class FakeSctp implements Sctp {
     static final InetSocketAddress LOCAL = new InetSocketAddress(InetAddress.getLoopbackAddress(), 5405);
 
-    /** One that this end makes, or a peer has made. */
+    /** An outgoing or incoming association. */
     static final class FakeAssociation implements Association {
         final AssociationListener listener;
         final List<Integer> sentBytes = new ArrayList<>();

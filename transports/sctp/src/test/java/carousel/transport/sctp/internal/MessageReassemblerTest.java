@@ -22,7 +22,7 @@ class MessageReassemblerTest {
         assertEquals(ByteBuffer.wrap(new byte[] {9, 1, 2, 3}), buffer.flip());
     }
 
-    /** What is refused must not become the beginning of the next message. */
+    /** The rejected bytes must not become the start of the next message. */
     @Test
     void discardsOversizedMessage() throws IOException {
         buffer.put((byte) 9);

@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** When associations are made, given up and let in, on a kernel that does as it is told. */
+/** Tests when associations are opened, aborted and accepted, using a fake SCTP stack. */
 class SctpEndpointTest {
     private static final InetSocketAddress PEER = new InetSocketAddress("127.0.0.2", 5405);
 
@@ -53,7 +53,7 @@ class SctpEndpointTest {
         assertThrows(IllegalArgumentException.class, () -> send(link, 1, 0));
     }
 
-    /** libknet does so when it enables a link. */
+    /** libknet closes an association immediately when it enables a link. */
     @Test
     void retriesShortLivedAssociationAfterOneSecond() {
         TransportLink link = connected();
@@ -98,7 +98,7 @@ class SctpEndpointTest {
         assertTrue(link.isConnected());
     }
 
-    /** The kernel would ask again after 3, 9, 21 and more seconds. */
+    /** The kernel's own retries would come only after 3, 9 and 21 seconds. */
     @Test
     void replacesAssociationAfterConnectTimeout() {
         endpoint.connect(PEER);
@@ -189,7 +189,7 @@ class SctpEndpointTest {
         assertNull(endpoint.accepted(incoming, source));
     }
 
-    /** The peer knows of a lost association before this end does. */
+    /** The peer may notice a lost association, and open a new one, before this node does. */
     @Test
     void keepsAtMostTwoAcceptedAssociationsPerPeer() {
         endpoint.connect(PEER);

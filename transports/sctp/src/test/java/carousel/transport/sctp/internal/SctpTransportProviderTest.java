@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import org.junit.jupiter.api.Test;
 
 class SctpTransportProviderTest {
-    /** The JDK's words of a machine without the one or the other. */
+    /** Uses the JDK's messages for a missing library and a missing kernel module. */
     @Test
     void explainsHowToEnableSctp() {
         assertEquals(

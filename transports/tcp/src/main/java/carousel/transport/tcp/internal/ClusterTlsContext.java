@@ -21,7 +21,7 @@ final class ClusterTlsContext implements ConnectionSecurity {
     private LinkKeys keys = LinkKeys.NONE;
     private String loggedProblem = "";
 
-    /** For the current keys; null until the first connection needs it. */
+    /** The TLS instance for the current keys, or null until a connection needs it. */
     private @Nullable ClusterTls tls;
 
     /** @param template completes when the JDK's TLS is initialized; its key is never used */

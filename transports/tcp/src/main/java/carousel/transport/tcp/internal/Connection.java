@@ -2,22 +2,23 @@ package carousel.transport.tcp.internal;
 
 import java.nio.ByteBuffer;
 
-/** A connection that both ends have agreed on, or are about to. To be used on the node's loop only. */
+/** A connection that is open or is still being set up. Use it only on the event loop. */
 interface Connection {
     /**
-     * Sends the packets that stand back to back between position and limit, all or, when it is full or over, none.
+     * Sends the consecutive packets between the buffer's position and limit. If the queue is full or the connection is
+     * closed, all of them are dropped.
      *
-     * @param packetSizeBytes of each but perhaps the last, at most what remains
-     * @return how many were given up
+     * @param packetSizeBytes the size of each packet, at most the remaining bytes; the last packet may be shorter
+     * @return the number of dropped packets
      */
     int send(ByteBuffer packets, int packetSizeBytes);
 
-    /** Ends it, and no news follows. What was sent before goes out as far as the system takes it now. */
+    /** Flushes as much as the socket accepts and closes the connection. The listener gets no further calls. */
     void close();
 
-    /** Ends it without a word: what is on its way is given up, and no news follows. */
+    /** Resets the connection and discards unsent data. The listener gets no further calls. */
     void abort();
 
-    /** Ends the connection and reports that, if a key change has outdated it. */
+    /** Closes the connection and notifies the listener, if a key change has outdated it. */
     default void closeIfOutdated() {}
 }

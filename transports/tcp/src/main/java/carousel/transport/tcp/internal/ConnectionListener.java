@@ -2,18 +2,18 @@ package carousel.transport.tcp.internal;
 
 import java.nio.ByteBuffer;
 
-/** What becomes of a connection, told on the node's loop. */
+/** Receives the events of a connection on the event loop. */
 interface ConnectionListener {
-    /** The peer has greeted: packets can travel. */
+    /** Signals that the peer's greeting has arrived, so packets can be sent. */
     void opened();
 
-    /** A packet came; its bytes are the listener's during the call. */
+    /** Delivers a packet. The buffer is valid only during the call. */
     void received(ByteBuffer packet);
 
     /**
-     * It could not be made, or is over.
+     * Signals that the connection could not be established or has closed.
      *
-     * @param isRefused whether the peer's host answered that nobody listens
+     * @param isRefused whether the peer's host reported that the port is closed
      */
     void ended(String reason, boolean isRefused);
 

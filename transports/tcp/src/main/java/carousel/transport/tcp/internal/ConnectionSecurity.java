@@ -6,16 +6,16 @@ import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** What the connections of a transport are sealed with. */
+/** Decides whether and how the connections of an endpoint are encrypted. Use it only on the event loop. */
 interface ConnectionSecurity {
-    /** Clear traffic. */
+    /** Leaves connections unencrypted. */
     ConnectionSecurity NONE = isClient -> null;
 
     /**
-     * What seals one connection; null for nothing. To be used on the loop.
+     * Creates the TLS handler for one connection, or returns null if connections are unencrypted.
      *
-     * @param isClient whether this end makes the connection
-     * @throws IOException while there is no key, with the reason
+     * @param isClient whether this end opens the connection
+     * @throws IOException if there is no key yet; the message gives the reason
      */
     @Nullable
     SslHandler newHandler(boolean isClient) throws IOException;

@@ -4,6 +4,7 @@ import carousel.api.loop.LoopTimer;
 import carousel.api.transport.LinkKeys;
 import carousel.api.transport.TransportSettings;
 import carousel.loop.NettyEventLoop;
+import carousel.text.log.Futures;
 import carousel.transport.tcp.internal.RejectionLog.Cause;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelConfig;
@@ -29,23 +30,23 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Sockets of TCP on the node's loop. */
+/** The TCP sockets of one endpoint, served by Netty on the event loop. */
 final class NettySockets implements Sockets {
-    /** What may wait for a peer that is slow to take it; more is dropped. The kernel keeps some besides. */
+    /** The limit on queued bytes per connection, in addition to the kernel's buffer. Further packets are dropped. */
     static final int QUEUE_BYTES = 4 << 20;
 
-    /** Of one address; an honest peer has one, and a second when it lost the first. */
+    /** The limit per source address. A healthy peer needs one, or two if it has just lost a connection. */
     static final int MAX_PENDING_HANDSHAKES = 4;
 
     private static final int CONNECT_TIMEOUT_MILLIS = 1500;
     private static final long ACCEPT_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Several packets in one piece, so that few have to be put together. */
+    /** Large enough for several packets per read, so that few packets need reassembly. */
     private static final int MAX_READ_BYTES = 1 << 18;
 
     private static final int INITIAL_READ_BYTES = 2048;
 
-    /** Then the loop does what else is due, whatever a peer sends. */
+    /** Limits how long a fast peer can delay the event loop's other work. */
     private static final int MAX_READS_PER_WAKE_UP = 2;
 
     private static final int TOS_LOW_DELAY = 0x10;
@@ -67,16 +68,16 @@ final class NettySockets implements Sockets {
     private final ServerSocketChannel server;
     private final InetSocketAddress localAddress;
 
-    /** Made by others, and open. */
+    /** The incoming connections that have not been closed. */
     private final Set<TcpConnection> accepted = new HashSet<>();
 
     /** All connections in both directions, including those that are still being set up. */
     private final Set<TcpConnection> connections = new HashSet<>();
 
     /**
-     * Listens. On the loop only.
+     * Binds the listening socket. Call this only on the event loop.
      *
-     * @throws IOException when the address cannot be had, with the system's reason
+     * @throws IOException with the system's error message if the address cannot be bound
      */
     NettySockets(
             NettyEventLoop loop,
@@ -115,7 +116,7 @@ final class NettySockets implements Sockets {
         config.setOption(SO_PRIORITY, PRIORITY_INTERACTIVE);
     }
 
-    /** Takes the result of an operation: on the loop's own thread Netty has it done before it returns. */
+    /** Checks the result of an operation. On the event loop, Netty completes it synchronously. */
     private static void complete(ChannelFuture operation) throws IOException {
         if (!operation.isSuccess()) {
             Throwable cause = operation.cause();
@@ -123,7 +124,7 @@ final class NettySockets implements Sockets {
         }
     }
 
-    /** The system's words, without Netty's in front. */
+    /** Returns the system's error message without Netty's prefix. */
     private static String reason(Exception failure) {
         String text = String.valueOf(failure.getMessage());
         int end = text.lastIndexOf(": ");
@@ -142,7 +143,7 @@ final class NettySockets implements Sockets {
             }
         }
 
-        /** There are no more descriptors, or the like: who waits at the entrance would make it try again at once. */
+        /** Pauses accepting after an error such as running out of file descriptors. Otherwise the loop would spin. */
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             rejections.log(Cause.ACCEPT_FAILED, null);
@@ -159,7 +160,7 @@ final class NettySockets implements Sockets {
     private boolean accept(SocketChannel channel) {
         InetSocketAddress source = channel.remoteAddress();
         if (source == null) {
-            return false; // it is gone already
+            return false; // The peer has already disconnected.
         }
         Cause rejection = rejection(source.getAddress());
         if (rejection != null) {
@@ -175,7 +176,7 @@ final class NettySockets implements Sockets {
             channel.closeFuture().addListener(closed -> accepted.remove(connection));
             return true;
         } catch (IOException | ChannelException e) {
-            return false; // no key yet, or it is gone already: the peer tries again
+            return false; // There is no key yet, or the peer has disconnected. The peer retries.
         }
     }
 
@@ -203,14 +204,14 @@ final class NettySockets implements Sockets {
             SocketChannel channel = loop.newSocketChannel(family);
             connection = new TcpConnection(this, channel, remote, tls, listener);
             register(channel, tls, connection);
-            // from the link's address, for the peer knows it by that
+            // Bind to the link's address, by which the peer identifies this node.
             attempt = channel.connect(remote, new InetSocketAddress(localAddress.getAddress(), 0));
         } catch (ChannelException e) {
             throw new IOException(reason(e), e);
         }
         attempt.addListener(done -> {
             if (!done.isSuccess()) {
-                loop.execute(() -> connection.connectFailed(done.cause())); // it may have failed at once
+                loop.execute(() -> connection.connectFailed(done.cause())); // Never report during this call.
             }
         });
         return connection;
@@ -238,7 +239,7 @@ final class NettySockets implements Sockets {
         channel.pipeline().addLast(connection);
         connections.add(connection);
         channel.closeFuture().addListener(closed -> connections.remove(connection));
-        ChannelFuture unused = loop.netty().register(channel);
+        Futures.ignore(loop.netty().register(channel));
     }
 
     @Override
@@ -249,7 +250,7 @@ final class NettySockets implements Sockets {
 
     @Override
     public void close() {
-        ChannelFuture unused = server.close();
+        Futures.ignore(server.close());
         Set.copyOf(accepted).stream().filter(connection -> !connection.isOpen()).forEach(TcpConnection::close);
     }
 

@@ -12,12 +12,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** The addresses that a transport has open. */
+/** Opens and tracks the endpoints of the tcp or tls transport. */
 final class OpenEndpoints {
     private final Set<TcpEndpoint> endpoints = ConcurrentHashMap.newKeySet();
     private final Supplier<ConnectionSecurity> securityFactory;
 
-    /** @param securityFactory creates the seal of each endpoint */
+    /** @param securityFactory creates the connection security of each endpoint */
     OpenEndpoints(Supplier<ConnectionSecurity> securityFactory) {
         this.securityFactory = securityFactory;
     }
@@ -43,14 +43,14 @@ final class OpenEndpoints {
         return endpoint;
     }
 
-    /** Closes what is still open, each on its own loop. */
+    /** Closes the remaining endpoints, each on its own event loop. */
     void close() {
         for (TcpEndpoint endpoint : endpoints) {
             endpoint.loop().tryExecute(endpoint::close);
         }
     }
 
-    /** An address as it stands in the log and in the list of links. */
+    /** Formats an address for the log and the link status. */
     static String format(InetSocketAddress address) {
         String host = address.getAddress().getHostAddress();
         return (address.getAddress() instanceof Inet6Address ? "[" + host + "]" : host) + ":" + address.getPort();

@@ -1,29 +1,28 @@
 package carousel.transport.tcp.internal;
 
 import carousel.api.loop.EventLoop;
-import java.net.InetAddress;
+import carousel.text.log.LogLimiter;
+import carousel.text.log.LogLimiters;
 import java.net.InetSocketAddress;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says in the log why connections are refused: a line for each cause, and the next after a minute, whoever tries how often. */
+/** Logs why an endpoint rejects connections, at most once per minute for each cause. Use it only on the event loop. */
 final class RejectionLog {
-    /** Why a connection is of no use. */
+    /** The reason why a connection is rejected. The description is also the link's status. */
     enum Cause {
-        UNKNOWN_ADDRESS("no link of this node goes there; is it in the nodelist?"),
-        UNKNOWN_PORT("no link of this node goes to the port that it listens at; is mcastport the same on all nodes?"),
-        TOO_MANY_HANDSHAKES("others from there have not said yet who they are"),
-        HANDSHAKE_TIMEOUT("it did not say in time who it is"),
-        INVALID_GREETING("it is no node of Carousel, or one of another version"),
-        ONLY_PEER_HAS_TLS("it speaks TLS; knet_transport has to be the same on all nodes"),
-        ONLY_THIS_END_HAS_TLS("it does not speak TLS; knet_transport has to be the same on all nodes"),
+        UNKNOWN_ADDRESS("this node has no link to that address; check the nodelist"),
+        UNKNOWN_PORT("it listens on an unexpected port; check that mcastport is the same on all nodes"),
+        TOO_MANY_HANDSHAKES("too many handshakes from that address are pending"),
+        HANDSHAKE_TIMEOUT("the handshake timed out"),
+        INVALID_GREETING("it is not a Carousel node, or uses an incompatible protocol version"),
+        ONLY_PEER_HAS_TLS("it uses TLS; knet_transport must be the same on all nodes"),
+        ONLY_THIS_END_HAS_TLS("it does not use TLS; knet_transport must be the same on all nodes"),
         WRONG_KEY("it has a different cluster key; give all nodes the same key (totem.keyfile, totem.key or"
                 + " /etc/corosync/authkey) and reload or restart the node that has the wrong one"),
-        ACCEPT_FAILED("the system has no socket for it");
+        ACCEPT_FAILED("accepting it failed; check the limit on open files");
 
         private final String description;
 
@@ -36,46 +35,32 @@ final class RejectionLog {
         }
     }
 
-    /** A wrong key is logged for each peer. Only addresses of the nodelist reach the handshake, which bounds their number. */
-    private record Subject(Cause cause, @Nullable InetAddress peer) {}
-
-    private static final class Told {
-        private long nanos;
-        private long silent;
-    }
-
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
-    private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** More than the causes plus the nodes of a ring. Only addresses in the nodelist reach the key check. */
+    private static final int MAX_KEYS = 1024;
 
     private final EventLoop loop;
     private final String local;
-    private final Map<Subject, Told> told = new HashMap<>();
+    private final LogLimiters<Object> limiters =
+            new LogLimiters<>(MAX_KEYS, () -> LogLimiter.every(Duration.ofMinutes(1)));
 
-    /** @param local the address that is listened at */
+    /** @param local the endpoint's listening address */
     RejectionLog(EventLoop loop, String local) {
         this.loop = loop;
         this.local = local;
     }
 
     /**
-     * Notes a refusal. On the loop only.
+     * Logs a rejection unless it is rate-limited. A wrong key is limited per peer, so that the log names each one.
      *
-     * @param peer null when it is not known
+     * @param peer the peer's address, or null if it is unknown
      */
     void log(Cause cause, @Nullable InetSocketAddress peer) {
-        long now = loop.nanoTime();
-        Subject subject = new Subject(cause, cause == Cause.WRONG_KEY && peer != null ? peer.getAddress() : null);
-        Told before = told.get(subject);
-        if (before != null && now - before.nanos < PERIOD_NANOS) {
-            before.silent++;
-            return;
+        LogLimiter limiter = limiters.get(cause == Cause.WRONG_KEY && peer != null ? peer.getAddress() : cause);
+        if (limiter.tryAcquire(loop.nanoTime())) {
+            String source = peer == null ? "a connection" : OpenEndpoints.format(peer);
+            LOG.warn("transport: {} refuses {}: {}{}", local, source, cause.description(), limiter.takeSuffix());
         }
-        Told line = before == null ? new Told() : before;
-        String more = line.silent == 0 ? "" : " (" + line.silent + " more since the last such line)";
-        String who = peer == null ? "a connection" : OpenEndpoints.format(peer);
-        LOG.warn("transport: {} refuses {}: {}{}", local, who, cause.description(), more);
-        line.nanos = now;
-        line.silent = 0;
-        told.put(subject, line);
     }
 }

@@ -6,17 +6,17 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/** A local address at which connections are taken, and from which they are made. To be used on the node's loop only. */
+/** A local TCP address that accepts and opens connections. Use it only on the event loop. */
 interface Sockets {
-    /** Decides about connections that others make, on the node's loop. */
+    /** Accepts or rejects incoming connections. Called on the event loop. */
     interface Acceptor {
-        /** Whether who connects from there may say who he is. */
+        /** Returns whether a connection from this address may start its handshake. */
         boolean admits(InetAddress source);
 
         /**
-         * Who is told of a connection from the peer that listens at this address; null when it is to be ended.
+         * Returns the listener for a connection whose greeting has arrived, or null to close the connection.
          *
-         * @param connection has been greeted on
+         * @param peer the address on which the peer listens
          */
         @Nullable
         ConnectionListener accepted(Connection connection, InetSocketAddress peer);
@@ -25,19 +25,19 @@ interface Sockets {
         void authenticationFailed(InetSocketAddress peer);
     }
 
-    /** Address and port in use. */
+    /** Returns the bound address and port. */
     InetSocketAddress localAddress();
 
     /**
-     * Begins to make a connection.
+     * Starts to open a connection.
      *
-     * @throws IOException when that cannot even begin
+     * @throws IOException if the attempt fails immediately
      */
     Connection connect(InetSocketAddress remote, ConnectionListener listener) throws IOException;
 
     /** Sets the cluster keys and ends the connections that they do not allow. */
     void useKeys(LinkKeys keys);
 
-    /** Listens no more, and ends the connections that nobody has yet. */
+    /** Stops listening, and closes the incoming connections that do not belong to a link yet. */
     void close();
 }

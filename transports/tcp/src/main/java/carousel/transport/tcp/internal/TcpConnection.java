@@ -2,11 +2,11 @@ package carousel.transport.tcp.internal;
 
 import carousel.api.crypto.ClusterSecret;
 import carousel.api.loop.LoopTimer;
+import carousel.text.log.Futures;
 import carousel.transport.tcp.internal.RejectionLog.Cause;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelException;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.SocketChannel;
@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A connection of the system's. Both ends greet first, within TLS where there is any, and have little time for it. */
+/**
+ * A connection on a TCP socket. Both ends first send a greeting, inside TLS if that is used. The connection is closed
+ * if the peer's greeting does not arrive within {@link #HANDSHAKE_TIMEOUT_NANOS}.
+ */
 final class TcpConnection extends ChannelInboundHandlerAdapter implements Connection {
     static final long HANDSHAKE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
@@ -41,7 +44,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     private final PacketReader reader = new PacketReader(this::deliver);
     private final Runnable flush = this::flush;
 
-    /** Null for one that was accepted, until it is known from whom. */
+    /** Null for an incoming connection until its greeting has identified the peer. */
     private @Nullable ConnectionListener listener;
 
     private boolean isOpen;
@@ -64,7 +67,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         deadline = owner.loop().newTimer(this::deadlinePassed);
     }
 
-    /** Whether the peer has greeted. */
+    /** Returns whether the peer's greeting has arrived. */
     boolean isOpen() {
         return isOpen;
     }
@@ -73,7 +76,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         return peer.getAddress().equals(source);
     }
 
-    // ---- before packets can travel
+    // ---- Handshake
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
@@ -100,7 +103,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
 
     private void sendGreeting() {
         ByteBuf ours = Wire.greeting(channel.alloc(), owner.localAddress().getPort());
-        ChannelFuture unused = channel.writeAndFlush(ours, channel.voidPromise());
+        Futures.ignore(channel.writeAndFlush(ours, channel.voidPromise()));
     }
 
     private void readGreeting(ByteBuf in) {
@@ -131,7 +134,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         current.opened();
     }
 
-    /** Nobody was reached. */
+    /** Reports that the TCP connection could not be established. */
     void connectFailed(Throwable cause) {
         String reason = String.valueOf(cause.getMessage());
         closeAndNotify(reason, reason.contains("Connection refused"));
@@ -144,11 +147,12 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         }
     }
 
-    // ---- key changes
+    // ---- Key changes
 
     /**
-     * Retires the connection if either end uses a key that is no longer valid. A handshake ends immediately. An open
-     * connection may last as long as the handshake of its replacement, so that a key change does not interrupt the ring.
+     * Retires the connection if either end uses a key that is no longer valid. A pending handshake is aborted
+     * immediately. An open connection may last as long as the handshake of its replacement, so that a key change does
+     * not interrupt the ring.
      */
     void checkKeys() {
         boolean isValid = ownKey.equals(owner.security().ownKey()) && (!isOpen || isPeerTrusted());
@@ -191,7 +195,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         if (isOpen) {
             close();
         } else {
-            abort(); // the peer would take an alert during the handshake for a wrong key
+            abort(); // The peer would misread a TLS alert during the handshake as a wrong key.
         }
         ConnectionListener current = listener;
         if (current != null) {
@@ -199,7 +203,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         }
     }
 
-    // ---- packets
+    // ---- Packets
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
@@ -242,10 +246,10 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
             packet.limit(Math.min(end, packet.position() + packetSizeBytes));
             out.writeShort(packet.remaining()).writeBytes(packet);
         }
-        ChannelFuture unused = channel.write(out, channel.voidPromise());
+        Futures.ignore(channel.write(out, channel.voidPromise()));
         if (!isFlushScheduled) {
             isFlushScheduled = true;
-            channel.eventLoop().execute(flush); // what is sent in one turn leaves together
+            channel.eventLoop().execute(flush); // Flush once for all packets of this loop iteration.
         }
         return 0;
     }
@@ -255,7 +259,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         channel.flush();
     }
 
-    // ---- its end
+    // ---- Closing
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
@@ -281,7 +285,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         } else if (cause instanceof NotSslRecordException) {
             reject(Cause.ONLY_THIS_END_HAS_TLS);
         } else {
-            LOG.debug("transport: No TLS with {}", peer, cause);
+            LOG.debug("transport: The TLS handshake with {} failed", peer, cause);
             owner.acceptor().authenticationFailed(peer);
             if (listener != null) {
                 listener.keyRejected();
@@ -307,7 +311,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
             isClosed = true;
             deadline.cancel();
             channel.flush();
-            ChannelFuture unused = channel.close();
+            Futures.ignore(channel.close());
         }
     }
 
@@ -321,7 +325,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         try {
             channel.config().setSoLinger(0);
         } catch (ChannelException e) {
-            LOG.debug("transport: The connection to {} is gone already", peer, e);
+            LOG.debug("transport: The connection to {} is already closed", peer, e);
         }
         channel.unsafe().close(channel.unsafe().voidPromise());
     }

@@ -13,7 +13,10 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** An address that is listened at. Only peers that a link goes to may come: others are cut off before they are read. */
+/**
+ * A listening TCP address. It accepts connections only from peers that have a link, and closes others without reading
+ * from them.
+ */
 final class TcpEndpoint implements TransportEndpoint, Sockets.Acceptor {
     private final EventLoop loop;
     private final TransportListener listener;
@@ -87,7 +90,7 @@ final class TcpEndpoint implements TransportEndpoint, Sockets.Acceptor {
         if (!isClosed) {
             isClosed = true;
             whenClosed.accept(this);
-            sockets().close(); // before the links, whose peers connect again at once, and shall be refused
+            sockets().close(); // Stop listening first, so that peers that reconnect immediately are refused.
             List.copyOf(links).forEach(TcpLink::close);
         }
     }

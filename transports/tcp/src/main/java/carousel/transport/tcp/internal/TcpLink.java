@@ -12,22 +12,26 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to one peer. Each end makes a connection and sends on its own; while a firewall lets only one of them through, both send on that. One that is lost is made
- * again for as long as the link is there, and always anew: the kernel tries an old one more and more seldom.
+ * The link to one peer. Each end opens a connection and sends on it. If a firewall lets only one of the two through,
+ * both ends send on that one. A lost connection is replaced until the link is closed. It is always a new connection,
+ * because the kernel's retry interval for an old one keeps growing.
  */
 final class TcpLink implements TransportLink {
-    /** The length of a packet has two bytes. */
+    /** The length field of a packet has two bytes. */
     static final int MAX_PACKET_BYTES = 65_535;
 
-    /** One that held for so long is made again at once when it breaks. */
+    /** A connection that lasted this long is reopened without delay when it breaks. */
     static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Before the second attempt; each pause is twice the one before. */
+    /** The delay before the first retry. It doubles with each further retry. */
     static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Pings are answered; a connection on which nothing was is of no use, whatever the kernel hopes for. */
+    /**
+     * A live peer answers pings. So a new connection is replaced if nothing arrives from the peer for this long, even
+     * if the kernel still considers it connected.
+     */
     static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** Both ends replace their connections at a key change, and the link stays up for this long without one. */
@@ -39,32 +43,35 @@ final class TcpLink implements TransportLink {
     private final InetSocketAddress remoteAddress;
     private final Consumer<TcpLink> whenClosed;
 
-    /** Ends a pause, or the patience with an own connection on which nothing is heard. */
+    /** Times either the backoff or the response timeout of the outgoing connection. */
     private final LoopTimer timer;
 
-    /** Made by this end, or about to be. */
+    /** The connection that this end has opened or is opening. */
     private @Nullable Connection outgoing;
 
-    /** Replaces an outdated own connection as soon as it is open. */
+    /** Replaces an outdated outgoing connection as soon as it is open. */
     private @Nullable Connection replacement;
 
-    /** Runs between two attempts to make the replacement. */
+    /** Delays the next attempt to open the replacement. */
     private final LoopTimer replacementDelay;
 
     private boolean isOutgoingOpen;
     private long attemptNanos;
     private long backoffNanos = MIN_BACKOFF_NANOS;
 
-    /** An own one that held has just ended, and the next will tell whether the peer is gone, or only that connection. */
+    /**
+     * Whether a stable outgoing connection has just closed. The link stays up until the next attempt shows whether the
+     * peer itself is down.
+     */
     private boolean isReconnecting;
 
-    /** Made by the peer. */
+    /** The connection that the peer has opened. */
     private @Nullable Connection incoming;
 
-    /** Whether the last attempt found that nobody listens. */
+    /** Whether the last attempt was refused because the peer's port is closed. */
     private boolean isRefused;
 
-    /** Whether the peer was heard since the own connection was begun. */
+    /** Whether a packet has arrived from the peer since the outgoing connection was started. */
     private boolean hasReceived;
 
     /** Whether the link was up at the last key change. */
@@ -113,7 +120,7 @@ final class TcpLink implements TransportLink {
         }
     }
 
-    /** Makes the replacement the own connection, whether or not it is open yet. */
+    /** Makes the replacement the outgoing connection, whether or not it is open yet. */
     private void useReplacement() {
         outgoing = replacement;
         replacement = null;
@@ -133,7 +140,7 @@ final class TcpLink implements TransportLink {
         }
     }
 
-    /** News of one own connection; that of an earlier one is not the link's any more. */
+    /** Handles the events of one outgoing connection. Events from earlier connections are ignored. */
     private final class Attempt implements ConnectionListener {
         private @Nullable Connection connection;
 
@@ -234,7 +241,7 @@ final class TcpLink implements TransportLink {
         }
     }
 
-    /** Takes a connection that the peer has made, in the place of an earlier one: he has given that up, or will not miss it. */
+    /** Adopts an incoming connection and closes the previous one, which the peer no longer uses. */
     ConnectionListener accept(Connection connection) {
         Connection old = incoming;
         incoming = connection;

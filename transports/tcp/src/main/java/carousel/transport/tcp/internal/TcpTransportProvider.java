@@ -12,11 +12,13 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 
-/** The transport {@code tcp}: packets in clear, or as knet has sealed them. */
+/** The transport {@code tcp}. It adds no encryption to that of knet. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
 @Capability(namespace = TransportProvider.NAMESPACE, attribute = "name=tcp")
 public final class TcpTransportProvider implements TransportProvider {
-    /** Header of TCP, and the length. Packets share segments, so this is what a lonely one costs. */
+    /**
+     * The TCP header plus the length field. Packets can share a segment, so this is the cost of a packet sent alone.
+     */
     static final int OVERHEAD_BYTES = 20 + Wire.LENGTH_BYTES;
 
     private final OpenEndpoints endpoints = new OpenEndpoints(() -> ConnectionSecurity.NONE);

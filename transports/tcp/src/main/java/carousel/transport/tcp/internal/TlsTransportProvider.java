@@ -22,11 +22,11 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The transport {@code tls}: as {@code tcp}, within TLS 1.3 between those that have the cluster's key. */
+/** The transport {@code tls}: the {@code tcp} transport inside TLS 1.3, authenticated with the cluster key. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
 @Capability(namespace = TransportProvider.NAMESPACE, attribute = "name=tls")
 public final class TlsTransportProvider implements TransportProvider {
-    /** Header, type and tag of a record. */
+    /** The overhead of a TLS record: its header, content type and authentication tag. */
     private static final int RECORD_BYTES = 22;
 
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
@@ -43,7 +43,7 @@ public final class TlsTransportProvider implements TransportProvider {
         initialKeys = null;
     }
 
-    /** Creates a transport whose endpoints start with a key, for use without a node. Blocks until TLS is initialized. */
+    /** Creates a transport with an initial key, for use without a node. Blocks until TLS is initialized. */
     TlsTransportProvider(byte[] key) {
         initialKeys = LinkKeys.of(ClusterSecret.of(key));
         template = CompletableFuture.completedFuture(initializeTls());
@@ -77,7 +77,7 @@ public final class TlsTransportProvider implements TransportProvider {
         return security;
     }
 
-    /** Loads the JDK's TLS, which reads files and takes too long for the loop. No connection uses the key given here. */
+    /** Loads the JDK's TLS, which reads files and is too slow for the event loop. The key given here is never used. */
     private static ClusterTls initializeTls() {
         try {
             return new ClusterTls(new byte[CryptoSettings.MIN_KEY_BYTES], PURPOSE, PURPOSE);

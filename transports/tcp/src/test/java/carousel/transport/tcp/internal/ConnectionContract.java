@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** What both transports do beyond the contract of all. */
+/** Tests that both tcp and tls must pass, in addition to the general transport contract. */
 abstract class ConnectionContract extends TransportContract {
     private final TransportProvider provider;
     private final NodeEventLoop loop;
@@ -57,13 +57,13 @@ abstract class ConnectionContract extends TransportContract {
         assertEquals(0, run(link::lostPackets));
     }
 
-    /** What finds no room is lost and counted, sending never waits, and what arrives is whole and in order. */
+    /** Excess packets are dropped and counted. Sending never blocks, and the rest arrive complete and in order. */
     @Test
     void dropsPacketsWhenReceiverIsSlow() throws Exception {
         TransportLink link = connect(open("127.0.0.1", here), open("127.0.0.2", there));
         int sent = run(() -> {
             int count = 0;
-            while (link.lostPackets() < 100) { // the loop that would receive them is busy with this
+            while (link.lostPackets() < 100) { // Nothing is received while this task occupies the loop.
                 link.send(ByteBuffer.allocateDirect(50_000).putInt(0, count++), 50_000);
             }
             return count;
@@ -73,17 +73,17 @@ abstract class ConnectionContract extends TransportContract {
         for (int i = 0; i < arriving; i++) {
             ByteBuffer packet = take(there).bytes();
             int number = packet.getInt(0);
-            assertTrue(packet.remaining() == 50_000 && number > before, number + " behind " + before);
+            assertTrue(packet.remaining() == 50_000 && number > before, number + " after " + before);
             before = number;
         }
         run(() -> {
             link.send(ByteBuffer.allocateDirect(4).putInt(0, sent), 4);
             return null;
         });
-        assertEquals(sent, take(there).bytes().getInt(0), "there is room again");
+        assertEquals(sent, take(there).bytes().getInt(0), "the queue accepts packets again");
     }
 
-    /** The node's goodbye. */
+    /** A node relies on this to send its leave message. */
     @Test
     void flushesOnCloseAndSendsNothingAfterwards() throws Exception {
         TransportEndpoint one = open("127.0.0.1", here);
@@ -99,7 +99,7 @@ abstract class ConnectionContract extends TransportContract {
         });
         assertEquals(ByteBuffer.wrap(new byte[] {1}), take(there).bytes());
         assertFalse(run(link::isConnected));
-        await("the peer knows", () -> !back.isConnected());
+        await("the peer's link is down", () -> !back.isConnected());
         assertTrue(there.packets.isEmpty());
     }
 
@@ -129,7 +129,7 @@ abstract class ConnectionContract extends TransportContract {
         assertEquals(1, received.get());
     }
 
-    /** In these words a node that finds another one on its machine knows it. */
+    /** A node matches this message to detect another node on the same machine. */
     @Test
     void errorNamesAddressInUse() throws Exception {
         InetSocketAddress taken = open("127.0.0.1", here).localAddress();
@@ -173,7 +173,7 @@ abstract class ConnectionContract extends TransportContract {
         assertNull(here.problems.poll());
     }
 
-    /** They would cost memory for as long as they like. */
+    /** Otherwise silent clients could hold memory indefinitely. */
     @Test
     void limitsAndTimesOutPendingHandshakes() throws Exception {
         TransportEndpoint one = open("127.0.0.1", here);
@@ -188,7 +188,9 @@ abstract class ConnectionContract extends TransportContract {
             try (Socket tooMany = caller("127.0.0.1", other)) {
                 assertTrue(isClosedByPeer(tooMany));
             }
-            assertTrue(System.nanoTime() - beginNanos < TcpConnection.HANDSHAKE_TIMEOUT_NANOS, "at once");
+            assertTrue(
+                    System.nanoTime() - beginNanos < TcpConnection.HANDSHAKE_TIMEOUT_NANOS,
+                    "closed before the handshake timeout");
             for (Socket caller : silent) {
                 assertTrue(isClosedByPeer(caller));
             }

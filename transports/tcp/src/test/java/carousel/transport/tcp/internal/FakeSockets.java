@@ -8,11 +8,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A system that does as the test says. */
+/** Fake sockets that the test controls. */
 final class FakeSockets implements Sockets {
     static final InetSocketAddress LOCAL = new InetSocketAddress(InetAddress.getLoopbackAddress(), 5405);
 
-    /** One that this end makes, or a peer has made. */
+    /** An outgoing or incoming connection. */
     static final class FakeConnection implements Connection {
         final ConnectionListener listener;
         int sentBytes;

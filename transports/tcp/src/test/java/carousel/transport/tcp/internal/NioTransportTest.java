@@ -4,7 +4,7 @@ import carousel.itest.support.TransportContract;
 import carousel.loop.internal.NodeEventLoop;
 import org.junit.jupiter.api.Timeout;
 
-/** Where Netty has no native code for the system. */
+/** Tests the NIO fallback for systems on which Netty has no native code. */
 @Timeout(60)
 class NioTransportTest extends TransportContract {
     NioTransportTest() {

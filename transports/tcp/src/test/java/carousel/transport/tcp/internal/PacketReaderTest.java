@@ -21,7 +21,7 @@ class PacketReaderTest {
         packet.order(ByteOrder.LITTLE_ENDIAN).put(packet.position(), (byte) 0); // as a listener may
     }
 
-    /** However the stream is cut, the same packets come out of it. */
+    /** The packets must not depend on how the stream is split into reads. */
     @Test
     void reassemblesPacketsFromArbitraryChunks() {
         Random random = new Random(7);

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** When connections are made, used, given up and let in, on a system that does as it is told. */
+/** Tests when connections are opened, used, aborted and accepted, using fake sockets. */
 class TcpEndpointTest {
     private static final InetSocketAddress PEER = new InetSocketAddress("127.0.0.2", 5405);
 
@@ -54,7 +54,7 @@ class TcpEndpointTest {
         link.send(ByteBuffer.allocate(bytes), packetSizeBytes);
     }
 
-    /** A connection that the peer made, and who is told of it. */
+    /** An incoming connection and its listener. */
     private record Incoming(FakeConnection connection, ConnectionListener listener) {}
 
     private Incoming incoming() {
@@ -167,7 +167,7 @@ class TcpEndpointTest {
         }
     }
 
-    /** Its process has ended: its host says so when it is asked, and until then the link is not given up. */
+    /** The peer's process has exited. The link stays up until the peer's host refuses the next connection. */
     @Test
     void reportsPeerDownOnlyAfterReconnectFails() {
         TransportLink link = connected();
@@ -268,7 +268,7 @@ class TcpEndpointTest {
         assertFalse(endpoint.admits(PEER.getAddress()));
     }
 
-    /** The peer knows of a lost connection before this end does. */
+    /** The peer may notice a lost connection, and open a new one, before this node does. */
     @Test
     void newIncomingConnectionReplacesOld() {
         TransportLink link = endpoint.connect(PEER);

@@ -32,7 +32,7 @@ class TlsTransportTest extends ConnectionContract {
         super(TLS);
     }
 
-    /** A transport of a node that has a key of its own. */
+    /** Creates a transport with a key derived from the seed. */
     private static TlsTransportProvider tls(int fill) {
         return new TlsTransportProvider(bytes(256, fill));
     }
@@ -60,7 +60,7 @@ class TlsTransportTest extends ConnectionContract {
         });
     }
 
-    /** What is said at this end of a link to a peer that has another transport, or another key. */
+    /** Returns the problem that this end reports about a peer with a different transport or key. */
     private String reasonAgainst(TransportProvider otherProvider) throws Exception {
         TransportEndpoint one = open("127.0.0.1", here);
         try (NodeEventLoop otherLoop = new NodeEventLoop()) {
@@ -167,7 +167,7 @@ class TlsTransportTest extends ConnectionContract {
         await("the link is down", () -> !link.isConnected());
     }
 
-    /** The peer's loop stands still, so no handshake shows whether it has the new key. */
+    /** The peer's event loop is blocked, so no handshake shows whether it has the new key. */
     @Test
     void closesAnOutdatedConnectionThatIsNeverReplaced() throws Exception {
         TransportEndpoint one = open("127.0.0.1", here);

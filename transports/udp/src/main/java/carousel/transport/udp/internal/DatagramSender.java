@@ -1,13 +1,14 @@
 package carousel.transport.udp.internal;
 
 import carousel.api.loop.EventLoop;
+import carousel.text.log.LogLimiter;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.unix.SegmentedDatagramPacket;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,8 +46,6 @@ final class DatagramSender {
      */
     private static final int MAX_FAILURES = 8;
 
-    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
-
     private static final Logger LOGGER = LoggerFactory.getLogger("KNET");
 
     private final Channel channel;
@@ -54,6 +53,7 @@ final class DatagramSender {
     private final LinkReports reports;
     private final PendingErrors pendingErrors;
     private final Backlog backlog;
+    private final LogLimiter lossLog = LogLimiter.every(Duration.ofSeconds(10));
     private final ArrayDeque<PendingSend> free = new ArrayDeque<>();
     /** Links with an open group, the oldest first. */
     private final ArrayDeque<UdpLink> open = new ArrayDeque<>();
@@ -66,8 +66,6 @@ final class DatagramSender {
     private int unflushedBytes;
     private long droppedPackets;
     private long failedPackets;
-    private boolean lossLogged;
-    private long lossLoggedNanos;
 
     /**
      * Creates a sender for one channel.
@@ -224,7 +222,7 @@ final class DatagramSender {
         if (pending.isFromRejectedGroup() && segmentation) {
             segmentation = false;
             LOGGER.info(
-                    "The kernel refuses segmented packets to {}: packets are sent one by one from now on.",
+                    "The kernel rejected UDP segmentation for {}. Packets are now sent individually.",
                     pending.link().remoteAddress());
         }
         recycle(pending);
@@ -292,7 +290,11 @@ final class DatagramSender {
             default -> {
                 link.lost(packets);
                 failedPackets++;
-                LOGGER.debug("A packet of {} bytes to {} was refused.", packetSizeBytes, link.remoteAddress(), cause);
+                LOGGER.debug(
+                        "The kernel rejected a packet of {} bytes to {}.",
+                        packetSizeBytes,
+                        link.remoteAddress(),
+                        cause);
                 logLosses();
             }
         }
@@ -329,12 +331,9 @@ final class DatagramSender {
     }
 
     private void logLosses() {
-        long now = loop.nanoTime();
-        if (!lossLogged || now - lossLoggedNanos >= LOG_INTERVAL_NANOS) {
-            lossLoggedNanos = now;
-            lossLogged = true;
+        if (lossLog.tryAcquire(loop.nanoTime())) {
             LOGGER.warn(
-                    "Packets lost on sending from {} so far: {} for a full queue, {} refused by the system.",
+                    "Outgoing packets lost at {} so far: {} dropped by a full queue, {} rejected by the " + "kernel.",
                     channel.localAddress(),
                     droppedPackets,
                     failedPackets);

@@ -66,13 +66,17 @@ final class ErrorQueue implements PendingErrors {
                 channel.config().setOption(receiveErrors, 0);
                 // Disabling empties the queue, but one error may still be pending on the socket. Reading SO_ERROR
                 // clears it.
-                Integer unused = channel.config().getOption(SO_ERROR);
+                channel.config().getOption(SO_ERROR);
             } else {
                 channel.config().setOption(receiveErrors, 1);
                 service = reader;
             }
         } catch (ChannelException e) {
-            LOGGER.warn("{} is refused on {}: {}", receiveErrors.name(), channel.localAddress(), e.getMessage());
+            LOGGER.warn(
+                    "Cannot set the socket option {} on {}: {}",
+                    receiveErrors.name(),
+                    channel.localAddress(),
+                    e.getMessage());
         }
     }
 
@@ -118,7 +122,7 @@ final class ErrorQueue implements PendingErrors {
         } else if (SendFailure.ofErrno(error.errno()) == SendFailure.UNREACHABLE) {
             reports.unreachable(error.destination().getAddress(), SendFailure.reason(error));
         } else {
-            LOGGER.debug("Ignored: {}", error);
+            LOGGER.debug("Ignoring the socket error {}", error);
         }
     }
 }

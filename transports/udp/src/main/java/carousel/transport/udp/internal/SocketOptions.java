@@ -111,12 +111,13 @@ final class SocketOptions {
                 config.setOption(forced, BUFFER_BYTES);
                 return;
             } catch (ChannelException e) {
-                LOGGER.debug("{} is refused: {}", forced.name(), e.getMessage());
+                LOGGER.debug("Cannot set the socket option {}: {}", forced.name(), e.getMessage());
             }
         }
         if (CAP_LOGGED.compareAndSet(false, true)) {
             LOGGER.warn(
-                    "The system caps {} at {} bytes, {} are wanted: raise net.core.rmem_max and net.core.wmem_max.",
+                    "The system caps {} at {} bytes instead of the requested {}. Raise net.core.rmem_max "
+                            + "and net.core.wmem_max.",
                     plain.name(),
                     bufferBytes(config, plain, epoll),
                     BUFFER_BYTES);

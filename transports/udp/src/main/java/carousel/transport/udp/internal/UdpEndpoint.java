@@ -6,6 +6,7 @@ import carousel.api.transport.TransportLink;
 import carousel.api.transport.TransportListener;
 import carousel.api.transport.TransportSettings;
 import carousel.loop.NettyEventLoop;
+import carousel.text.log.Futures;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.epoll.EpollChannelOption;
@@ -98,7 +99,7 @@ final class UdpEndpoint implements TransportEndpoint {
         reports.close();
         if (channel.isRegistered()) {
             sender.close();
-            ChannelFuture unused = channel.close();
+            Futures.ignore(channel.close());
         } else {
             channel.unsafe().closeForcibly();
             receiver.release();
@@ -140,7 +141,7 @@ final class UdpEndpoint implements TransportEndpoint {
         try {
             channel.config().setOption(EpollChannelOption.UDP_GRO, true);
         } catch (ChannelException e) {
-            LOGGER.debug("UDP_GRO is refused, packets are received one by one: {}", e.getMessage());
+            LOGGER.debug("Cannot enable UDP_GRO, so packets are received individually: {}", e.getMessage());
         }
     }
 }

@@ -61,7 +61,7 @@ public final class UdpTransportProvider implements TransportProvider {
                     + loop.getClass().getName() + ", expected a " + NettyEventLoop.class.getName() + ".");
         }
         if (nettyLoop.netty().isShuttingDown()) {
-            throw new IOException("Transport udp cannot open " + local + " on an event loop that has ended.");
+            throw new IOException("Transport udp cannot open " + local + ": the event loop has terminated.");
         }
         if (local.isUnresolved()) {
             throw new IOException("Transport udp cannot open " + local + ": its host name has no address.");
@@ -119,15 +119,15 @@ public final class UdpTransportProvider implements TransportProvider {
         try {
             endpoint.loop().execute(() -> endpoint.useSocketErrors(socketErrors));
         } catch (RejectedExecutionException e) {
-            LOGGER.debug("The loop of {} has ended.", endpoint.localAddress());
+            LOGGER.debug("The event loop of {} has terminated.", endpoint.localAddress());
         }
     }
 
     private synchronized void logServiceMissing() {
         if (socketErrors == null && !isAbsenceLogged) {
             isAbsenceLogged = true;
-            LOGGER.info("transport: ICMP errors cannot be read without a service for them (carousel.native): only"
-                    + " heartbeats tell that a peer is gone");
+            LOGGER.info("transport: ICMP errors cannot be read without the bundle carousel.native, so only "
+                    + "heartbeats detect a failed peer");
         }
     }
 
@@ -145,7 +145,7 @@ public final class UdpTransportProvider implements TransportProvider {
             try {
                 endpoint.loop().execute(endpoint::close);
             } catch (RejectedExecutionException e) {
-                LOGGER.debug("The loop of {} has ended, and closed it when it did.", endpoint.localAddress());
+                LOGGER.debug("The event loop of {} has terminated, which closed the socket.", endpoint.localAddress());
             }
         }
     }

@@ -283,7 +283,7 @@ class DatagramSenderTest {
         assertEquals(SendFailure.OTHER, SendFailure.of(new IOException()));
     }
 
-    /** Errors of other packets, as many as a test says. */
+    /** Simulates a given number of pending errors from other packets. */
     private static final class FakeErrors implements PendingErrors {
         private boolean inUse;
         private int pendingCount;
@@ -301,7 +301,7 @@ class DatagramSenderTest {
         }
     }
 
-    /** A channel that notes what it is given, or refuses it, or takes nothing as if its send buffer was full. */
+    /** A channel that records packets, fails them, or accepts nothing as if its send buffer were full. */
     private static final class FakeSocket extends EmbeddedChannel {
         private final List<String> taken = new ArrayList<>();
         private final List<Integer> numbers = new ArrayList<>();

@@ -172,7 +172,7 @@ class EpollTransportTest {
         UdpEndpoint endpoint = (UdpEndpoint) open("127.0.0.1");
         boolean segmenting = OnLoop.run(loop, endpoint.sender()::isSegmenting);
         OnLoop.run(loop, () -> {
-            // From a loopback address to the world: EINVAL, in a group or not.
+            // Sending from a loopback address to an external one fails with EINVAL, with or without segmentation.
             endpoint.connect(new InetSocketAddress("203.0.113.1", 5405)).send(ByteBuffer.allocate(5000), 1000);
             endpoint.connect(endpoint.localAddress()).send(ByteBuffer.wrap(new byte[] {1}), 1);
             return null;

@@ -29,18 +29,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** ICMP errors on real sockets, in namespaces of the test's own. */
+/** Tests ICMP errors on real sockets, in private network namespaces. */
 @Timeout(60)
 @SuppressWarnings("AddressSelection") // literals only
 class ErrorQueueTest {
     private static final AtomicInteger NEXT_PORT = new AtomicInteger(5405);
 
-    /** Until these are over, classes are loaded and code is compiled, which is no matter of a spinning loop. */
+    /** The first sends load classes and compile code, which would distort the CPU measurement. */
     private static final int WARM_UP_SENDS = 50;
 
     private static @Nullable TestNetwork network;
 
-    /** A loop that ends may hold its ports a little longer. */
+    /** Each test has its own port, because a terminating loop releases its ports late. */
     private final int port = NEXT_PORT.getAndIncrement();
 
     private final CountingErrors errors = new CountingErrors();
@@ -50,7 +50,7 @@ class ErrorQueueTest {
     private final RecordingListener node = new RecordingListener();
     private final RecordingListener router = new RecordingListener();
 
-    /** Counts how often somebody looks into a queue, which a loop that spins would do without end. */
+    /** Counts the reads of the error queue, which would be unbounded if the loop were spinning. */
     private static final class CountingErrors implements SocketErrors {
         private final LibCSocketErrors real = new LibCSocketErrors();
         private final AtomicInteger reads = new AtomicInteger();
@@ -104,13 +104,13 @@ class ErrorQueueTest {
         BitSet arrived = new BitSet();
         for (int frame = 0; frame < frames; ) {
             int first = frame;
-            // turns of different length: alone in its turn a packet goes by another system call
+            // Vary the batch size, because a single packet is sent with a different system call.
             int last = Math.min(frames, frame + 1 + frame % 7);
             OnLoop.run(nodeLoop, () -> {
                 for (int number = first; number < last; number++) {
                     toClosed.send(frame(number, packetsOfAFrame), 100);
                     if (number == last - 1) {
-                        // in a turn of its own, with the error already there and no look at the socket in between
+                        // Send in a separate task, while the error is pending and the socket has not been polled.
                         nodeLoop.execute(() -> toOpen.send(frame(last - 1, packetsOfAFrame), 100));
                     } else {
                         toOpen.send(frame(number, packetsOfAFrame), 100);
@@ -150,7 +150,7 @@ class ErrorQueueTest {
         assertTrue(entries > sends / 2, entries + " errors read");
         long cpuMillis = (ManagementFactory.getThreadMXBean().getThreadCpuTime(thread) - cpuBefore) / 1_000_000;
         int totalReads = errors.reads.get() - readsBefore;
-        assertTrue(totalReads <= 3 * sends, totalReads + " looks into the queue for " + sends + " errors");
+        assertTrue(totalReads <= 3 * sends, totalReads + " reads of the queue for " + sends + " errors");
         assertTrue(cpuMillis < 500, cpuMillis + " ms of CPU time");
         int entriesOfAll = errors.entries.get();
         sendOneByOne(link, 1);
@@ -160,7 +160,7 @@ class ErrorQueueTest {
             Thread.onSpinWait();
         }
         OnLoop.run(nodeLoop, () -> null);
-        // with nothing sent the loop rests, which a spinning one would not
+        // An idle loop must not read the error queue.
         int reads = errors.reads.get();
         TimeUnit.MILLISECONDS.sleep(50);
         assertEquals(reads, errors.reads.get());
@@ -176,7 +176,7 @@ class ErrorQueueTest {
         }
     }
 
-    /** {@code sendmmsg} hides an error that failed one of its packets but the first, and takes it off the socket. */
+    /** If a packet other than the first fails, {@code sendmmsg} clears the socket's error without reporting it. */
     @Test
     void reportsErrorHiddenFromNettyWithoutSpinning() throws Exception {
         openOn(routerLoop, network().router, "10.77.1.2", router);
@@ -307,7 +307,7 @@ class ErrorQueueTest {
         TransportLink toOpen = connect(endpoint, "10.77.1.2");
         sendAndTake(toClosed, toOpen, 1);
         node.takeUnreachable();
-        // an error may still stand at the socket when the service leaves
+        // An error may still be pending on the socket when the service is unbound.
         OnLoop.run(nodeLoop, () -> {
             toClosed.send(ByteBuffer.allocate(100), 100);
             return null;
@@ -338,8 +338,8 @@ class ErrorQueueTest {
             TransportEndpoint endpoint = openOn(nodeLoop, network().node, "10.77.1.1", node);
             TransportLink link = connect(endpoint, "10.77.1.2");
             OnLoop.run(nodeLoop, () -> {
-                // Each longer than the one before, so that each is sent by itself: of a group the filter may drop a
-                // part and not say so.
+                // Use increasing sizes to prevent segmentation. The token bucket filter may drop part of a group
+                // without reporting it.
                 for (int number = 0; number < 200; number++) {
                     link.send(ByteBuffer.allocate(400 + number).putInt(0, number), 400 + number);
                 }
@@ -393,7 +393,7 @@ class ErrorQueueTest {
         }
     }
 
-    /** The quickest of several: the machine may be busy with something else at times. */
+    /** Returns the shortest of several measurements, because the machine may be busy. */
     private long millisUntilReported(TransportLink toClosed) throws Exception {
         long quickestNanos = Long.MAX_VALUE;
         for (int round = 0; round < 5; round++) {
@@ -430,7 +430,7 @@ class ErrorQueueTest {
         arrived.set(ByteBuffer.wrap(router.takePacket().bytes()).getInt());
     }
 
-    /** Packets of 100 bytes that begin with their number. */
+    /** Returns packets of 100 bytes that start with their sequence number. */
     private static ByteBuffer frame(int number, int packets) {
         ByteBuffer frame = ByteBuffer.allocate(100 * packets);
         for (int packet = 0; packet < packets; packet++) {

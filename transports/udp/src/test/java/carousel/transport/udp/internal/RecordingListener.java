@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps what an endpoint tells. */
+/** Records the callbacks of an endpoint. */
 final class RecordingListener implements TransportListener {
     @SuppressWarnings("ArrayRecordComponent") // never compared as a record
     record Packet(byte[] bytes, InetSocketAddress source, ByteOrder order) {}
@@ -27,7 +27,7 @@ final class RecordingListener implements TransportListener {
     private volatile @Nullable TransportLink lastUnreachable;
     private @Nullable Runnable whenReceived;
 
-    /** Something to do within each call of {@link #received}, after the packet is kept. */
+    /** Sets an action that runs in each call of {@link #received}, after the packet is recorded. */
     void whenReceived(Runnable action) {
         whenReceived = action;
     }
@@ -67,7 +67,7 @@ final class RecordingListener implements TransportListener {
         return take(unreachable);
     }
 
-    /** How often a link was reported, taken or not. */
+    /** Returns the total number of unreachable reports, including those already taken. */
     int unreachableCount() {
         return unreachableCount.get();
     }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Three network namespaces of a test's own, a node and a far host with a router between them:
+ * Three private network namespaces: a node, a router and a remote host.
  *
  * <pre>
  *   node  n0 ---------- r0  router  r1 ---------- f0  far
@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 final class TestNetwork {
     private static final int CLONE_NEWNET = 0x4000_0000;
 
-    /** What moves a thread into a namespace. */
+    /** The libc calls that move a thread into a namespace. */
     interface Threads extends Library {
         Threads LIBC = Native.load("c", Threads.class);
 
@@ -38,13 +38,13 @@ final class TestNetwork {
     final String router = "carousel-r" + suffix;
     final String far = "carousel-f" + suffix;
 
-    /** Makes it; what it made when it fails is left to {@link #remove}. */
+    /** Creates the network. Call {@link #remove} even if this fails. */
     void create() throws IOException, InterruptedException {
         for (String namespace : new String[] {node, router, far}) {
             run("ip netns add " + namespace);
             in(namespace, "ip link set lo up");
-            // Errors of a test come faster than those of a real network, so no type is limited. A limit of 0 ms would
-            // not do: it empties the account that the router has for "no route", too: silence for a second.
+            // Disable ICMP rate limiting for all types. A rate limit of 0 ms does not work: it also drains the router's
+            // budget for "no route" errors, which then stop for a second.
             in(
                     namespace,
                     "sysctl -qw net.ipv4.icmp_ratemask=0 net.ipv6.icmp.ratemask=2 net.ipv6.conf.default.accept_dad=0"
@@ -58,7 +58,7 @@ final class TestNetwork {
         in(far, "ip -6 route add default via fd77:2::2");
     }
 
-    /** Why there can be none here. */
+    /** Returns the reason why namespaces cannot be created, if there is one. */
     static Optional<String> unavailableReason() throws IOException, InterruptedException {
         String probe = "carousel-p" + ProcessHandle.current().pid();
         if (exit("ip netns add " + probe + " && ip netns del " + probe) == 0) {
@@ -82,7 +82,7 @@ final class TestNetwork {
         in(namespace, "ip link set " + name + " up");
     }
 
-    /** Moves a loop's thread: sockets that it opens belong to the namespace. */
+    /** Moves an event loop's thread into a namespace, so that its new sockets belong to that namespace. */
     static void enter(EventLoop loop, String namespace) throws Exception {
         OnLoop.run(loop, () -> {
             int fd = Threads.LIBC.open("/var/run/netns/" + namespace, 0);
@@ -108,7 +108,7 @@ final class TestNetwork {
 
     void remove() throws IOException, InterruptedException {
         for (String namespace : new String[] {node, router, far}) {
-            int unused = exit("ip netns del " + namespace);
+            exit("ip netns del " + namespace);
         }
     }
 

@@ -247,7 +247,7 @@ class UdpTransportTest {
         assertEquals(first.localAddress(), again.localAddress());
     }
 
-    /** NIO gives an address back when it next selects, a turn or two after the channel was closed. */
+    /** NIO releases an address only at its next select, one or two loop iterations after the close. */
     private TransportEndpoint openWhenFree(InetSocketAddress local) throws Exception {
         for (int turn = 0; turn < 100; turn++) {
             try {
@@ -256,7 +256,7 @@ class UdpTransportTest {
                 assertTrue(String.valueOf(e.getMessage()).contains("already in use"), e.getMessage());
             }
         }
-        throw new AssertionError(local + " was not given back");
+        throw new AssertionError(local + " was not released");
     }
 
     @Test
@@ -274,7 +274,7 @@ class UdpTransportTest {
         IOException refused = assertThrows(
                 IOException.class,
                 () -> provider.open(loop, new InetSocketAddress("127.0.0.1", 0), TransportSettings.DEFAULT, received));
-        assertTrue(String.valueOf(refused.getMessage()).contains("has ended"), refused.getMessage());
+        assertTrue(String.valueOf(refused.getMessage()).contains("has terminated"), refused.getMessage());
     }
 
     private TransportEndpoint open(String address, RecordingListener listener) throws Exception {
