@@ -3,7 +3,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>carousel</groupId><artifactId>carousel.cnf</artifactId><version>0.3.0</version><relativePath>../../cnf</relativePath></parent>
-  <!-- For tests of programs that use Carousel: nodes in the test's own JVM. docs/testing.md tells how it is used. -->
+  <!-- Runs a cluster inside a test's JVM. See docs/testing.md. -->
   <artifactId>carousel.itest.support</artifactId>
   <name>Carousel Test Support</name>
   <properties><baseline1.skip>false</baseline1.skip><maven.javadoc.skip>false</maven.javadoc.skip></properties>
@@ -11,7 +11,7 @@
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.framework</artifactId></dependency>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.framework</artifactId><version>${project.version}</version></dependency>
-    <!-- each for those who use it -->
+    <!-- optional, so that users depend only on the test framework that they use -->
     <dependency><groupId>org.ops4j.pax.exam</groupId><artifactId>pax-exam</artifactId><version>${pax.exam.version}</version><optional>true</optional></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><optional>true</optional></dependency>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.itest.doubles</artifactId><version>${project.version}</version><scope>test</scope></dependency>

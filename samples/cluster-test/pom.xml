@@ -3,10 +3,10 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>carousel</groupId><artifactId>carousel</artifactId><version>0.3.0</version><relativePath>../..</relativePath></parent>
-  <!-- Examples of tests with carousel.itest.support: JUnit 5 alone, and pax-exam. docs/testing.md explains them. -->
+  <!-- Examples of tests that use carousel.itest.support, with JUnit 5 and with Pax Exam. See docs/testing.md. -->
   <artifactId>carousel.sample.cluster-test</artifactId>
   <properties>
-    <!-- the profile "coverage" fills it -->
+    <!-- set by the "coverage" profile -->
     <argLine/>
     <!-- tests only: there is no jar to install -->
     <maven.install.skip>true</maven.install.skip>
@@ -14,15 +14,15 @@
   <dependencies>
     <dependency><groupId>carousel</groupId><artifactId>carousel.itest.support</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
-    <!-- what nodes say goes to SLF4J: here to nobody -->
+    <!-- discards the nodes' logs -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>test</scope></dependency>
-    <!-- only for the build order: the nodes are made of the assembled distribution -->
+    <!-- only for the build order, because the nodes use the assembled distribution -->
     <dependency><groupId>carousel</groupId><artifactId>carousel.distribution.standard</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
-    <!-- deployed into nodes -->
+    <!-- deployed to the test nodes -->
     <dependency><groupId>carousel</groupId><artifactId>carousel.sample.savings</artifactId><version>${project.version}</version><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
-    <!-- held against the contract of transports -->
+    <!-- tested with TransportContract -->
     <dependency><groupId>carousel.sample</groupId><artifactId>carousel.sample.transport.tcp</artifactId><version>${project.version}</version><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <!-- for the tests that run inside a framework -->
@@ -37,9 +37,9 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- pax-exam's container wants a JVM of its own -->
+          <!-- Pax Exam's container needs its own JVM -->
           <reuseForks>false</reuseForks>
-          <!-- most of a short test is the start of its nodes: the optimising compiler would only be in the way -->
+          <!-- Short tests spend most of their time starting nodes, which is faster without the optimising compiler. -->
           <argLine>@{argLine} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
           <systemPropertyVariables>
             <carousel.distribution>${project.basedir}/../../launcher/distributions/standard/target/node</carousel.distribution>

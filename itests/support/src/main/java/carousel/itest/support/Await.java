@@ -21,7 +21,7 @@ final class Await {
     /**
      * Blocks until the condition holds.
      *
-     * @param expectation a clause for the failure message, for example {@code node 1 is quorate}
+     * @param expectation what is awaited, for the failure message, for example {@code node1 to be quorate}
      * @throws AssertionError on timeout; the message describes the actual state
      */
     static void until(String expectation, Duration timeout, Condition condition, Description currentState) {
@@ -29,14 +29,14 @@ final class Await {
         try {
             while (!condition.holds()) {
                 if (System.nanoTime() - deadlineNanos > 0) {
-                    throw new AssertionError("Within " + timeout.toMillis() + " ms it did not come to be that "
-                            + expectation + ". Instead: " + currentState.text() + ".");
+                    throw new AssertionError("Timed out after " + timeout.toMillis() + " ms waiting for " + expectation
+                            + ". Current state: " + currentState.text() + ".");
                 }
                 Thread.sleep(POLL_MILLIS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new AssertionError("Interrupted while waiting until " + expectation + ".", e);
+            throw new AssertionError("Interrupted while waiting for " + expectation + ".", e);
         }
     }
 }

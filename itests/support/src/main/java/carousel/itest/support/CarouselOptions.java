@@ -21,7 +21,7 @@ import org.osgi.framework.BundleContext;
  * <pre>{@code
  * @Configuration
  * public Option[] configuration() {
- *     return options(junitBundles(), CarouselOptions.node(TestCluster.of(3).outside(1).prepare(), 1));
+ *     return options(junitBundles(), CarouselOptions.node(TestCluster.of(3).external(1).prepare(), 1));
  * }
  *
  * @Inject
@@ -83,8 +83,9 @@ public final class CarouselOptions {
         String node = context.getProperty(NODE);
         TestCluster cluster = key == null ? null : TestCluster.byKey(key);
         if (cluster == null || node == null) {
-            throw new IllegalStateException("No open cluster belongs to this container, expected one made with"
-                    + " CarouselOptions.node in this JVM (pax-exam's native container).");
+            throw new IllegalStateException(
+                    "This container has no open cluster. Configure it with CarouselOptions.node, and use "
+                            + "Pax Exam's native container.");
         }
         cluster.node(Integer.parseInt(node)).attach(context);
         return cluster;

@@ -60,7 +60,8 @@ public final class ClusterExtension
     private TestCluster cluster() {
         TestCluster running = cluster;
         if (running == null) {
-            throw new IllegalStateException("The cluster does not run, expected the extension in a static field.");
+            throw new IllegalStateException(
+                    "The cluster is not running. Register the ClusterExtension in a static field.");
         }
         return running;
     }

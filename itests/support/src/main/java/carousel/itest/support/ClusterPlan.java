@@ -162,6 +162,17 @@ public final class ClusterPlan {
         return this;
     }
 
+    /**
+     * Calls {@link #external(int...)}.
+     *
+     * @deprecated Use {@link #external(int...)}.
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public ClusterPlan outside(int... ids) {
+        return external(ids);
+    }
+
     /** Uses the bundles of an unpacked distribution. The default is the one named by {@link #DISTRIBUTION_PROPERTY}. */
     public ClusterPlan distribution(Path directory) {
         bundles = NodeBundles.ofDistribution(directory);
@@ -195,6 +206,17 @@ public final class ClusterPlan {
     public ClusterPlan timeout(Duration duration) {
         timeout = duration;
         return this;
+    }
+
+    /**
+     * Calls {@link #timeout(Duration)}.
+     *
+     * @deprecated Use {@link #timeout(Duration)}.
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public ClusterPlan patience(Duration duration) {
+        return timeout(duration);
     }
 
     /**
@@ -252,9 +274,8 @@ public final class ClusterPlan {
             String directory = System.getProperty(DISTRIBUTION_PROPERTY);
             if (directory == null) {
                 throw new IllegalStateException(
-                        "No bundles for the nodes: neither distribution() nor bundles() was called,"
-                                + " and the system property " + DISTRIBUTION_PROPERTY
-                                + " is not set, expected the folder of an unpacked distribution.");
+                        "The nodes have no bundles. Call distribution() or bundles(), or set the system property "
+                                + DISTRIBUTION_PROPERTY + " to the directory of an unpacked distribution.");
             }
             chosen = NodeBundles.ofDistribution(Path.of(directory));
         }

@@ -131,6 +131,13 @@ final class FaultInjectingTransport implements TransportProvider {
             }
         }
 
+        /** Receives the report from a transport that was compiled against 0.2.0. */
+        @Override
+        @SuppressWarnings("deprecation")
+        public void refused(TransportLink link, String reason) {
+            portClosed(link, reason);
+        }
+
         /** Returns the wrapper of a real link, or null if there is none. */
         @SuppressWarnings("ReferenceEquality") // Links are compared by identity.
         private @Nullable Link find(TransportLink link) {

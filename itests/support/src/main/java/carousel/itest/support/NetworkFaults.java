@@ -32,8 +32,8 @@ final class NetworkFaults {
         for (Set<Integer> side : sides) {
             for (int node : side) {
                 if (!seen.add(node)) {
-                    throw new IllegalArgumentException(
-                            "Node " + node + " is on two sides of the partition " + sides + ", expected on one.");
+                    throw new IllegalArgumentException("Node " + node + " is on two sides of the partition " + sides
+                            + ". List each node only once.");
                 }
             }
             copies.add(Set.copyOf(side));
@@ -82,11 +82,11 @@ final class NetworkFaults {
     public String toString() {
         Snapshot now = cut;
         if (now.equals(NONE)) {
-            return "nothing is cut";
+            return "no network faults";
         }
         String sides = now.sides.isEmpty()
                 ? ""
-                : "parted into "
+                : "partitioned into "
                         + now.sides.stream()
                                 .map(side -> new TreeSet<>(side).toString())
                                 .collect(Collectors.joining(" and "))

@@ -66,7 +66,7 @@ final class NodeBundles {
         Path jars = directory.resolve("bundles");
         if (!Files.isDirectory(jars)) {
             throw new IllegalArgumentException(
-                    "The distribution " + directory + " has no folder \"bundles\", expected an unpacked distribution.");
+                    directory + " is not an unpacked distribution: it has no directory \"bundles\".");
         }
         Properties levels = startLevels();
         for (String settings : List.of("defaults", "etc")) {

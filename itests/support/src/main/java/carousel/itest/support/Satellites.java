@@ -55,7 +55,7 @@ final class Satellites {
                 : ServiceLoader.load(SatelliteHost.class, Satellites.class.getClassLoader())
                         .findFirst()
                         .orElseThrow(() -> new IllegalStateException(
-                                "Nothing on the class path runs satellites, expected carousel.itest.satellites."));
+                                "Satellites need the library carousel.itest.satellites on the class path."));
     }
 
     List<TestSatellite> all() {
@@ -81,7 +81,7 @@ final class Satellites {
         all.stream()
                 .filter(TestSatellite::isRunning)
                 .forEach(satellite -> counts.merge(satellite.parent(), 1, Integer::sum));
-        return "satellites by their parents: " + counts;
+        return "satellites per parent: " + counts;
     }
 
     void close() {

@@ -188,7 +188,7 @@ public final class TestCluster implements AutoCloseable {
             return this;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("Interrupted while the nodes started.", e);
+            throw new IllegalStateException("Interrupted while starting the nodes.", e);
         } finally {
             starters.shutdown();
         }
@@ -204,8 +204,7 @@ public final class TestCluster implements AutoCloseable {
         TestNode node = node(id);
         checkNotExternal(node);
         if (closed || node.isRunning()) {
-            throw new IllegalStateException(
-                    closed ? "The cluster is closed." : "Node " + id + " runs, expected one that was stopped.");
+            throw new IllegalStateException(closed ? "The cluster is closed." : "Node " + id + " is already running.");
         }
         stopFramework(node); // A node that exited by itself may still be stopping.
         try {
@@ -219,7 +218,7 @@ public final class TestCluster implements AutoCloseable {
             node.framework(started, killed);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("Interrupted while " + node + " started.", e);
+            throw new IllegalStateException("Interrupted while starting " + node + ".", e);
         }
     }
 
@@ -250,7 +249,7 @@ public final class TestCluster implements AutoCloseable {
 
     private void checkNotExternal(TestNode node) {
         if (plan.external().contains(node.id())) {
-            throw new IllegalStateException(node + " is outside of this cluster: who started it stops it.");
+            throw new IllegalStateException(node + " is external, so the test cluster cannot start or stop it.");
         }
     }
 
@@ -264,7 +263,7 @@ public final class TestCluster implements AutoCloseable {
             node.markStopped();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("Interrupted while " + node + " stopped.", e);
+            throw new IllegalStateException("Interrupted while stopping " + node + ".", e);
         }
     }
 
@@ -296,14 +295,14 @@ public final class TestCluster implements AutoCloseable {
             throw new IllegalStateException("The configuration was not changed: " + e.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("Interrupted while the configuration was changed.", e);
+            throw new IllegalStateException("Interrupted while reloading the configuration.", e);
         }
     }
 
     private static void reload(TestNode node) throws ExecutionException, TimeoutException, InterruptedException {
         ReloadResult result = node.service(Cfg.class).reload().get(RELOAD_SECONDS, TimeUnit.SECONDS);
         if (!result.isApplied()) {
-            throw new IllegalStateException(node + " did not take the configuration: " + result.problems());
+            throw new IllegalStateException(node + " rejected the configuration: " + result.problems());
         }
     }
 
@@ -345,6 +344,17 @@ public final class TestCluster implements AutoCloseable {
         faults.restoreLink(node(id).id(), checkLink(link));
     }
 
+    /**
+     * Calls {@link #restoreLink}.
+     *
+     * @deprecated Use {@link #restoreLink}.
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public void mendLink(int id, int link) {
+        restoreLink(id, link);
+    }
+
     private static int checkLink(int link) {
         if (link < 0 || link >= LoopbackNetwork.MAX_LINKS) {
             throw new IllegalArgumentException(
@@ -383,7 +393,7 @@ public final class TestCluster implements AutoCloseable {
                 .filter(node -> node.isRunning() || !plan.external().contains(node.id()))
                 .toList();
         Await.until(
-                "nodes " + expected + " are the members of one ring",
+                "nodes " + expected + " to form a ring",
                 plan.timeout(),
                 () -> areOneRing(queried, expected),
                 () -> describe(queried));
@@ -412,7 +422,7 @@ public final class TestCluster implements AutoCloseable {
     public void awaitQuorum(int id, boolean quorate) {
         TestNode node = node(id);
         Await.until(
-                node + (quorate ? " is quorate" : " is not quorate"),
+                node + (quorate ? " to be quorate" : " to lose quorum"),
                 plan.timeout(),
                 () -> {
                     QuorumState state = node.quorum();
@@ -431,7 +441,7 @@ public final class TestCluster implements AutoCloseable {
     public void awaitLink(int id, int peer, int link, boolean connected) {
         TestNode node = node(id);
         Await.until(
-                "link " + link + " of " + node + " to " + node(peer) + (connected ? " is up" : " is down"),
+                "link " + link + " of " + node + " to " + node(peer) + (connected ? " to be up" : " to be down"),
                 plan.timeout(),
                 () -> {
                     NodeStatus status = node.status();
@@ -461,7 +471,7 @@ public final class TestCluster implements AutoCloseable {
     /** Waits until every running satellite has a parent. */
     public void awaitSatellites() {
         Await.until(
-                "each satellite has a parent",
+                "every satellite to have a parent",
                 plan.timeout(),
                 satellites::areAttached,
                 () -> satellites.describe() + "; " + describe(nodes));
@@ -497,8 +507,8 @@ public final class TestCluster implements AutoCloseable {
             deleteDirectories();
         } catch (IOException e) {
             if (failure == null) {
-                failure =
-                        new IllegalStateException("The folder " + directory + " is not removed: " + e.getMessage(), e);
+                failure = new IllegalStateException(
+                        "Cannot delete the directory " + directory + ": " + e.getMessage(), e);
             }
         }
         if (failure != null) {
@@ -516,7 +526,7 @@ public final class TestCluster implements AutoCloseable {
         if (plan.external().isEmpty()) {
             deleteRecursively(directory);
         } else {
-            Runtime.getRuntime().addShutdownHook(new Thread(this::deleteAtExit, "carousel-test-folder"));
+            Runtime.getRuntime().addShutdownHook(new Thread(this::deleteAtExit, "carousel-test-cleanup"));
         }
     }
 
@@ -524,7 +534,7 @@ public final class TestCluster implements AutoCloseable {
         try {
             deleteRecursively(directory);
         } catch (IOException e) {
-            System.err.println("The folder " + directory + " is not removed: " + e.getMessage());
+            System.err.println("Cannot delete the directory " + directory + ": " + e.getMessage());
         }
     }
 

@@ -74,13 +74,14 @@ public final class TestNode {
      */
     public <T> T service(Class<T> type) {
         Await.until(
-                name() + " has a service " + type.getName(),
+                name() + " to have the service " + type.getName(),
                 timeout,
                 () -> services.find(type) != null,
                 this::describe);
         T found = services.find(type);
         if (found == null) {
-            throw new AssertionError("The service " + type.getName() + " of " + name() + " came and left.");
+            throw new AssertionError(
+                    "The service " + type.getName() + " of " + name() + " was unregistered just after it appeared.");
         }
         return found;
     }
@@ -122,8 +123,8 @@ public final class TestNode {
     String describe() {
         NodeFramework running = framework;
         if (running != null && running.exitStatus().isPresent()) {
-            return name() + " ended by itself with status "
-                    + running.exitStatus().getAsInt() + " (its log, by SLF4J, says why)";
+            return name() + " exited with status " + running.exitStatus().getAsInt()
+                    + " (see its SLF4J log for the reason)";
         }
         try {
             String bundleFailures =
@@ -131,7 +132,7 @@ public final class TestNode {
             return name() + " is " + services.describe() + bundleFailures;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return name() + " was not asked";
+            return name() + " could not be queried, because this thread was interrupted";
         }
     }
 

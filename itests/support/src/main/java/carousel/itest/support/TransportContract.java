@@ -96,7 +96,7 @@ public abstract class TransportContract {
     protected final void await(String what, Callable<Boolean> condition) throws Exception {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (!run(condition)) {
-            assertTrue(System.nanoTime() - end < 0, what + " not within " + TIMEOUT_SECONDS + " s");
+            assertTrue(System.nanoTime() - end < 0, "Timed out after " + TIMEOUT_SECONDS + " s waiting until " + what);
             Thread.onSpinWait();
         }
     }
@@ -135,7 +135,7 @@ public abstract class TransportContract {
     /** Waits for the next packet, and fails the test on timeout. */
     protected static PacketRecorder.Packet take(PacketRecorder listener) throws InterruptedException {
         PacketRecorder.Packet packet = listener.packets.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        assertNotNull(packet, "no packet within " + TIMEOUT_SECONDS + " s");
+        assertNotNull(packet, "No packet arrived within " + TIMEOUT_SECONDS + " s");
         return packet;
     }
 

@@ -53,8 +53,8 @@ class ClusterPlanTest {
         try (LoopbackNetwork one = LoopbackNetwork.reserve(3, 1);
                 LoopbackNetwork other = LoopbackNetwork.reserve(3, 1)) {
             assertNotEquals(one.address(1, 0), other.address(1, 0));
-            assertNull(one.place(other.address(1, 0)), "a stranger");
-            assertNull(one.place(InetAddress.getByAddress(new byte[16])), "a stranger");
+            assertNull(one.place(other.address(1, 0)), "not an address of this cluster");
+            assertNull(one.place(InetAddress.getByAddress(new byte[16])), "not an address of this cluster");
         }
     }
 

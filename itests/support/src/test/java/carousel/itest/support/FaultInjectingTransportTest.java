@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Node 1's transport with a link to node 2, over one that only notes what it is given. */
+/** Tests node 1's transport with a link to node 2. The wrapped transport only records its calls. */
 class FaultInjectingTransportTest {
     private final List<String> events = new ArrayList<>();
     private final NetworkFaults faults = new NetworkFaults();
@@ -52,7 +52,7 @@ class FaultInjectingTransportTest {
         events.clear();
         link.send(ByteBuffer.allocate(3), 3);
         real.listener.received(ByteBuffer.allocate(4), address(2));
-        real.listener.portClosed(real, "nobody there");
+        real.listener.portClosed(real, "Connection refused");
     }
 
     @Test
@@ -99,13 +99,20 @@ class FaultInjectingTransportTest {
         assertEquals(List.of("too long"), events);
     }
 
-    /** Provider, endpoint and link in one. */
+    @Test
+    @SuppressWarnings("deprecation")
+    void forwardsClosedPortFromTransportOfEarlierRelease() {
+        real.listener.refused(real, "Connection refused");
+        assertEquals(List.of("refused"), events);
+    }
+
+    /** Acts as the provider, its endpoint and its link. */
     private final class RecordingTransport implements TransportProvider, TransportEndpoint, TransportLink {
         private TransportListener listener = new RecordingListener();
 
         @Override
         public String name() {
-            return "noting";
+            return "recording";
         }
 
         @Override

@@ -16,7 +16,7 @@ class NetworkFaultsTest {
 
     private boolean isCut(int one, int other, int link) {
         boolean cut = faults.isCut(new Place(one, link), new Place(other, link));
-        assertEquals(cut, faults.isCut(new Place(other, link), new Place(one, link)), "both ways alike");
+        assertEquals(cut, faults.isCut(new Place(other, link), new Place(one, link)), "the same in both directions");
         return cut;
     }
 
@@ -45,7 +45,7 @@ class NetworkFaultsTest {
         assertTrue(isCut(1, 3, 0));
         assertFalse(isCut(1, 3, 1));
         assertTrue(isCut(2, 3, 1));
-        assertEquals("parted into [2] and the rest, link 0 of node 1 is cut", faults.toString());
+        assertEquals("partitioned into [2] and the rest, link 0 of node 1 is cut", faults.toString());
     }
 
     @Test
@@ -57,7 +57,7 @@ class NetworkFaultsTest {
         assertTrue(isCut(1, 2, 1));
         faults.heal();
         assertFalse(isCut(1, 2, 1));
-        assertEquals("nothing is cut", faults.toString());
+        assertEquals("no network faults", faults.toString());
     }
 
     @Test

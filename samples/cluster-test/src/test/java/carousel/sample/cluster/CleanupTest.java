@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Timeout;
 /** A closed cluster leaves neither threads nor files. */
 @Timeout(180)
 class CleanupTest {
-    /** Threads that wait a while for more work: JNA's cleaner 30 s; the JVM's own for child processes (JNA starts one) a minute. */
+    /**
+     * Idle threads that exit later by themselves: JNA's cleaner after 30 s, and the JDK's process reaper after a
+     * minute.
+     */
     private static final Set<String> LINGERING_THREADS = Set.of("JNA Cleaner", "process reaper");
 
     private static final long TIMEOUT_MILLIS = 30_000;

@@ -27,7 +27,7 @@ import org.ops4j.pax.exam.spi.reactors.ExamReactorStrategy;
 import org.ops4j.pax.exam.spi.reactors.PerClass;
 import org.osgi.framework.BundleContext;
 
-/** A test inside of a node's framework: node 1 is pax-exam's container, nodes 2 and 3 are its peers. */
+/** Runs inside a node's OSGi framework. Node 1 is Pax Exam's container, and nodes 2 and 3 are its peers. */
 @RunWith(PaxExam.class)
 @ExamReactorStrategy(PerClass.class)
 public class InjectedCpgTest {
@@ -41,7 +41,7 @@ public class InjectedCpgTest {
 
     private TestCluster cluster;
 
-    /** The container's bundles and its node. */
+    /** Configures the container to run node 1. */
     @Configuration
     public Option[] configuration() {
         return options(
@@ -62,7 +62,7 @@ public class InjectedCpgTest {
         cluster.close();
     }
 
-    /** A message goes from a peer to the injected service, and a partition parts this node too. */
+    /** The injected service receives a peer's message, and a partition also affects the container's node. */
     @Test
     public void receivesFromPeersAndLosesQuorumWhenPartitioned() throws Exception {
         CompletableFuture<String> received = new CompletableFuture<>();

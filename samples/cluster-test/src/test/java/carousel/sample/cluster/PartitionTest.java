@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Three nodes of which one is cut off: it may not go on, the others may, and messages reach it again when the network is whole. */
+/** Partitions and kills nodes of a three-node cluster. */
 @Timeout(60)
 class PartitionTest {
     private static final long TIMEOUT_SECONDS = 10;
@@ -51,7 +51,7 @@ class PartitionTest {
             cluster.awaitQuorum(3, true);
             inbox.awaitMembers(2);
             send(writer, "after");
-            assertEquals("after", inbox.next(), "what was said while it was away does not come later");
+            assertEquals("after", inbox.next(), "messages sent during the partition are not delivered later");
             assertNull(inbox.messages.poll());
         }
     }
@@ -73,7 +73,7 @@ class PartitionTest {
                 .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** What a member hears. */
+    /** Records the messages and group sizes that a member sees. */
     private static final class Inbox implements GroupListener {
         private final BlockingQueue<String> messages = new LinkedBlockingQueue<>();
         private final BlockingQueue<Integer> sizes = new LinkedBlockingQueue<>();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.osgi.framework.Bundle;
 
-/** Two nodes for several tests; what else can be steered. */
+/** Shares one two-node cluster among several tests, which show the other ways to control it. */
 @Timeout(60)
 class SharedClusterTest {
     @RegisterExtension
@@ -47,7 +47,7 @@ class SharedClusterTest {
         cluster.awaitQuorum(1, false);
         cluster.awaitQuorum(2, false);
         cluster.reconfigure(plan -> plan.links(3));
-        cluster.awaitLink(1, 2, 2, false); // it is there, at both ends
+        cluster.awaitLink(1, 2, 2, false); // The new link exists on both nodes, but is down.
         cluster.awaitLink(2, 1, 2, false);
         cluster.heal();
         cluster.awaitLink(1, 2, 2, true);
@@ -78,10 +78,10 @@ class SharedClusterTest {
             AssertionError error = assertThrows(AssertionError.class, () -> cluster.awaitMembership(1, 2));
             String message = String.valueOf(error.getMessage());
             assertTrue(
-                    message.startsWith(
-                            "Within 1000 ms it did not come to be that nodes [1, 2] are the members of one ring. Instead: node1 is "),
+                    message.startsWith("Timed out after 1000 ms waiting for nodes [1, 2] to form a ring."
+                            + " Current state: node1 is "),
                     message);
-            assertTrue(message.endsWith("; parted into [1] and [2] and the rest."), message);
+            assertTrue(message.endsWith("; partitioned into [1] and [2] and the rest."), message);
         }
     }
 
@@ -106,7 +106,7 @@ class SharedClusterTest {
         cluster.awaitRing();
     }
 
-    /** One of node 1's. */
+    /** Returns a bundle of node 1. */
     private static Bundle bundle(TestCluster cluster, String symbolicName) {
         return Arrays.stream(cluster.node(1).context().getBundles())
                 .filter(bundle -> bundle.getSymbolicName().equals(symbolicName))
@@ -114,11 +114,11 @@ class SharedClusterTest {
                 .orElseThrow();
     }
 
-    /** Of node 1's link 0 to node 2. */
+    /** Returns the statistics of node 1's link 0 to node 2. */
     private static LinkStatistics linkToPeer(TestCluster cluster) {
         NodeStatus status = cluster.node(1).status();
         long deadlineNanos = System.nanoTime() + 10_000_000_000L;
-        while (status == null) { // its loop is busy
+        while (status == null) { // The node's event loop is busy.
             assertTrue(System.nanoTime() - deadlineNanos < 0, "node 1 does not answer");
             status = cluster.node(1).status();
         }

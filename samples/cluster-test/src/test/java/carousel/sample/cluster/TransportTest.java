@@ -4,7 +4,7 @@ import carousel.itest.support.TransportContract;
 import carousel.sample.transport.tcp.TcpTransport;
 import org.junit.jupiter.api.Timeout;
 
-/** A transport of somebody's own, held against all that a node relies on. */
+/** Shows how to check a custom transport against the contract that a node relies on. */
 @Timeout(60)
 class TransportTest extends TransportContract {
     TransportTest() {
