@@ -5,17 +5,17 @@
   <parent><groupId>carousel</groupId><artifactId>carousel</artifactId><version>0.3.0</version><relativePath>../..</relativePath></parent>
   <artifactId>carousel.embedded</artifactId>
   <name>Carousel Embedded</name>
-  <description>A cluster node in a Java program: this one dependency, and no OSGi to know</description>
+  <description>Runs a cluster node inside a Java application</description>
   <properties><japicmp.skip>false</japicmp.skip><maven.javadoc.skip>false</maven.javadoc.skip></properties>
   <dependencies>
     <dependency><groupId>carousel</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.blocks</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.framework</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <!-- without what they bring: older copies of the framework's API -->
+    <!-- The exclusions remove older copies of the OSGi API. -->
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.log</artifactId>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
-    <!-- what a node is made of -->
+    <!-- the bundles of a node -->
     <dependency><groupId>carousel</groupId><artifactId>carousel.config</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.loop</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.knet</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
@@ -40,7 +40,7 @@
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.util.promise</artifactId><scope>runtime</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
-    <!-- part of a node where a program has them, too -->
+    <!-- used only if the application also depends on them -->
     <dependency><groupId>carousel</groupId><artifactId>carousel.totemudp</artifactId><version>${project.version}</version><scope>runtime</scope><optional>true</optional></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.transport.sctp</artifactId><version>${project.version}</version><scope>runtime</scope><optional>true</optional></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.compression.zstd</artifactId><version>${project.version}</version><scope>runtime</scope><optional>true</optional></dependency>

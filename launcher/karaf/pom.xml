@@ -5,10 +5,10 @@
   <parent><groupId>carousel</groupId><artifactId>carousel.cnf</artifactId><version>0.3.0</version><relativePath>../../cnf</relativePath></parent>
   <artifactId>carousel.karaf</artifactId>
   <name>Carousel for Karaf</name>
-  <description>Features of Apache Karaf, and the bundle that stands in for Carousel's launcher there</description>
+  <description>Features for Apache Karaf, and the bundle that replaces Carousel's launcher there</description>
   <dependencies>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.framework</artifactId><scope>provided</scope></dependency>
-    <!-- what the features name -->
+    <!-- the bundles that the features list -->
     <dependency><groupId>carousel</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.blocks</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.compression.bzip2</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
@@ -45,7 +45,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- target/system: all of it as Karaf's folder of that name has it, for a Karaf without this machine's Maven repository -->
+        <!-- Copies the artifacts to target/system in Karaf's layout, for a Karaf that cannot use the local Maven repository. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions><execution><id>system</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
           <configuration><includeScope>runtime</includeScope><useRepositoryLayout>true</useRepositoryLayout><outputDirectory>${project.build.directory}/system</outputDirectory></configuration>

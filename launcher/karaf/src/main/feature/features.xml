@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Start levels: the engine comes after all that a node is made of, and before applications, which have 80. -->
+<!-- The engine starts after the node's other bundles and before applications, which have start level 80. -->
 <features name="carousel-${project.version}" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">
-  <feature name="carousel" version="${project.version}" description="A node of a Corosync cluster, and the commands carousel:*">
+  <feature name="carousel" version="${project.version}" description="A Corosync-compatible cluster node and the carousel:* commands">
     <configfile finalname="${karaf.etc}/corosync.conf">mvn:carousel/carousel.karaf/${project.version}/conf/corosync</configfile>
     <config name="org.apache.karaf.command.acl.carousel">
       cpgtool = viewer
@@ -12,7 +12,7 @@
       watch = viewer
       * = admin
     </config>
-    <!-- Only where Karaf has no Declarative Services yet: its own feature scr is not in its archive, and would take a network. -->
+    <!-- Installed only if Karaf has no Declarative Services. Karaf's own scr feature would need a download. -->
     <bundle start-level="30" dependency="true">mvn:org.osgi/org.osgi.service.component/1.5.1</bundle>
     <bundle start-level="30" dependency="true">mvn:org.apache.felix/org.apache.felix.scr/${scr.version}</bundle>
     <bundle start-level="55">mvn:io.netty/netty-common/${netty.version}</bundle>
@@ -43,7 +43,7 @@
     <bundle start-level="65">mvn:carousel/carousel.engine/${project.version}</bundle>
   </feature>
 
-  <feature name="carousel-ipc" version="${project.version}" description="The sockets of Corosync's tools, Pacemaker and other programs in C">
+  <feature name="carousel-ipc" version="${project.version}" description="The sockets for Corosync's tools, Pacemaker and other C clients">
     <feature version="${project.version}">carousel</feature>
     <bundle start-level="55" dependency="true">mvn:net.java.dev.jna/jna/${jna.version}</bundle>
     <bundle start-level="60">mvn:carousel/carousel.native/${project.version}</bundle>
@@ -61,7 +61,7 @@
     <bundle start-level="70">mvn:carousel/carousel.metrics/${project.version}</bundle>
   </feature>
 
-  <feature name="carousel-compression" version="${project.version}" description="The compression models besides zlib">
+  <feature name="carousel-compression" version="${project.version}" description="The compression models other than zlib">
     <feature version="${project.version}">carousel</feature>
     <bundle start-level="55" dependency="true">mvn:at.yawk.lz4/lz4-java/${lz4.version}</bundle>
     <bundle start-level="55" dependency="true">mvn:com.github.luben/zstd-jni/${zstd.version}</bundle>

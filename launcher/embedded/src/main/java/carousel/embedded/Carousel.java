@@ -10,7 +10,7 @@ import java.time.Duration;
  *
  * <pre>{@code
  * try (ClusterNode node = Carousel.join("orders", "10.0.0.1", "10.0.0.2", "10.0.0.3")) {
- *     node.awaitMembers(3);
+ *     node.awaitMembers(3); // Waits for the nodes. The listener learns when their sessions join the group.
  *     CpgSession chat = node.cpg().join("chat", listener);
  *     chat.multicast(ByteBuffer.wrap("hello".getBytes(UTF_8)));
  *     // Keep the node open for as long as it should send and receive.

@@ -55,7 +55,7 @@ public final class ClusterNode implements AutoCloseable {
         ClusterNode node = new ClusterNode(run(name, configuration, home, inRing), home, timeout);
         boolean ready = false;
         try {
-            node.framework.await(inRing, timeout.toMillis(), "The node did not come into a ring");
+            node.framework.await(inRing, timeout.toMillis(), "The node did not join a ring");
             node.checkAddresses();
             if (closeAtExit) {
                 Runtime.getRuntime().addShutdownHook(node.exitHook);
@@ -126,8 +126,8 @@ public final class ClusterNode implements AutoCloseable {
         NodeStatus status = status();
         for (LinkStatus link : status.links()) {
             if (link.isAddressTaken()) {
-                throw new IllegalStateException("Node " + status.nodeName() + " cannot have its address: "
-                        + link.problem() + ". End the other node or Corosync daemon there, or choose another port.");
+                throw new IllegalStateException("Node " + status.nodeName() + " cannot bind its address: "
+                        + link.problem() + ". Stop the node or Corosync daemon that uses it, or choose another port.");
             }
         }
     }
@@ -176,7 +176,7 @@ public final class ClusterNode implements AutoCloseable {
         try {
             NodeStatus status = services.status();
             if (status == null) {
-                throw unavailable("has no status");
+                throw unavailable("did not report its status");
             }
             return status;
         } catch (InterruptedException e) {
@@ -199,8 +199,8 @@ public final class ClusterNode implements AutoCloseable {
 
     private IllegalStateException unavailable(String problem) {
         if (framework.exitStatus().isPresent()) {
-            return new IllegalStateException("The node ended by itself with status "
-                    + framework.exitStatus().getAsInt() + ": its log, by SLF4J, says why.");
+            return new IllegalStateException("The node exited with status "
+                    + framework.exitStatus().getAsInt() + ". See its SLF4J log for the reason.");
         }
         return new IllegalStateException(
                 "The node " + problem + (framework.context() == null ? ": it was closed." : "."));
@@ -217,8 +217,9 @@ public final class ClusterNode implements AutoCloseable {
         try {
             while (!hasMembers(count)) {
                 if (System.nanoTime() - deadlineNanos > 0) {
-                    throw new IllegalStateException("Within " + timeout.toMillis() + " ms there were not " + count
-                            + " members in a ring. The node is " + services.describe() + ".");
+                    throw new IllegalStateException(
+                            "Timed out after " + timeout.toMillis() + " ms waiting for a ring of " + count
+                                    + " nodes. The node is " + services.describe() + ".");
                 }
                 Thread.sleep(POLL_MILLIS);
             }
@@ -251,7 +252,7 @@ public final class ClusterNode implements AutoCloseable {
             if (bundle != null) {
                 uninstall(bundle);
             }
-            throw new IllegalStateException("The bundle " + jar + " is not started: " + e.getMessage(), e);
+            throw new IllegalStateException("Cannot start the bundle " + jar + ": " + e.getMessage(), e);
         }
     }
 
@@ -259,7 +260,7 @@ public final class ClusterNode implements AutoCloseable {
         try {
             bundle.uninstall();
         } catch (BundleException e) {
-            LOG.warn("{} is not uninstalled: {}", bundle.getLocation(), e.getMessage());
+            LOG.warn("Cannot uninstall the bundle {}: {}", bundle.getLocation(), e.getMessage());
         }
     }
 
@@ -271,7 +272,7 @@ public final class ClusterNode implements AutoCloseable {
     public BundleContext context() {
         BundleContext context = framework.context();
         if (context == null) {
-            throw unavailable("does not run");
+            throw unavailable("is not running");
         }
         return context;
     }

@@ -46,8 +46,8 @@ final class LocalMember {
         List<Member> localMembers =
                 members.stream().filter(member -> isLocal(member.name())).toList();
         if (localMembers.isEmpty()) {
-            throw new IllegalStateException("This machine has none of the addresses " + all
-                    + ", expected the address of this program among them.");
+            throw new IllegalStateException(
+                    "This machine has none of the addresses " + all + ". Add one of its addresses to the members.");
         }
         if (localMembers.size() == 1) {
             return new LocalMember(localMembers.get(0), null);
@@ -60,7 +60,7 @@ final class LocalMember {
         }
         throw new IllegalStateException("Port " + port + " is in use at each of this machine's addresses "
                 + localMembers.stream().map(Member::name).collect(Collectors.joining(", "))
-                + ", expected one without a node.");
+                + ". Stop one of the nodes or choose another port.");
     }
 
     private static boolean isLocal(String address) {
@@ -90,7 +90,7 @@ final class LocalMember {
         try {
             socket.close();
         } catch (IOException e) {
-            throw new AssertionError("a socket that was never connected has nothing to lose", e);
+            throw new AssertionError("closing an unconnected socket failed", e);
         }
     }
 

@@ -65,7 +65,7 @@ public final class LoopbackCluster implements AutoCloseable {
                 try {
                     nodes.add(start.get());
                 } catch (ExecutionException e) {
-                    failure = new IllegalStateException("Not all nodes start: " + e.getCause(), e);
+                    failure = new IllegalStateException("A node failed to start: " + e.getCause(), e);
                 }
             }
             if (failure != null) {
@@ -73,7 +73,7 @@ public final class LoopbackCluster implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("Interrupted while the nodes started.", e);
+            throw new IllegalStateException("Interrupted while starting the nodes.", e);
         } finally {
             starters.shutdown();
         }

@@ -36,7 +36,7 @@ final class NettyPreload implements SynchronousBundleListener {
                 Class.forName(name);
             } catch (ClassNotFoundException | LinkageError e) {
                 // A different Netty version. If the class is really needed, its user reports the error.
-                LoggerFactory.getLogger(Carousel.class).debug("{} is not loaded ahead", name, e);
+                LoggerFactory.getLogger(Carousel.class).debug("Cannot preload {}", name, e);
             }
         }
     }

@@ -70,7 +70,7 @@ public final class NodeBuilder {
         List<String> ordered = new ArrayList<>(List.of(addresses));
         ordered.sort(NaturalOrder.INSTANCE);
         if (ordered.isEmpty()) {
-            throw new IllegalArgumentException("The cluster has no members, expected the addresses of all.");
+            throw new IllegalArgumentException("No members were given. Pass the addresses of all nodes.");
         }
         for (int i = 0; i < ordered.size(); i++) {
             member(i + 1, ordered.get(i));
@@ -88,7 +88,7 @@ public final class NodeBuilder {
      */
     public NodeBuilder member(int id, String... addresses) {
         if (id < 1 || members.containsKey(id)) {
-            throw new IllegalArgumentException("The member's id is " + id + ", expected one from 1 that no other has.");
+            throw new IllegalArgumentException("The node id " + id + " is invalid. Ids must be unique and at least 1.");
         }
         if (addresses.length == 0) {
             throw new IllegalArgumentException("Member " + id + " has no address, expected one for each link.");
@@ -168,8 +168,11 @@ public final class NodeBuilder {
     }
 
     /**
-     * Sets the directory for the files that outlive the node: its last ring number, its configuration and its key. The
-     * default is a temporary directory that is deleted when the node closes.
+     * Sets the directory for the files that outlive the node: its last ring number, its configuration and its key. Each
+     * node needs its own directory. The default is a temporary directory that is deleted when the node closes.
+     *
+     * <p>Set this if you use fencing tokens. They are derived from the ring number, so without a persistent directory
+     * they can go backwards after all nodes restart.
      */
     public NodeBuilder state(Path directory) {
         state = directory;
@@ -180,6 +183,17 @@ public final class NodeBuilder {
     public NodeBuilder timeout(Duration duration) {
         timeout = duration;
         return this;
+    }
+
+    /**
+     * Calls {@link #timeout}.
+     *
+     * @deprecated Use {@link #timeout}.
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public NodeBuilder patience(Duration duration) {
+        return timeout(duration);
     }
 
     /**
@@ -219,7 +233,8 @@ public final class NodeBuilder {
             configuration = write(home.directory());
         } catch (IOException e) {
             home.close();
-            throw new IllegalStateException("The node's folder " + home.directory() + " cannot be used: " + e + ".", e);
+            throw new IllegalStateException(
+                    "Cannot write to the state directory " + home.directory() + ": " + e + ".", e);
         }
         return ClusterNode.start(self.member().name(), configuration, home, timeout, closeAtExit);
     }

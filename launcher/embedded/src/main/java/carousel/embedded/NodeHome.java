@@ -34,7 +34,7 @@ final class NodeHome implements AutoCloseable {
                     : Files.createDirectories(chosen).toAbsolutePath();
         } catch (IOException e) {
             throw new IllegalStateException(
-                    "The node has no folder for its state: " + e + ". NodeBuilder.state chooses another one.", e);
+                    "Cannot create the state directory: " + e + ". Choose another with NodeBuilder.state.", e);
         }
     }
 
@@ -57,7 +57,7 @@ final class NodeHome implements AutoCloseable {
                 deleteRecursively(directory);
             }
         } catch (IOException e) {
-            LOG.warn("The folder {} is not removed: {}", directory, e.toString());
+            LOG.warn("Cannot delete the directory {}: {}", directory, e.toString());
         }
     }
 

@@ -45,7 +45,7 @@ class ClusterNodeTest {
         network.close();
     }
 
-    /** What a member hears, in its order. */
+    /** Joins the group, sends a message and returns the queue of received messages. */
     private static BlockingQueue<String> join(ClusterNode node, String text) {
         BlockingQueue<String> received = new LinkedBlockingQueue<>();
         CpgSession session = node.cpg()
@@ -61,8 +61,9 @@ class ClusterNodeTest {
         return String.valueOf(received.poll(30, TimeUnit.SECONDS));
     }
 
-    /** One after the other, so that each has the same story behind its join. */
+    /** The listeners join before any message is sent, so that all of them receive the same sequence. */
     @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // The test checks that every message is delivered.
     void deliversMessagesInSameOrderOnAllNodes() throws InterruptedException {
         try (LoopbackCluster cluster = Carousel.loopback(3)) {
             List<BlockingQueue<String>> all = cluster.nodes().stream()
@@ -80,7 +81,7 @@ class ClusterNodeTest {
             for (ClusterNode node : cluster.nodes()) {
                 CpgSession session = node.cpg().join("chat", (sender, message) -> {});
                 for (int i = 0; i < 100; i++) {
-                    var unused = session.multicast(ByteBuffer.wrap((node.id() + "." + i).getBytes(UTF_8)));
+                    session.multicast(ByteBuffer.wrap((node.id() + "." + i).getBytes(UTF_8)));
                 }
             }
             for (int i = 0; i < 300; i++) {
@@ -95,7 +96,7 @@ class ClusterNodeTest {
         }
     }
 
-    /** As a program does that is started several times on one machine. */
+    /** Simulates an application that is started several times on one machine. */
     @Test
     void applicationsOnOneMachineTakeNextFreeAddress() {
         String[] addresses = {two, one};
@@ -133,7 +134,7 @@ class ClusterNodeTest {
         }
     }
 
-    /** With the crypto model that the file does not name. */
+    /** The file names no crypto model, so this also tests the default one. */
     @Test
     void startsFromCorosyncConf() throws IOException, InterruptedException {
         Path key = Files.write(directory.resolve("authkey"), new byte[256]);
@@ -173,7 +174,17 @@ class ClusterNodeTest {
         assertTrue(error.contains("status 8") && error.contains("version"), error);
     }
 
-    /** Else the node would be alone and look well. */
+    @Test
+    @SuppressWarnings("deprecation")
+    void deprecatedPatienceSetsTimeout() {
+        NodeBuilder builder =
+                Carousel.cluster("alone").members(one, two).local(one).timeout(Duration.ofSeconds(30));
+        String error = String.valueOf(assertThrows(IllegalStateException.class, builder.patience(Duration.ZERO)::join)
+                .getMessage());
+        assertTrue(error.contains("did not join a ring"), error);
+    }
+
+    /** Without this check, the node would look healthy but stay alone. */
     @Test
     void errorNamesAddressInUse() throws IOException {
         InetSocketAddress address = new InetSocketAddress(network.address(1, 0), 5405);
@@ -198,7 +209,7 @@ class ClusterNodeTest {
         assertThrows(IllegalArgumentException.class, () -> Carousel.join("twice", "10.0.0.1", "10.0.0.1"));
     }
 
-    /** Threads that only wait for more work end by themselves: of the common pool and of child processes. */
+    /** Ignores the idle threads of the common pool and the process reaper, which exit by themselves. */
     @Test
     void closeStopsAllThreadsAndKeepsStateDirectory() throws IOException, InterruptedException {
         Path state = directory.resolve("state");

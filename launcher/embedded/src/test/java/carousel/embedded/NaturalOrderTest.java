@@ -17,7 +17,7 @@ class NaturalOrderTest {
                         .toList());
     }
 
-    /** Else two programs could order the same list differently. */
+    /** Otherwise two applications could sort the same list differently. */
     @Test
     void differentStringsAreNeverEqual() {
         assertNotEquals(0, NaturalOrder.INSTANCE.compare("10.0.0.1", "10.0.0.01"));

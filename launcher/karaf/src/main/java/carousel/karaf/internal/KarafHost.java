@@ -47,9 +47,13 @@ public final class KarafHost implements BundleActivator {
                     bundle.stop(Bundle.STOP_TRANSIENT);
                 }
             }
-            LOG.warn("The node has ended with status {}; \"bundle:start {}\" starts it again.", status, ENGINE);
+            LOG.warn("The node stopped with status {}. Run \"bundle:start {}\" to restart it.", status, ENGINE);
         } catch (BundleException | IllegalStateException e) {
-            LOG.error("The node is to end with status {}, but {} does not stop: {}", status, ENGINE, e.getMessage());
+            LOG.error(
+                    "The node must stop with status {}, but stopping the bundle {} failed: {}",
+                    status,
+                    ENGINE,
+                    e.getMessage());
         }
     }
 
