@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <!-- Programs of docs/java.md, in a plain project: no parent, and one dependency. -->
+  <!-- The samples of docs/java.md. This is a standalone project, so you can copy it. -->
   <groupId>carousel.sample</groupId>
   <artifactId>carousel.sample.java</artifactId>
   <version>0.3.0</version>
@@ -22,7 +22,7 @@
 
   <dependencies>
     <dependency><groupId>carousel</groupId><artifactId>carousel.embedded</artifactId></dependency>
-    <!-- where the log goes; any other provider of SLF4J 2 does -->
+    <!-- Prints the node's log. Any SLF4J 2 provider works. -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>2.0.20</version><scope>runtime</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>6.1.3</version><scope>test</scope></dependency>
   </dependencies>
@@ -35,7 +35,7 @@
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
       <plugin>
-        <!-- all in one jar: java -jar target/samples.jar ADDRESS... -->
+        <!-- Builds one executable jar: java -jar target/samples.jar ADDRESS... -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId><version>3.6.2</version>
         <executions><execution><phase>package</phase><goals><goal>shade</goal></goals>
           <configuration>
@@ -46,7 +46,7 @@
               <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
               <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                 <mainClass>carousel.sample.java.FirstMessage</mainClass>
-                <!-- Netty's native sockets, without a warning of newer Javas -->
+                <!-- Prevents the warning of Java 24 and newer about Netty's native code. -->
                 <manifestEntries><Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access></manifestEntries>
               </transformer>
             </transformers>

@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <!-- A workspace of its own, as "./carousel new-provider" writes it: no parent, and of Carousel nothing but carousel.api. -->
+  <!-- A standalone workspace, like those of "./carousel new-provider". It depends only on carousel.api. -->
   <groupId>carousel.sample</groupId>
   <artifactId>carousel.sample.map</artifactId>
   <version>0.3.0</version>
@@ -14,7 +14,7 @@
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
   </properties>
 
-  <!-- Where carousel.api is found outside of Carousel's own build: "./carousel new-provider api DIR" puts it there. -->
+  <!-- Outside Carousel's own build, run "./carousel new-provider api DIR" to put carousel.api into lib. -->
   <repositories>
     <repository>
       <id>carousel-api</id>
@@ -28,7 +28,7 @@
     <dependency><groupId>carousel</groupId><artifactId>carousel.api</artifactId><version>${carousel.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>osgi.annotation</artifactId><version>8.1.0</version><scope>provided</scope></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.component.annotations</artifactId><version>1.5.1</version><scope>provided</scope>
-      <!-- the annotations alone -->
+      <!-- only the annotations are needed -->
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>6.1.3</version><scope>test</scope></dependency>
   </dependencies>
@@ -39,7 +39,7 @@
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version></plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-      <!-- Writes the manifest that makes the jar a bundle, out of bnd.bnd and the annotations. -->
+      <!-- Generates the bundle's manifest from bnd.bnd and the annotations. -->
       <plugin>
         <groupId>biz.aQute.bnd</groupId><artifactId>bnd-maven-plugin</artifactId><version>7.3.0</version>
         <executions><execution><id>bnd</id><goals><goal>bnd-process</goal></goals></execution></executions>

@@ -3,7 +3,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>carousel</groupId><artifactId>carousel.cnf</artifactId><version>0.3.0</version><relativePath>../../cnf</relativePath></parent>
-  <!-- In the samples folder of each distribution; "carousel demo" installs it into its nodes. -->
+  <!-- Shipped in the samples directory of each distribution. "carousel demo" deploys it to its nodes. -->
   <artifactId>carousel.sample.savings</artifactId>
   <dependencies>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>

@@ -27,24 +27,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes in programs of users: one jar of everything, without a distribution. */
+/** Tests embedded nodes in applications that are packaged as one jar and need no distribution. */
 @Timeout(300)
 class EmbeddedIT {
     private static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin/java").toString();
 
-    /** Of {@code samples/java}, merged by maven-shade. */
+    /** The jar that maven-shade builds from {@code samples/java}. */
     private static final Path SAMPLES = Path.of(System.getProperty("samples.jar"));
 
     private static final int MESSAGES = 300;
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    /** They share a machine, and take its addresses in turn. */
+    /** The applications share one machine, and each takes the next free address. */
     @Essential
     @Test
-    void threeProgramsOfOneJarHearTheSameInTheSameOrder() throws Exception {
+    void threeApplicationsReceiveMessagesInSameOrder() throws Exception {
         List<String> addresses = List.of("127.41.0.1", "127.41.0.2", "127.41.0.3");
         List<Process> programs = new ArrayList<>();
         try {
@@ -52,15 +52,15 @@ class EmbeddedIT {
                 List<String> command = new ArrayList<>(List.of(JAVA, "-jar", SAMPLES.toString()));
                 command.addAll(addresses);
                 programs.add(new ProcessBuilder(command)
-                        .redirectOutput(folder.resolve("output" + i).toFile())
-                        .redirectError(folder.resolve("errors" + i).toFile())
+                        .redirectOutput(directory.resolve("output" + i).toFile())
+                        .redirectError(directory.resolve("errors" + i).toFile())
                         .start());
             }
             List<String> first = null;
             for (int i = 0; i < programs.size(); i++) {
                 assertTrue(programs.get(i).waitFor(90, TimeUnit.SECONDS), "program " + i + " ends: " + errors(i));
                 assertEquals(0, programs.get(i).exitValue(), errors(i));
-                List<String> output = Files.readAllLines(folder.resolve("output" + i));
+                List<String> output = Files.readAllLines(directory.resolve("output" + i));
                 first = first == null ? output : first;
                 assertEquals(first, output);
             }
@@ -73,10 +73,10 @@ class EmbeddedIT {
         }
     }
 
-    /** Spring Boot keeps each jar whole inside its own, and reads them with a class loader of its own. */
+    /** Spring Boot nests the dependency jars inside its own and loads them with a custom class loader. */
     @Test
-    void aJarOfSpringBootGreetsAndLeavesWhenSpringClosesItsBeans() throws Exception {
-        Path log = folder.resolve("boot.log");
+    void springBootApplicationJoinsAndLeavesCleanly() throws Exception {
+        Path log = directory.resolve("boot.log");
         Process boot = new ProcessBuilder(
                         JAVA,
                         "-XX:TieredStopAtLevel=1",
@@ -88,7 +88,7 @@ class EmbeddedIT {
                 .start();
         Process plain = new ProcessBuilder(
                         JAVA, "-XX:TieredStopAtLevel=1", "-jar", SAMPLES.toString(), "127.42.0.1", "127.42.0.2")
-                .redirectError(folder.resolve("errors0").toFile())
+                .redirectError(directory.resolve("errors0").toFile())
                 .start();
         try {
             assertTrue(plain.waitFor(90, TimeUnit.SECONDS), Files.readString(log));
@@ -102,8 +102,8 @@ class EmbeddedIT {
                     () -> assertEquals(greetings, found("hello from .*", log)));
             boot.destroy();
             assertTrue(boot.waitFor(90, TimeUnit.SECONDS));
-            List<String> life = List.of("runs on epoll", "The ring took the goodbye", "exiting normally");
-            assertEquals(life, found(String.join("|", life), log), Files.readString(log));
+            List<String> milestones = List.of("runs on epoll", "Sent the goodbye message", "exiting normally");
+            assertEquals(milestones, found(String.join("|", milestones), log), Files.readString(log));
         } finally {
             boot.destroyForcibly();
             plain.destroyForcibly();
@@ -119,12 +119,15 @@ class EmbeddedIT {
     }
 
     private String errors(int program) throws Exception {
-        return Files.readString(folder.resolve("errors" + program));
+        return Files.readString(directory.resolve("errors" + program));
     }
 
-    /** With encrypted traffic, and a crypto model that is the distributions' alone. A bundle that comes later makes it a member of the group. */
+    /**
+     * Uses encryption with the model nss, whose bundle an embedded node lacks. A bundle that is installed at run time
+     * joins the group.
+     */
     @Test
-    void aProgramIsAMemberAmongRealDaemons() throws Exception {
+    void joinsRingOfCorosyncDaemons() throws Exception {
         Optional<String> missing = NamespaceRing.missing(2);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         RealCluster cluster = new RealCluster(
@@ -140,19 +143,19 @@ class EmbeddedIT {
                 "--crypto-model",
                 "nss");
         try {
-            Path program = RealCluster.buildPeer(folder);
-            GroupPeer own = new CpgPeer(cluster, 3, embeddedPeer(), "mixed", folder.resolve("own.log"));
+            Path program = RealCluster.buildPeer(directory);
+            GroupPeer own = new CpgPeer(cluster, 3, embeddedPeer(), "mixed", directory.resolve("own.log"));
             cluster.awaitMembers("1,2,3");
-            GroupPeer real = new CpgPeer(cluster, 1, program, "mixed", folder.resolve("real.log"));
+            GroupPeer real = new CpgPeer(cluster, 1, program, "mixed", directory.resolve("real.log"));
             own.awaitMembers(2, NamespaceRing.PATIENCE);
             own.send(MESSAGES, 1, "1500,=70000");
             real.send(MESSAGES, 2, "1500,=70000");
             own.awaitCount(2 * MESSAGES, NamespaceRing.PATIENCE);
             real.awaitCount(2 * MESSAGES, NamespaceRing.PATIENCE);
             own.messages().assertSameAs(real.messages());
-            own.close(); // by a signal: the node leaves in order
+            own.close(); // Sends a signal, so the node leaves cleanly.
             cluster.awaitMembers("1,2");
-            Await.until("the real member hears of its leave", NamespaceRing.PATIENCE, () -> {
+            Await.until("the C client sees it leave", NamespaceRing.PATIENCE, () -> {
                 String last = Files.readAllLines(real.log()).stream()
                         .filter(line -> line.startsWith("C 1 "))
                         .reduce("", (before, line) -> line);
@@ -164,7 +167,7 @@ class EmbeddedIT {
         }
     }
 
-    /** A program that is started as {@code cpgpeer} is. */
+    /** Writes a script that runs an embedded node and takes the same arguments as {@code cpgpeer}. */
     private Path embeddedPeer() throws Exception {
         String classPath = SAMPLES
                 + File.pathSeparator
@@ -173,7 +176,7 @@ class EmbeddedIT {
                         .getCodeSource()
                         .getLocation()
                         .toURI());
-        Path script = folder.resolve("embeddedpeer");
+        Path script = directory.resolve("embeddedpeer");
         Files.writeString(
                 script,
                 "#!/bin/sh\nexec " + JAVA + " -cp " + classPath + " carousel.itests.fixture.traffic.EmbeddedPeer"

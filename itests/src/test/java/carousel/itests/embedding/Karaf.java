@@ -15,26 +15,29 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** Apache Karaf as it is released, with Carousel's artifacts in its folder {@code system} and no other repository. Used by its console. */
+/**
+ * Runs an unmodified Apache Karaf and controls it through its console. Carousel's artifacts are in its {@code system}
+ * directory, and it has no other repository.
+ */
 final class Karaf {
-    static final Duration PATIENCE = Duration.ofSeconds(90);
+    static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private static final Path BUILT = Path.of(System.getProperty("karaf.dir"));
     private static final String PROMPT = "karaf@root()>";
 
     private final Path home;
-    private final List<String> inside;
+    private final List<String> namespacePrefix;
     private Process process;
     private int commands;
 
     /**
-     * Unpacks it.
+     * Unpacks Karaf.
      *
-     * @param inside the words that run a program in its network
+     * @param namespacePrefix the command prefix that runs a program in Karaf's network namespace
      */
-    Karaf(Path home, List<String> inside) throws IOException, InterruptedException {
+    Karaf(Path home, List<String> namespacePrefix) throws IOException, InterruptedException {
         this.home = Files.createDirectories(home);
-        this.inside = inside;
+        this.namespacePrefix = namespacePrefix;
         program("tar", "xf", BUILT.resolve("karaf.tar.gz").toString(), "--strip-components=1", "-C", home.toString());
         program("cp", "-r", BUILT.resolve("system").toString(), home.toString());
         append(
@@ -53,42 +56,42 @@ final class Karaf {
     }
 
     void start() throws IOException, InterruptedException {
-        ProcessBuilder builder = beside(file("bin/karaf").toString());
+        ProcessBuilder builder = inNamespace(file("bin/karaf").toString());
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("EXTRA_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
         process = builder.redirectOutput(file("console").toFile()).start();
-        Await.until("Karaf prompts", PATIENCE, () -> console().contains(PROMPT));
+        Await.until("Karaf prompts", TIMEOUT, () -> console().contains(PROMPT));
         await("system:start-level", "Level 100");
     }
 
-    /** Types a line, and answers what it printed. */
+    /** Runs a shell command and returns its output. */
     String shell(String line) throws IOException, InterruptedException {
         int begin = console().length();
-        // An unknown command is answered also while Karaf has no others yet, and to a user of any role.
+        // An unknown command marks the end of the output, because it works during startup and for every role.
         String mark = "end" + ++commands;
         String end = "Command not found: " + mark;
         process.getOutputStream().write((line + "\n" + mark + "\n").getBytes(UTF_8));
         process.getOutputStream().flush();
-        Await.until("Karaf is done with " + line, PATIENCE, () -> console().indexOf(end + "\n", begin) >= 0);
+        Await.until("Karaf is done with " + line, TIMEOUT, () -> console().indexOf(end + "\n", begin) >= 0);
         String all = console();
-        return answer(line, all.substring(all.lastIndexOf('\n', begin) + 1, all.lastIndexOf(end)));
+        return output(line, all.substring(all.lastIndexOf('\n', begin) + 1, all.lastIndexOf(end)));
     }
 
     /**
-     * What a command printed. The terminal's echo is in lines that end with a carriage return. Another thread draws the prompt again when a command has
-     * ended, at times so late that the next one's answer follows in the same line.
+     * Extracts a command's output. Lines that end with a carriage return are the terminal's echo. Another thread
+     * redraws the prompt after each command, sometimes so late that it precedes the next output on the same line.
      */
-    private static String answer(String line, String console) {
+    private static String output(String line, String console) {
         return console.replaceAll("(?dm)^.*\r\n", "")
                 .replaceAll("\r?" + Pattern.quote(PROMPT) + " *(" + Pattern.quote(line) + ")?", "")
                 .strip();
     }
 
-    /** Types a line until its answer has a text. */
+    /** Repeats a command until its output contains the text. */
     void await(String line, String text) throws InterruptedException {
-        Await.untilHolds(line + " says " + text, PATIENCE, () -> {
-            String answer = shell(line);
-            assertTrue(answer.contains(text), answer);
+        Await.untilHolds(line + " prints " + text, TIMEOUT, () -> {
+            String output = shell(line);
+            assertTrue(output.contains(text), output);
         });
     }
 
@@ -100,24 +103,24 @@ final class Karaf {
         return Files.readString(file("data/log/karaf.log"));
     }
 
-    /** Runs a program beside Karaf, which must succeed, and answers what it printed. */
-    String program(String... words) throws IOException, InterruptedException {
-        Process program = beside(words).start();
+    /** Runs a program in Karaf's network namespace, checks that it succeeds and returns its output. */
+    String program(String... arguments) throws IOException, InterruptedException {
+        Process program = inNamespace(arguments).start();
         String output = new String(program.getInputStream().readAllBytes(), UTF_8);
         assertEquals(0, program.waitFor(), output);
         return output;
     }
 
-    private ProcessBuilder beside(String... words) {
-        List<String> command = new ArrayList<>(inside);
-        command.addAll(List.of(words));
+    private ProcessBuilder inNamespace(String... arguments) {
+        List<String> command = new ArrayList<>(namespacePrefix);
+        command.addAll(List.of(arguments));
         return new ProcessBuilder(command).redirectErrorStream(true);
     }
 
-    /** Ends it as Ctrl-D does. */
+    /** Stops Karaf like Ctrl-D. */
     void stop() throws IOException, InterruptedException {
         process.getOutputStream().close();
-        assertTrue(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS), "Karaf ends");
+        assertTrue(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "Karaf ends");
     }
 
     void kill() throws InterruptedException {

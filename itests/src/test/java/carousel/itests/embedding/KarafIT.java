@@ -23,14 +23,14 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows docs/karaf.md step by step, in one Karaf that becomes the third node beside two real daemons. */
+/** Follows docs/karaf.md step by step, in one Karaf that joins two Corosync daemons as the third node. */
 @Timeout(300)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class KarafIT {
     private static final String FURTHER_FEATURES = "carousel-ipc carousel-metrics carousel-compression";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static RealCluster cluster;
     private static Karaf karaf;
@@ -47,7 +47,7 @@ class KarafIT {
                 "3",
                 "--crypto",
                 "aes256/sha256");
-        karaf = new Karaf(folder.resolve("karaf"), cluster.inside(3));
+        karaf = new Karaf(directory.resolve("karaf"), cluster.inside(3));
         karaf.start();
         karaf.await("feature:repo-add " + System.getProperty("karaf.features"), "Adding feature url");
         assertEquals("", karaf.shell("feature:install carousel"));
@@ -65,39 +65,40 @@ class KarafIT {
 
     @Test
     @Order(1)
-    void theFeatureAloneIsAClusterOfOne() throws Exception {
+    void featureStartsOneNodeCluster() throws Exception {
         awaitMembers(1);
-        assertHas("The event loop runs on epoll", karaf.log());
+        assertContains("The event loop runs on epoll", karaf.log());
         assertTrue(Files.exists(karaf.file("data/carousel/ringid_1")));
         assertEquals(
                 "",
                 karaf.program("find", karaf.file("data/carousel").toString(), "-type", "s"),
                 "no shell besides Karaf's");
-        assertHas("unrecognized option '--nonsense'", karaf.shell("carousel:ring --nonsense"));
+        assertContains("unrecognized option '--nonsense'", karaf.shell("carousel:ring --nonsense"));
     }
 
     @Test
     @Order(2)
-    void aWrongFileStopsTheNodeAndNotKaraf() throws Exception {
+    void invalidConfigurationStopsOnlyTheNode() throws Exception {
         Files.writeString(karaf.file("etc/corosync.conf"), "totem {\n    version: 2\n    token: soon\n}\n");
         karaf.shell("bundle:restart carousel.engine");
-        awaitLog("The node has ended with status 8");
-        assertHas("corosync.conf:3", karaf.log());
+        awaitLog("The node stopped with status 8");
+        assertContains("corosync.conf:3", karaf.log());
         assertEquals("Resolved", karaf.shell("bundle:status carousel.engine"));
     }
 
     @Test
     @Order(3)
-    void withTheFileOfAClusterItTalksToDaemons() throws Exception {
+    void exchangesMessagesWithCorosyncDaemons() throws Exception {
         karaf.program("cp", "/etc/corosync/corosync.conf", karaf.file("etc").toString());
         karaf.shell("bundle:start carousel.engine");
         awaitMembers(3);
-        GroupPeer real = new CpgPeer(cluster, 1, RealCluster.buildPeer(folder), "chat", folder.resolve("real.log"));
+        GroupPeer real =
+                new CpgPeer(cluster, 1, RealCluster.buildPeer(directory), "chat", directory.resolve("real.log"));
         try {
             karaf.shell("carousel:cpg join chat");
-            real.awaitMembers(2, Karaf.PATIENCE);
+            real.awaitMembers(2, Karaf.TIMEOUT);
             karaf.shell("carousel:cpg send chat hello");
-            real.awaitCount(1, Karaf.PATIENCE);
+            real.awaitCount(1, Karaf.TIMEOUT);
         } finally {
             real.close();
         }
@@ -105,21 +106,21 @@ class KarafIT {
 
     @Test
     @Order(4)
-    void furtherFeaturesComeWhileTheNodeRuns() throws Exception {
-        long starts = startsOfTheNode();
+    void installsFurtherFeaturesWithoutRestart() throws Exception {
+        long starts = countNodeStarts();
         assertEquals("", karaf.shell("feature:install -r " + FURTHER_FEATURES));
         awaitToolsAndMetrics();
         String providers = karaf.shell("carousel:providers").replaceAll(" +", " ");
         for (String model : List.of("bzip2", "lz4", "lzma", "lzo2", "zstd")) {
-            assertHas("compression " + model + " ", providers);
+            assertContains("compression " + model + " ", providers);
         }
-        assertEquals(starts, startsOfTheNode());
+        assertEquals(starts, countNodeStarts());
     }
 
     @Test
     @Order(5)
-    void aBundleOfAUserRunsFromKarafsDeployFolder() throws Exception {
-        Path jar = Files.copy(Path.of(System.getProperty("map.jar")), folder.resolve("map.jar"));
+    void runsUserBundleFromDeployDirectory() throws Exception {
+        Path jar = Files.copy(Path.of(System.getProperty("map.jar")), directory.resolve("map.jar"));
         Files.move(jar, karaf.file("deploy/map.jar"));
         karaf.await("carousel:map put colour red", "done");
         assertEquals("red", karaf.shell("carousel:map get colour"));
@@ -129,19 +130,19 @@ class KarafIT {
 
     @Test
     @Order(6)
-    void aShutdownByCorosyncsToolEndsTheNodeAlone() throws Exception {
+    void cfgtoolShutdownStopsOnlyTheNode() throws Exception {
         karaf.program("corosync-cfgtool", "-H");
-        awaitLog("The node has ended with status 0");
+        awaitLog("The node stopped with status 0");
         cluster.awaitMembers("1,2");
         assertEquals("Resolved", karaf.shell("bundle:status carousel.engine"));
     }
 
     @Test
     @Order(7)
-    void theFeaturesGoAndComeAgain() throws Exception {
+    void uninstallsAndReinstallsFeatures() throws Exception {
         assertEquals("", karaf.shell("feature:uninstall carousel " + FURTHER_FEATURES));
         String threads = karaf.shell("shell:threads --list");
-        assertHas("FelixStartLevel", threads);
+        assertContains("FelixStartLevel", threads);
         assertFalse(threads.contains("carousel-"), threads);
         assertEquals("", karaf.shell("feature:install -r " + FURTHER_FEATURES));
         awaitToolsAndMetrics();
@@ -149,16 +150,17 @@ class KarafIT {
 
     @Test
     @Order(8)
-    void theNodeStartsWithKarafWhereAViewerOnlyLooks() throws Exception {
+    void startsWithKarafAndRestrictsViewerRole() throws Exception {
         karaf.stop();
-        assertHas("Corosync Cluster Engine exiting normally", karaf.log());
-        karaf.append("etc/system.properties", "karaf.local.roles=viewer", "carousel.state=" + folder.resolve("state"));
+        assertContains("Corosync Cluster Engine exiting normally", karaf.log());
+        karaf.append(
+                "etc/system.properties", "karaf.local.roles=viewer", "carousel.state=" + directory.resolve("state"));
         karaf.start();
         awaitToolsAndMetrics();
-        assertTrue(Files.exists(folder.resolve("state/ringid_3")));
+        assertTrue(Files.exists(directory.resolve("state/ringid_3")));
         karaf.await("carousel:ring", "OPERATIONAL");
-        assertHas("Command not found", karaf.shell("carousel:shutdown --force"));
-        assertHas("Command not found", karaf.shell("carousel:cmapctl -s colour str red"));
+        assertContains("Command not found", karaf.shell("carousel:shutdown --force"));
+        assertContains("Command not found", karaf.shell("carousel:cmapctl -s colour str red"));
     }
 
     private static void awaitMembers(int count) throws InterruptedException {
@@ -166,26 +168,26 @@ class KarafIT {
     }
 
     private static void awaitToolsAndMetrics() throws InterruptedException {
-        Await.untilHolds("Corosync's tool and Prometheus see the cluster", Karaf.PATIENCE, () -> {
-            assertHas("Total votes:      3", karaf.program("corosync-quorumtool", "-s"));
+        Await.untilHolds("Corosync's tool and Prometheus see the cluster", Karaf.TIMEOUT, () -> {
+            assertContains("Total votes:      3", karaf.program("corosync-quorumtool", "-s"));
             String request =
                     "exec 3<> /dev/tcp/127.0.0.1/9664; printf 'GET /metrics HTTP/1.0\\r\\nHost: localhost:9664\\r\\n\\r\\n' >&3; cat <&3";
-            assertHas("\ncorosync_quorate 1", karaf.program("timeout", "20", "bash", "-c", request));
+            assertContains("\ncorosync_quorate 1", karaf.program("timeout", "20", "bash", "-c", request));
         });
     }
 
     private static void awaitLog(String text) throws InterruptedException {
-        Await.until("Karaf's log has " + text, Karaf.PATIENCE, () -> karaf.log().contains(text));
+        Await.until("Karaf's log has " + text, Karaf.TIMEOUT, () -> karaf.log().contains(text));
     }
 
-    private static long startsOfTheNode() throws Exception {
+    private static long countNodeStarts() throws Exception {
         return karaf.log()
                 .lines()
                 .filter(line -> line.endsWith(") starting up"))
                 .count();
     }
 
-    private static void assertHas(String expected, String text) {
+    private static void assertContains(String expected, String text) {
         assertTrue(text.contains(expected), () -> "expected \"" + expected + "\" in:\n" + text);
     }
 }

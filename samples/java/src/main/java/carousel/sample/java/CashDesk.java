@@ -16,7 +16,7 @@ public final class CashDesk implements AutoCloseable {
 
     private void quorumChanged(QuorumState state) {
         open = state.quorate();
-        System.out.println(open ? "open, with nodes " + state.members() : "closed: most nodes are out of reach");
+        System.out.println(open ? "open, with nodes " + state.members() : "closed: this node has no quorum");
     }
 
     public boolean isOpen() {

@@ -33,13 +33,14 @@ public final class GuestBook implements StateMachine {
         return lines;
     }
 
-    public static void main(String[] addresses) {
+    public static void main(String[] addresses) throws InterruptedException {
         GuestBook book = new GuestBook();
         try (ClusterNode node = Carousel.join("inn", addresses);
                 ReplicatedState state = ReplicatedState.join(node.cpg(), "guests", addresses.length, book)) {
             state.ready().join();
             state.submit(UTF_8.encode(node.name() + " was here")).join();
             System.out.print(book.lines());
+            Thread.currentThread().join(); // Keep running, because the other members need a majority.
         }
     }
 }

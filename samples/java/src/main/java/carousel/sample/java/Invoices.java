@@ -3,24 +3,32 @@ package carousel.sample.java;
 import carousel.blocks.ClusterLock;
 import carousel.embedded.Carousel;
 import carousel.embedded.ClusterNode;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
  * Shows a lock with a fencing token: one process at a time writes invoices. The archive rejects a former holder once it
  * has seen a newer token.
+ *
+ * <p>Pass a state directory and then the addresses of all members. Each process needs its own directory. Tokens are
+ * derived from the ring id that is stored there, so they could go backwards after a restart without it.
  */
 public final class Invoices {
     private Invoices() {}
 
-    /** The protected resource. A real database would store the highest token in a row of its own. */
+    /**
+     * Stands for the protected resource. A real one, such as a database, is shared by all processes and stores the
+     * highest token together with its data.
+     */
     public static final class Archive {
         private final List<String> invoices = new ArrayList<>();
         private long highestToken;
 
         public synchronized void write(long token, String invoice) {
             if (token < highestToken) {
-                throw new IllegalStateException("Somebody else has the lock: " + invoice + " is not written.");
+                throw new IllegalStateException("Cannot write " + invoice + ": another process has acquired the lock.");
             }
             highestToken = token;
             invoices.add(invoice);
@@ -31,13 +39,24 @@ public final class Invoices {
         }
     }
 
-    public static void main(String[] addresses) {
+    public static void main(String[] arguments) throws InterruptedException {
+        if (arguments.length < 2) {
+            System.err.println("Usage: Invoices STATE_DIRECTORY ADDRESS...");
+            System.exit(2);
+        }
+        Path stateDirectory = Path.of(arguments[0]);
+        String[] addresses = Arrays.copyOfRange(arguments, 1, arguments.length);
         Archive archive = new Archive();
-        try (ClusterNode node = Carousel.join("office", addresses);
-                ClusterLock lock = ClusterLock.join(node.cpg(), "invoices", addresses.length);
-                ClusterLock.Holding held = lock.acquire().join()) {
-            archive.write(held.token(), "invoice of " + node.name());
-            System.out.println(archive.invoices());
+        try (ClusterNode node = Carousel.cluster("office")
+                        .members(addresses)
+                        .state(stateDirectory)
+                        .join();
+                ClusterLock lock = ClusterLock.join(node.cpg(), "invoices", addresses.length)) {
+            try (ClusterLock.Holding held = lock.acquire().join()) {
+                archive.write(held.token(), "invoice of " + node.name());
+                System.out.println("wrote " + archive.invoices() + " with token " + held.token());
+            }
+            Thread.currentThread().join(); // Keep running, because the other members need a majority.
         }
     }
 }

@@ -14,13 +14,14 @@ public final class Prices {
         while (true) {
             Optional<String> before = prices.get(article);
             long after = before.map(Long::parseLong).orElse(0L) + cents;
-            if (prices.replace(article, before, Optional.of(Long.toString(after))).join()) {
+            if (prices.replace(article, before, Optional.of(Long.toString(after)))
+                    .join()) {
                 return after;
             }
         }
     }
 
-    public static void main(String[] addresses) {
+    public static void main(String[] addresses) throws InterruptedException {
         try (ClusterNode node = Carousel.join("market", addresses);
                 ReplicatedMap prices = ReplicatedMap.join(
                         node.cpg(),
@@ -29,6 +30,7 @@ public final class Prices {
                         (article, price) -> System.out.println(article + " " + price.orElse("is sold out")))) {
             prices.ready().join();
             raise(prices, "bread", 1);
+            Thread.currentThread().join(); // Keep running, because the other members need a majority.
         }
     }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Three nodes in this JVM. */
+/** Tests the samples on a cluster of three nodes in this JVM. */
 @Timeout(120)
 class SamplesTest {
     private LoopbackCluster cluster;
@@ -41,7 +41,7 @@ class SamplesTest {
     private static void await(String what, BooleanSupplier condition) throws InterruptedException {
         long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - endNanos < 0, "not in time: " + what);
+            assertTrue(System.nanoTime() - endNanos < 0, "timed out waiting for: " + what);
             Thread.sleep(10);
         }
     }
@@ -53,7 +53,7 @@ class SamplesTest {
             GuestBook book = new GuestBook();
             books.add(book);
             ReplicatedState state = ReplicatedState.join(node.cpg(), "guests", 3, book);
-            if (node.id() > 1) { // two are most
+            if (node.id() > 1) { // Two members are a majority.
                 state.ready().get(30, TimeUnit.SECONDS);
                 state.submit(UTF_8.encode("node " + node.id())).get(30, TimeUnit.SECONDS);
             }
@@ -86,12 +86,12 @@ class SamplesTest {
         Invoices.Archive archive = new Invoices.Archive();
         ClusterLock one = ClusterLock.join(cluster.node(1).cpg(), "invoices", 3);
         ClusterLock two = ClusterLock.join(cluster.node(2).cpg(), "invoices", 3);
-        ClusterLock.join(cluster.node(3).cpg(), "invoices", 3); // with two, most are there when the first is gone
+        ClusterLock.join(cluster.node(3).cpg(), "invoices", 3); // This member keeps a majority after node 1 has left.
         ClusterLock.Holding first = one.acquire().get(30, TimeUnit.SECONDS);
         archive.write(first.token(), "first");
         CompletableFuture<ClusterLock.Holding> next = two.acquire();
         assertFalse(next.isDone());
-        cluster.node(1).close(); // with the lock, and one that has not understood writes on
+        cluster.node(1).close(); // The holder leaves, and later writes with its old token.
         archive.write(next.get(30, TimeUnit.SECONDS).token(), "second");
         assertThrows(IllegalStateException.class, () -> archive.write(first.token(), "late"));
         assertEquals(List.of("first", "second"), archive.invoices());
@@ -100,9 +100,8 @@ class SamplesTest {
 
     @Test
     void lowestMemberLeadsOnlyWhileQuorate() throws InterruptedException {
-        List<Leader> all = cluster.nodes().stream()
-                .map(node -> new Leader(node, "bridge"))
-                .toList();
+        List<Leader> all =
+                cluster.nodes().stream().map(node -> new Leader(node, "bridge")).toList();
         CashDesk desk = new CashDesk(cluster.node(3));
         await("node 1 leads", () -> all.get(0).isLeader());
         await("alone", () -> !all.get(1).isLeader() && !all.get(2).isLeader() && desk.isOpen());

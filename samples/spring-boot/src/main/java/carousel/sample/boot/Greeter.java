@@ -65,7 +65,7 @@ public class Greeter {
     DisposableBean farewell(CpgSession hall) {
         return () -> {
             hall.multicast(UTF_8.encode("goodbye")).get(20, TimeUnit.SECONDS);
-            LOG.info("The ring took the goodbye.");
+            LOG.info("Sent the goodbye message.");
         };
     }
 }

@@ -18,10 +18,10 @@ public final class MapCommand {
     private static final long TIMEOUT_SECONDS = 30;
 
     private static final String USAGE = """
-            carousel:map                 all keys and values
-            carousel:map get KEY         one value
-            carousel:map put KEY VALUE   sets a key on all nodes, and waits until this one has it
-            carousel:map remove KEY      removes a key on all nodes, likewise""";
+            carousel:map                 lists all keys and values
+            carousel:map get KEY         prints one value
+            carousel:map put KEY VALUE   sets a key on all nodes, and waits until this node has applied it
+            carousel:map remove KEY      removes a key on all nodes, and waits in the same way""";
 
     private final ReplicatedMap map;
 
@@ -44,7 +44,7 @@ public final class MapCommand {
             case "put 3" -> await(map.put(arguments[1], arguments[2]));
             case "remove 2" -> await(map.remove(arguments[1]));
             case "--help 1", "-h 1" -> USAGE;
-            default -> throw new IllegalArgumentException("That is not understood.\n" + USAGE);
+            default -> throw new IllegalArgumentException("Invalid arguments. Usage:\n" + USAGE);
         };
     }
 
@@ -56,7 +56,7 @@ public final class MapCommand {
             throw new IllegalStateException(e.getCause().getMessage(), e.getCause());
         } catch (TimeoutException e) {
             throw new IllegalStateException(
-                    "The ring did not take the change within " + TIMEOUT_SECONDS + " s; it may still do.", e);
+                    "The change was not applied within " + TIMEOUT_SECONDS + " s. It may still be applied.", e);
         }
     }
 }

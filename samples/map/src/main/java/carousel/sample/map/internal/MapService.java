@@ -34,7 +34,7 @@ public final class MapService implements ClusterService, ReplicatedMap {
     private static final ByteBuffer NO_PAYLOAD = ByteBuffer.allocate(0);
 
     /** A request that was delivered during the state exchange and is applied after it. */
-    private record DeferredRequest(int senderNodeId, ChangeRequest submit) {}
+    private record DeferredRequest(int senderNodeId, ChangeRequest request) {}
 
     /** Changed on the event loop and read from any thread. Guarded by this. */
     private MapState state = new MapState();
@@ -87,7 +87,8 @@ public final class MapService implements ClusterService, ReplicatedMap {
         context = null;
         syncAbort();
         unsent.clear();
-        waiting.values().forEach(wish -> fail(wish, "The node stops; the change may be made or not."));
+        waiting.values()
+                .forEach(request -> fail(request, "The node is stopping. The change may or may not be applied."));
         waiting.clear();
     }
 
@@ -138,20 +139,20 @@ public final class MapService implements ClusterService, ReplicatedMap {
             }
             node.loop().execute(() -> enqueue(key, value, done));
         } catch (RejectedExecutionException e) {
-            fail(done, "The node does not run.");
+            fail(done, "The node is not running.");
         }
         return done;
     }
 
     private void enqueue(String key, Optional<String> value, CompletableFuture<Void> done) {
         if (context == null) {
-            fail(done, "The node does not run.");
+            fail(done, "The node is not running.");
         } else if (waiting.size() >= MAX_WAITING) {
-            fail(done, waiting.size() + " changes wait for the ring already.");
+            fail(done, waiting.size() + " changes are already pending. Wait for some to complete.");
         } else {
-            long request = ++lastRequest;
-            waiting.put(request, done);
-            unsent.add(new ChangeRequest(request, key, value));
+            long number = ++lastRequest;
+            waiting.put(number, done);
+            unsent.add(new ChangeRequest(number, key, value));
             sendWaiting();
         }
     }
@@ -164,8 +165,8 @@ public final class MapService implements ClusterService, ReplicatedMap {
     }
 
     /** Fails a request asynchronously, because the future's callbacks could block the event loop. */
-    private static void fail(CompletableFuture<Void> wish, String reason) {
-        wish.completeAsync(() -> {
+    private static void fail(CompletableFuture<Void> request, String reason) {
+        request.completeAsync(() -> {
             throw new IllegalStateException(reason);
         });
     }
@@ -173,11 +174,11 @@ public final class MapService implements ClusterService, ReplicatedMap {
     @Override
     public void deliver(int function, int senderNodeId, ByteBuffer message) {
         if (function == MapMessages.CHANGE) {
-            MapMessages.decodeRequest(message).ifPresent(wish -> {
+            MapMessages.decodeRequest(message).ifPresent(request -> {
                 if (exchange == null) {
-                    apply(senderNodeId, wish);
+                    apply(senderNodeId, request);
                 } else {
-                    deferred.add(new DeferredRequest(senderNodeId, wish));
+                    deferred.add(new DeferredRequest(senderNodeId, request));
                 }
             });
         } else if (function == MapMessages.STATE && exchange != null) {
@@ -185,14 +186,14 @@ public final class MapService implements ClusterService, ReplicatedMap {
         }
     }
 
-    private void apply(int senderNodeId, ChangeRequest wish) {
+    private void apply(int senderNodeId, ChangeRequest request) {
         boolean applied;
         synchronized (this) {
-            applied = state.change(wish.key(), wish.value(), senderNodeId);
+            applied = state.change(request.key(), request.value(), senderNodeId);
         }
         ServiceContext node = context;
         CompletableFuture<Void> own =
-                node != null && senderNodeId == node.nodeId() ? waiting.remove(wish.number()) : null;
+                node != null && senderNodeId == node.nodeId() ? waiting.remove(request.number()) : null;
         if (own != null && applied) {
             own.completeAsync(() -> null);
         } else if (own != null) {
@@ -229,9 +230,9 @@ public final class MapService implements ClusterService, ReplicatedMap {
     @Override
     public void syncAbort() {
         exchange = null;
-        List<DeferredRequest> applied = List.copyOf(deferred);
+        List<DeferredRequest> requests = List.copyOf(deferred);
         deferred.clear();
-        applied.forEach(one -> apply(one.senderNodeId(), one.submit()));
+        requests.forEach(one -> apply(one.senderNodeId(), one.request()));
     }
 
     @Override

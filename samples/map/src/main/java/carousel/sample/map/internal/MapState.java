@@ -126,7 +126,7 @@ final class MapState {
             });
             return java.util.Arrays.copyOf(digest.digest(), MapMessages.DIGEST_BYTES);
         } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java has SHA-256", e);
+            throw new AssertionError("every Java runtime supports SHA-256", e);
         }
     }
 }

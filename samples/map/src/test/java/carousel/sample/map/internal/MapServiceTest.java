@@ -44,7 +44,7 @@ class MapServiceTest {
     void appliesChangeOnAllNodesAndCompletesFuture() throws Exception {
         ring.form(1, 2, 3);
         CompletableFuture<Void> put = map(1).put("a", "1");
-        assertFalse(put.isDone(), "not before it has come back in the order");
+        assertFalse(put.isDone(), "not before the change is delivered");
         assertEquals(Optional.empty(), map(1).get("a"));
         ring.deliver(1, 2, 3);
         await(put);
@@ -58,8 +58,8 @@ class MapServiceTest {
     @Test
     void lastDeliveredChangeWinsOnAllNodes() {
         ring.form(1, 2, 3);
-        var unused = map(2).put("a", "two");
-        unused = map(1).put("a", "one");
+        map(2).put("a", "two");
+        map(1).put("a", "one");
         ring.deliver(1, 2, 3);
         assertAll(Map.of("a", "one"));
     }
@@ -92,7 +92,7 @@ class MapServiceTest {
     void joiningNodeReceivesState() {
         ring.form(1, 2);
         for (int i = 0; i < 500; i++) {
-            var unused = map(1).put("key" + i, "v".repeat(i * 3) + i);
+            map(1).put("key" + i, "v".repeat(i * 3) + i);
         }
         ring.deliver(1, 2);
         ring.form(1, 2, 3);
@@ -107,7 +107,7 @@ class MapServiceTest {
     @Test
     void sendsIdenticalStateOnlyOnce() {
         ring.form(1, 2, 3);
-        var unused = map(1).put("a", "v".repeat(8000));
+        map(1).put("a", "v".repeat(8000));
         ring.deliver(1, 2, 3);
         long before = ring.node(1).sentBytes;
         ring.form(1, 2, 3);
@@ -120,7 +120,7 @@ class MapServiceTest {
     void resumesStateTransferAfterBackpressure() {
         ring.form(1);
         for (int i = 0; i < 100; i++) {
-            var unused = map(1).put("key" + i, "v".repeat(5000));
+            map(1).put("key" + i, "v".repeat(5000));
         }
         ring.deliver(1);
         ring.begin(1, 2, 3);
@@ -134,19 +134,19 @@ class MapServiceTest {
     @Test
     void mergeKeepsNewestChangeOfEachKey() {
         ring.form(1, 2, 3);
-        var unused = map(1).put("both", "before");
-        unused = map(1).put("removed", "before");
-        unused = map(1).put("kept", "before");
+        map(1).put("both", "before");
+        map(1).put("removed", "before");
+        map(1).put("kept", "before");
         ring.deliver(1, 2, 3);
 
         ring.form(1, 2);
         ring.form(3);
-        unused = map(3).put("both", "of one change");
-        unused = map(3).put("three", "3");
+        map(3).put("both", "of one change");
+        map(3).put("three", "3");
         ring.deliver(3);
-        unused = map(1).remove("removed");
-        unused = map(2).put("one", "1");
-        unused = map(1).put("both", "of three changes");
+        map(1).remove("removed");
+        map(2).put("one", "1");
+        map(1).put("both", "of three changes");
         ring.deliver(1, 2);
 
         ring.form(1, 2, 3);
@@ -158,9 +158,9 @@ class MapServiceTest {
         ring.form(1, 2, 3);
         ring.form(1, 2);
         ring.form(3);
-        var unused = map(1).put("a", "of 1");
+        map(1).put("a", "of 1");
         ring.deliver(1, 2);
-        unused = map(3).put("a", "of 3");
+        map(3).put("a", "of 3");
         ring.deliver(3);
         ring.form(1, 2, 3);
         assertAll(Map.of("a", "of 3"));
@@ -169,20 +169,20 @@ class MapServiceTest {
     @Test
     void mergeDoesNotRestoreRemovedKey() {
         ring.form(1, 2, 3);
-        var unused = map(1).put("a", "1");
+        map(1).put("a", "1");
         ring.deliver(1, 2, 3);
         ring.form(1, 2);
-        unused = map(1).remove("a");
+        map(1).remove("a");
         ring.deliver(1, 2);
         ring.form(1, 2, 3);
         assertAll(Map.of());
     }
 
-    /** The ring changes again before the end: what was gathered is void, and what was held is not lost. */
+    /** If the ring changes during a synchronisation, the partial state is discarded but deferred requests are kept. */
     @Test
     void abortedSynchronisationDiscardsPartialState() {
         ring.form(1, 2);
-        var unused = map(1).put("a", "1");
+        map(1).put("a", "1");
         ring.deliver(1, 2);
         ring.begin(1, 2, 3);
         ring.process(1, 2, 3);
@@ -196,7 +196,7 @@ class MapServiceTest {
     @Test
     void defersChangesDeliveredDuringSynchronisation() {
         ring.form(1, 2);
-        var unused = map(1).put("a", "1");
+        map(1).put("a", "1");
         ring.deliver(1, 2);
         ring.begin(1, 2, 3);
         ring.inject(2, MapMessages.CHANGE, bytes(new MapMessages.ChangeRequest(77, "a", Optional.of("later"))));
@@ -213,7 +213,7 @@ class MapServiceTest {
         return bytes;
     }
 
-    /** Rings part and meet by chance, with changes everywhere: whenever all are together, all have the same. */
+    /** After random partitions, merges and changes, all nodes of a ring have the same map. */
     @Test
     void convergesAfterRandomPartitions() {
         Random random = new Random(11);
@@ -228,8 +228,11 @@ class MapServiceTest {
                 for (int i = random.nextInt(10); i > 0; i--) {
                     ReplicatedMap writer = map(part[random.nextInt(part.length)]);
                     String key = "key" + random.nextInt(12);
-                    var unused =
-                            random.nextInt(3) == 0 ? writer.remove(key) : writer.put(key, "v" + random.nextInt(99));
+                    if (random.nextInt(3) == 0) {
+                        writer.remove(key);
+                    } else {
+                        writer.put(key, "v" + random.nextInt(99));
+                    }
                 }
                 ring.deliver(part);
                 for (int id : part) {
@@ -249,7 +252,7 @@ class MapServiceTest {
         assertThrows(IllegalArgumentException.class, () -> map(1).put("é".repeat(128), "1"));
         assertThrows(IllegalArgumentException.class, () -> map(1).put("a", "v".repeat(8193)));
         for (int i = 0; i < ReplicatedMap.MAX_KEYS; i++) {
-            var unused = map(1).put("key" + i, "v");
+            map(1).put("key" + i, "v");
         }
         ring.deliver(1, 2, 3);
         CompletableFuture<Void> tooMany = map(2).put("another", "v");
@@ -264,7 +267,7 @@ class MapServiceTest {
         await(fits);
         assertEquals(1000, map(3).snapshot().size());
         for (int i = 0; i < 3000; i++) {
-            var unused = map(1).remove("never" + i);
+            map(1).remove("never" + i);
             ring.deliver(1, 2, 3);
         }
         ring.restart(3);
@@ -275,17 +278,17 @@ class MapServiceTest {
     @Test
     void rejectsChangesBeyondPendingLimit() {
         for (int i = 0; i < ReplicatedMap.MAX_WAITING; i++) {
-            var unused = map(1).put("a", "1");
+            map(1).put("a", "1");
         }
-        assertTrue(failureMessage(map(1).put("a", "1")).contains("wait"));
+        assertTrue(failureMessage(map(1).put("a", "1")).contains("already pending"));
     }
 
     @Test
     void failsPendingChangesWhenNodeStops() {
         CompletableFuture<Void> put = map(1).put("a", "1");
         ring.node(1).service.detach();
-        assertTrue(failureMessage(put).contains("stops"));
-        assertTrue(failureMessage(map(1).put("a", "1")).contains("does not run"));
+        assertTrue(failureMessage(put).contains("is stopping"));
+        assertTrue(failureMessage(map(1).put("a", "1")).contains("is not running"));
     }
 
     @Test

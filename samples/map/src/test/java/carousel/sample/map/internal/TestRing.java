@@ -12,14 +12,17 @@ import java.util.Deque;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Nodes with the service in one or several rings, whose messages come in one order to all of a ring. Everything on the test's thread. */
+/**
+ * Simulates nodes that run the service in one or more rings, with totally ordered delivery within each ring. Everything
+ * runs on the test's thread.
+ */
 final class TestRing {
     private static final int HEADER_BYTES = 16;
 
     private final TreeMap<Integer, Node> nodes = new TreeMap<>();
     private long sequence = 4;
 
-    /** What a node sees of the world. */
+    /** One node, which provides the context and the event loop for its service. */
     final class Node implements ServiceContext, EventLoop {
         final int id;
         final MapService service = new MapService();
@@ -27,7 +30,7 @@ final class TestRing {
         private boolean synchronised;
         private boolean processing;
 
-        /** Messages that the ring still takes. */
+        /** The number of further messages that the ring accepts. */
         int capacity = Integer.MAX_VALUE;
 
         long sentBytes;
@@ -107,13 +110,13 @@ final class TestRing {
         return nodes.get(id);
     }
 
-    /** A node is started again, with nothing. */
+    /** Restarts a node with an empty map. */
     void restart(int id) {
         nodes.get(id).service.detach();
         nodes.put(id, new Node(id));
     }
 
-    /** Everything that is on its way in a ring arrives. */
+    /** Delivers all messages that are in flight in a ring. */
     void deliver(Integer... members) {
         Deque<Message> queue = queues.computeIfAbsent(List.of(members), ring -> new ArrayDeque<>());
         for (Message next = queue.poll(); next != null; next = queue.poll()) {
@@ -129,7 +132,7 @@ final class TestRing {
         }
     }
 
-    /** These nodes become a ring and begin a synchronisation; what they sent before arrives first. */
+    /** Forms a ring of these nodes and starts its synchronisation. */
     void begin(Integer... members) {
         sequence += 4;
         for (int id : members) {
@@ -143,14 +146,14 @@ final class TestRing {
         queues.remove(List.of(members));
     }
 
-    /** Each member's turn: what it sends has come before the next one has its turn. */
+    /** Lets each member send its state, and delivers it before the next member's turn. */
     void process(Integer... members) {
         for (int id : members) {
             Node node = nodes.get(id);
             node.processing = true;
             while (!node.service.syncProcess()) {
                 deliver(members);
-                node.capacity = 1; // at the next visit of the token
+                node.capacity = 1; // The next visit of the token allows one more message.
             }
             node.processing = false;
             deliver(members);
@@ -182,7 +185,7 @@ final class TestRing {
         activate(members);
     }
 
-    /** A message that nobody of the service sent. */
+    /** Delivers arbitrary bytes to all nodes. */
     void inject(int sender, int function, byte[] bytes) {
         nodes.values().forEach(node -> node.service.deliver(function, sender, ByteBuffer.wrap(bytes)));
     }

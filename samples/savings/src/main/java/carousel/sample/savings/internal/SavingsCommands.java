@@ -27,7 +27,9 @@ import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gogo commands {@code savings:deposit}, {@code withdraw}, {@code balance}, {@code customers}, {@code status}. */
+/**
+ * The shell commands {@code savings:deposit}, {@code withdraw}, {@code balance}, {@code customers} and {@code status}.
+ */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = SavingsCommands.class,
@@ -80,7 +82,7 @@ public final class SavingsCommands {
     private static void send(CpgSession session, ByteBuffer bytes) {
         CompletableFuture<Void> sent = session.multicast(bytes).whenComplete((done, failure) -> {
             if (failure != null) {
-                LOGGER.warn("a message to the group {} was not taken: {}", GROUP, failure.getMessage());
+                LOGGER.warn("Cannot send a message to the group {}: {}", GROUP, failure.getMessage());
             }
         });
         assert sent != null;
@@ -131,12 +133,12 @@ public final class SavingsCommands {
         if (!done) {
             rejected.incrementAndGet();
         }
-        return (done ? "done, balance " : "refused, not enough on the account: balance ") + member.balance();
+        return (done ? "done, balance " : "rejected: insufficient funds, balance ") + member.balance();
     }
 
     private static long positive(long pennies) {
         if (pennies <= 0) {
-            throw new IllegalArgumentException(pennies + " pennies cannot be moved, expected 1 or more");
+            throw new IllegalArgumentException("The amount is " + pennies + " pennies, expected 1 or more.");
         }
         return pennies;
     }
@@ -149,7 +151,8 @@ public final class SavingsCommands {
     /** Simulates customers that make random deposits and withdrawals at the given rate. A rate of 0 stops them. */
     public synchronized void customers(int perSecond) {
         if (perSecond < 0 || perSecond > MAX_PER_SECOND) {
-            throw new IllegalArgumentException(perSecond + " a second, expected 0 to " + MAX_PER_SECOND);
+            throw new IllegalArgumentException(
+                    "The rate is " + perSecond + " per second, expected 0 to " + MAX_PER_SECOND + ".");
         }
         arrivals.cancel(false);
         customersPerSecond = perSecond;

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Members on a group that is ordered within each part of a network, and that the test cuts and heals. */
+/** Tests members on a simulated group, which orders messages within each partition. */
 class SavingsMemberTest {
     private static final int NODES = 3;
 
@@ -43,12 +43,12 @@ class SavingsMemberTest {
         return new GroupMember(node + 1, 1);
     }
 
-    /** Each member first hears who left, then who came, as sync tells it. */
+    /** Changes the partitions. As in a real ring, each member sees first who left and then who joined. */
     @SafeVarargs
     private void partition(Set<Integer>... divided) {
         for (Set<Integer> part : divided) {
             if (part.stream().allMatch(node -> parts.get(node).equals(part))) {
-                continue; // nothing changes there
+                continue; // This partition is unchanged.
             }
             RingId ring = new RingId(Collections.min(part) + 1, ++ringSequence);
             for (int node : part) {

@@ -47,8 +47,8 @@ final class Chunk implements Runnable {
         while (end - completeBytes >= Wire.LENGTH_BYTES) {
             int length = bytes.getInt(completeBytes);
             if (length < 0 || length > Wire.MAX_PACKET_BYTES) {
-                throw new IOException("a packet of " + Integer.toUnsignedString(length) + " bytes, expected 1 to "
-                        + Wire.MAX_PACKET_BYTES);
+                throw new IOException("the peer sent a packet of " + Integer.toUnsignedString(length)
+                        + " bytes, expected 1 to " + Wire.MAX_PACKET_BYTES);
             }
             if (end - completeBytes - Wire.LENGTH_BYTES < length) {
                 break;

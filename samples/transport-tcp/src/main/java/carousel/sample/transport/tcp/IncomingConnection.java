@@ -71,7 +71,7 @@ final class IncomingConnection implements NetworkThread.Connection {
         int port = Wire.portOfGreeting(bytes);
         bytes.compact();
         if (port == 0) {
-            throw new IOException("no greeting of this transport");
+            throw new IOException("the peer sent an invalid greeting");
         }
         source = new InetSocketAddress(((InetSocketAddress) channel.getRemoteAddress()).getAddress(), port);
         for (NetworkThread.Connection other : List.copyOf(endpoint.network().connections())) {
@@ -118,7 +118,7 @@ final class IncomingConnection implements NetworkThread.Connection {
     @Override
     public void tick(long nowNanos) throws IOException {
         if (chunk != null && nowNanos - lastReceivedNanos > IDLE_TIMEOUT_NANOS) {
-            throw new IOException("nothing was heard");
+            throw new IOException("the connection was idle for too long");
         }
     }
 

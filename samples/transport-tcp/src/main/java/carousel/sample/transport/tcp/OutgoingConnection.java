@@ -84,7 +84,7 @@ final class OutgoingConnection implements NetworkThread.Connection {
         } catch (IOException e) {
             failed(e);
         } catch (IllegalArgumentException e) {
-            failed(new IOException("the address is of another kind than the local one", e));
+            failed(new IOException("the local and remote address families differ", e));
         }
     }
 
@@ -170,7 +170,7 @@ final class OutgoingConnection implements NetworkThread.Connection {
         }
         if (isSilent(nowNanos)) {
             throw new IOException(
-                    "the peer gave no sign of life for " + TimeUnit.NANOSECONDS.toMillis(RESPONSE_TIMEOUT_NANOS) + " ms");
+                    "the peer did not respond for " + TimeUnit.NANOSECONDS.toMillis(RESPONSE_TIMEOUT_NANOS) + " ms");
         }
         if (!blocked && !probing && !control.hasRemaining() && nowNanos - probeNanos >= PROBE_INTERVAL_NANOS) {
             control.clear().putInt(0).flip();

@@ -10,7 +10,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Keeps what an endpoint tells. */
+/** Records the callbacks of an endpoint. */
 final class RecordingListener implements TransportListener {
     record Packet(byte[] bytes, InetSocketAddress source) {}
 

@@ -3,8 +3,8 @@ package carousel.sample.transport.tcp;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What connections have to do besides {@code TransportContract}, over loopback. */
+/** Tests the connection handling over loopback, in addition to {@code TransportContract}. */
 @Timeout(60)
 class TcpTransportTest {
     private final TestLoop loop = new TestLoop();
@@ -40,7 +40,7 @@ class TcpTransportTest {
     @AfterEach
     void close() throws Exception {
         transport.deactivate();
-        loop.run(() -> null); // behind the closing
+        loop.run(() -> null); // Wait until the endpoints have closed.
         loop.close();
     }
 
@@ -52,7 +52,7 @@ class TcpTransportTest {
         return open(new InetSocketAddress(address, 0), listener);
     }
 
-    /** A link that is up. */
+    /** Creates a link and waits until it is up. */
     private TransportLink connect(TransportEndpoint from, InetSocketAddress to) throws Exception {
         TransportLink link = loop.run(() -> from.connect(to));
         await(link::isConnected);
@@ -129,7 +129,7 @@ class TcpTransportTest {
         }
     }
 
-    /** What finds no room is lost and counted, memory stays bounded, and nothing that arrives is damaged or out of order. */
+    /** Excess packets are dropped and counted, and the rest arrive complete and in order. */
     @Test
     void dropsWholePacketsWhenReceiverIsSlow() throws Exception {
         TransportEndpoint here = open("127.0.0.1", sent);
@@ -142,7 +142,7 @@ class TcpTransportTest {
             int[] count = {0};
             slow.run(() -> {
                 await(() -> {
-                    // many a turn: a peer that takes nothing for too long is given up
+                    // Fill the queue quickly, before the stalled peer times out.
                     for (int i = 0; i < 32 && link.lostPackets() <= 100; i++) {
                         ByteBuffer next = ByteBuffer.wrap(packet).putInt(0, count[0]++);
                         link.send(next, packet.length);
@@ -156,7 +156,7 @@ class TcpTransportTest {
             for (int i = 0; i < count[0] - lost; i++) {
                 byte[] bytes = received.takePacket().bytes();
                 int number = ByteBuffer.wrap(bytes).getInt();
-                assertTrue(number > before, number + " behind " + before);
+                assertTrue(number > before, number + " after " + before);
                 before = number;
                 ByteBuffer.wrap(packet).putInt(0, number);
                 assertArrayEquals(packet, bytes);
@@ -200,7 +200,7 @@ class TcpTransportTest {
         return opened[0];
     }
 
-    /** A process that was stopped, or a cable that was pulled: TCP itself would not notice for minutes. */
+    /** Simulates a suspended process or a pulled cable, which TCP would not detect for minutes. */
     @Test
     void reportsSilentPeerAsUnreachable() throws Exception {
         TransportEndpoint here = open("127.0.0.1", sent);
@@ -209,7 +209,7 @@ class TcpTransportTest {
             RecordingListener.Report report = sent.takeReport();
             assertEquals("unreachable", report.kind());
             assertEquals(link, report.link());
-            assertTrue(report.reason().contains("no sign of life"), report.reason());
+            assertTrue(report.reason().contains("did not respond"), report.reason());
         }
     }
 
@@ -222,7 +222,7 @@ class TcpTransportTest {
         assertTrue(loop.run(link::isConnected));
     }
 
-    /** A file with addresses of two kinds: that link stays down, the others do not care. */
+    /** A link between an IPv4 and an IPv6 address stays down, and the other links keep working. */
     @Test
     void addressFamilyMismatchDoesNotAffectOtherLinks() throws Exception {
         assumeTrue(exists("::1"), "this machine has no address ::1");
@@ -247,7 +247,7 @@ class TcpTransportTest {
                     there.localAddress().getAddress(), there.localAddress().getPort())) {
                 client.getOutputStream().write(bytes);
                 InputStream response = client.getInputStream();
-                assertTrue(ended(response), "it is cut off");
+                assertTrue(ended(response), "the connection is closed");
             }
         }
         send(link, new byte[] {1}, 1);

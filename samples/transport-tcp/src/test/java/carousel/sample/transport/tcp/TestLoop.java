@@ -8,7 +8,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** A node's loop, as far as a transport needs one. */
+/** A minimal event loop for testing a transport. */
 final class TestLoop implements EventLoop, AutoCloseable {
     private volatile Thread thread;
     private final ExecutorService executor = Executors.newSingleThreadExecutor(task -> {
@@ -41,7 +41,7 @@ final class TestLoop implements EventLoop, AutoCloseable {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                // the node's loop logs it and goes on
+                // A real event loop logs the exception and continues.
             }
         });
     }
