@@ -16,21 +16,21 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A third party's cluster service ({@code samples/map}) comes into running nodes, which have one map from then on. */
+/** Deploys a third-party cluster service ({@code samples/map}) to running nodes, which then share one map. */
 class HotServiceIT {
     private static final Path MAP = Path.of(System.getProperty("map.jar"));
     private static final int NODES = 3;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private NamespaceRing ring;
 
-    /** Nodes 1 to {@code real} are daemons, those behind them run the service. */
+    /** Starts the ring. Nodes 1 to {@code real} are Corosync daemons, and the others run the service. */
     private void start(int real) throws IOException, InterruptedException {
         Optional<String> missing = NamespaceRing.missing(real);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        ring = new NamespaceRing(folder, real, NODES - real, "--token", "3000");
+        ring = new NamespaceRing(directory, real, NODES - real, "--token", "3000");
         for (int id = real + 1; id <= NODES; id++) {
             Deployment.drop(ring.node(id), MAP);
         }
@@ -64,7 +64,7 @@ class HotServiceIT {
 
     @Essential
     @Test
-    void whatIsPutOnOneNodeIsReadOnAllAndANodeThatComesGetsIt() throws Exception {
+    void replicatesToAllNodesIncludingLateJoiners() throws Exception {
         start(0);
         put(1, "colour", "red");
         put(2, "shape", "round");
@@ -81,7 +81,7 @@ class HotServiceIT {
         ring.awaitRing(1, 2, 3);
         awaitMap("colour = blue\nsize = small", 1, 2, 3);
 
-        // the bundle leaves one node and comes back; the ring and the map of the others stay
+        // Remove the bundle from one node and deploy it again. The other nodes keep their ring and map.
         Files.delete(ring.node(1).deploy().resolve(MAP.getFileName()));
         Await.until(
                 "the service has left node 1",
@@ -96,7 +96,7 @@ class HotServiceIT {
     }
 
     @Test
-    void partsThatMeetAgainHaveTheNewestOfEachKey() throws Exception {
+    void mergeKeepsNewestChangeOfEachKey() throws Exception {
         start(0);
         put(1, "colour", "red");
         put(1, "shape", "round");
@@ -115,9 +115,9 @@ class HotServiceIT {
         assertNoExceptions();
     }
 
-    /** A daemon knows nothing of the service: it passes over its messages, and keeps step in its synchronisation. */
+    /** A Corosync daemon ignores the service's messages and still completes each synchronisation. */
     @Test
-    void daemonInTheRingTakesNoHarm() throws Exception {
+    void corosyncDaemonIgnoresService() throws Exception {
         start(1);
         put(2, "colour", "red");
         awaitMap("colour = red", 2, 3);
@@ -136,7 +136,7 @@ class HotServiceIT {
 
     private void assertNoExceptions() throws IOException {
         for (int id = 1; id <= NODES; id++) {
-            assertFalse(ring.log(id).contains("Exception"), "see the log of node " + id + " in " + folder);
+            assertFalse(ring.log(id).contains("Exception"), "see the log of node " + id + " in " + directory);
         }
     }
 }

@@ -19,13 +19,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A third party's transport ({@code samples/transport-tcp}) comes into running nodes and carries everything. */
+/** Deploys a third-party transport ({@code samples/transport-tcp}) to running nodes and moves all traffic to it. */
 class HotTransportIT {
     private static final Path TCP = Path.of(System.getProperty("tcp.jar"));
     private static final int NODES = 3;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private ReloadRing reload;
     private NamespaceRing ring;
@@ -38,13 +38,13 @@ class HotTransportIT {
     }
 
     /**
-     * Three nodes on link 0, and a network for link 1. The token may stay away for longer than on a machine of its own: what is
-     * looked at is whether links carry it.
+     * Starts three nodes on link 0 and prepares a network for link 1. The token timeout is long, because the test
+     * checks the links and not the timing.
      */
     private void start() throws Exception {
         Optional<String> missing = NamespaceRing.missing(0);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
-        reload = new ReloadRing(folder, 0, NODES, "--links", "2");
+        reload = new ReloadRing(directory, 0, NODES, "--links", "2");
         ring = reload.ring();
         removeLink(1);
         reload.underLoad(1, 1, () -> ring.node(1).shell("carousel:reload"));
@@ -66,18 +66,18 @@ class HotTransportIT {
         });
     }
 
-    /** Waits until a node has nothing but connected links by these transports to both others. */
+    /** Waits until a node has exactly one connected link per transport to each of the other nodes. */
     private void awaitLinks(int node, String... transports) throws InterruptedException {
         Await.until("links of node " + node + " by " + List.of(transports), NamespaceRing.PATIENCE, () -> {
             String text = ring.node(node).shell("carousel:links");
             List<List<String>> links = text.lines()
                     .map(line -> List.of(line.strip().split("\\s+")))
-                    .filter(words -> words.contains("udp") || words.contains("tcp"))
+                    .filter(columns -> columns.contains("udp") || columns.contains("tcp"))
                     .toList();
             boolean all = links.size() == transports.length * (NODES - 1);
             for (String transport : transports) {
                 all &= links.stream()
-                                .filter(words -> words.contains(transport) && words.contains("connected"))
+                                .filter(columns -> columns.contains(transport) && columns.contains("connected"))
                                 .count()
                         == NODES - 1;
             }
@@ -89,15 +89,15 @@ class HotTransportIT {
     }
 
     @Test
-    void tcpLinkAddedByAReloadTakesOverWhenTheOtherLinkFails() throws Exception {
+    void tcpLinkAddedByReloadReplacesUdpLink() throws Exception {
         start();
         addLinkOverTcp();
-        IOException refused = assertThrows(
-                IOException.class, () -> ring.node(1).shell("carousel:reload"), "nobody offers the transport yet");
+        IOException rejection = assertThrows(
+                IOException.class, () -> ring.node(1).shell("carousel:reload"), "no bundle provides the transport yet");
         assertTrue(
-                String.valueOf(refused.getMessage())
+                String.valueOf(rejection.getMessage())
                         .contains("knet_transport of link 1 is 'tcp', which no bundle of this node offers"),
-                refused::toString);
+                rejection::toString);
 
         reload.underLoad(2, 1, () -> {
             for (int id = 1; id <= NODES; id++) {
@@ -124,11 +124,11 @@ class HotTransportIT {
 
         restartOne();
         for (int id = 1; id <= NODES; id++) {
-            assertFalse(ring.log(id).contains("Exception"), "see the log of node " + id + " in " + folder);
+            assertFalse(ring.log(id).contains("Exception"), "see the log of node " + id + " in " + directory);
         }
     }
 
-    /** Its links go down like a pulled cable, nobody else is disturbed, and they come back with the bundle. */
+    /** Removing the bundle takes its links down without disturbing the ring. They come back with the bundle. */
     private void replaceBundle() throws Exception {
         reload.underLoad(4, 2, () -> {
             Files.delete(ring.node(2).deploy().resolve(TCP.getFileName()));
@@ -148,7 +148,7 @@ class HotTransportIT {
         }
     }
 
-    /** What the file asks for is in the deploy folder, whose bundles start last. */
+    /** Restarts a node whose only transport comes from the deploy directory, whose bundles start last. */
     private void restartOne() throws Exception {
         assertEquals(0, ring.node(3).stop(), () -> ring.node(3).log());
         reload.removeLastPeer();
@@ -162,7 +162,7 @@ class HotTransportIT {
         }
     }
 
-    /** Its process is gone: its system refuses the connection, so nobody waits for a token that cannot come. */
+    /** The host of a killed node refuses connections, so its peers need not wait for the token timeout. */
     @Test
     void tcpLinksDetectAKilledNode() throws Exception {
         start();

@@ -22,13 +22,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code ./carousel new-provider}: what it writes builds by itself, without a network, and runs in a node. */
+/** Checks that the workspaces of {@code ./carousel new-provider} build offline and that their bundles run. */
 class NewProviderIT {
     private static final Path CAROUSEL = Path.of(System.getProperty("carousel.program"));
     private static final Path API = Path.of(System.getProperty("api.jar"));
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static NodeProcess node;
 
@@ -40,7 +40,7 @@ class NewProviderIT {
                 Stream.of(System.getenv("PATH").split(":", -1))
                         .anyMatch(path -> Files.isExecutable(Path.of(path, "mvn"))),
                 "skipped: Maven is not in the PATH");
-        node = new NodeProcess(Path.of(System.getProperty("minimal.dir")), folder.resolve("node"), List.of());
+        node = new NodeProcess(Path.of(System.getProperty("minimal.dir")), directory.resolve("node"), List.of());
     }
 
     @AfterAll
@@ -63,11 +63,11 @@ class NewProviderIT {
     private static Run newProvider(String... arguments) throws IOException, InterruptedException {
         Stream<String> command = Stream.concat(Stream.of(CAROUSEL.toString(), "new-provider"), Stream.of(arguments));
         return run(
-                folder,
+                directory,
                 Stream.concat(command, Stream.of("--api", API.toString())).toArray(String[]::new));
     }
 
-    /** Of several providers of a model the node takes the one that ranks highest: the new one. */
+    /** The generated provider has the highest ranking, so the node prefers it to a built-in one of the same model. */
     @ParameterizedTest
     @CsvSource({
         "transport,   quick-net, quick-net, QuickNetTransport",
@@ -76,7 +76,7 @@ class NewProviderIT {
         "compression, own,       zlib,      OwnCompression"
     })
     void workspaceBuildsAndItsBundleRuns(String kind, String name, String offered, String type) throws Exception {
-        Path workspace = folder.resolve(kind);
+        Path workspace = directory.resolve(kind);
         Run written = newProvider(kind, name, workspace.toString());
         assertEquals(0, written.status(), written.output());
         assertTrue(written.output().contains(type + ".java"), written.output());
@@ -107,22 +107,22 @@ class NewProviderIT {
 
     @Essential
     @Test
-    void anApplicationSaysAndHears() throws Exception {
-        Path workspace = folder.resolve("chat");
+    void applicationTemplateSendsAndReceives() throws Exception {
+        Path workspace = directory.resolve("chat");
         Run written = newProvider("application", "chat", workspace.toString());
         assertEquals(0, written.status(), written.output());
         Run built = run(workspace, "mvn", "-o", "-q", "-B", "package");
         assertEquals(0, built.status(), built.output());
         Deployment.drop(node, workspace.resolve("target/example.application.chat-0.1.0-SNAPSHOT.jar"));
-        Await.until("the node hears itself", NamespaceRing.PATIENCE, () -> {
-            node.shell("chat:say hello");
-            return node.shell("chat:heard").contains("1: hello");
+        Await.until("the node receives its own message", NamespaceRing.PATIENCE, () -> {
+            node.shell("chat:send hello");
+            return node.shell("chat:received").contains("1: hello");
         });
     }
 
     @Test
-    void workspaceHasAnApiVersionOfItsOwnAndAnOlderOneIsConverted() throws Exception {
-        Path workspace = folder.resolve("converted");
+    void usesUniqueApiVersionAndConvertsOldWorkspace() throws Exception {
+        Path workspace = directory.resolve("converted");
         assertEquals(0, newProvider("service", "old", workspace.toString()).status());
         Path pom = workspace.resolve("pom.xml");
         Path versions = workspace.resolve("lib/carousel/carousel.api");
@@ -149,14 +149,14 @@ class NewProviderIT {
     }
 
     @Test
-    void wrongUseIsToldAndNothingIsWritten() throws Exception {
+    void rejectsInvalidArgumentsWithoutWriting() throws Exception {
         assertEquals(2, newProvider("transport").status());
         assertEquals(2, newProvider("transport", "Loud").status());
         assertEquals(2, newProvider("sorcery", "x").status());
-        Path taken = Files.createDirectories(folder.resolve("taken"));
-        Run refused = newProvider("transport", "x", taken.toString());
-        assertEquals(1, refused.status());
-        assertTrue(refused.output().contains("is there already"), refused.output());
+        Path taken = Files.createDirectories(directory.resolve("taken"));
+        Run rejected = newProvider("transport", "x", taken.toString());
+        assertEquals(1, rejected.status());
+        assertTrue(rejected.output().contains("is there already"), rejected.output());
         try (Stream<Path> files = Files.list(taken)) {
             assertEquals(0, files.count());
         }

@@ -19,7 +19,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Users' services load with the ids that built-in services are known by, and a configured conflict is named. */
+/** Custom services can use the ids that built-in services once had, and a configured conflict is reported. */
 class ServiceIdIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final Path FULL = Path.of(System.getProperty("full.dir"));
@@ -63,11 +63,11 @@ class ServiceIdIT {
             """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private void writeBundle(int id, Path deploy) throws Exception {
         Path source = Files.writeString(
-                folder.resolve("Own.java"), "package own;\n" + SOURCE.replaceAll("\\bID\\b", Integer.toString(id)));
+                directory.resolve("Own.java"), "package own;\n" + SOURCE.replaceAll("\\bID\\b", Integer.toString(id)));
         int status = ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", source.toString());
         assertEquals(0, status);
         Manifest manifest = new Manifest();
@@ -80,14 +80,14 @@ class ServiceIdIT {
         try (OutputStream file = Files.newOutputStream(deploy.resolve("own" + id + ".jar"));
                 JarOutputStream jar = new JarOutputStream(file, manifest)) {
             jar.putNextEntry(new JarEntry("own/Own.class"));
-            Files.copy(folder.resolve("Own.class"), jar);
+            Files.copy(directory.resolve("Own.class"), jar);
         }
     }
 
     private List<String> conflictsOfCheck(Path configuration, Path deploy) throws Exception {
         String check = FULL.resolve("bin/carousel-check").toString();
         ProgramRun run = ProgramRun.of(
-                folder, List.of(check, "--node", "one", "--deploy", deploy.toString(), configuration.toString()));
+                directory, List.of(check, "--node", "one", "--deploy", deploy.toString(), configuration.toString()));
         assertEquals(0, run.status(), run::toString);
         return conflicts(run.errors().lines());
     }
@@ -103,14 +103,14 @@ class ServiceIdIT {
 
     @Test
     void usersServicesRunNextToBuiltInOnes() throws Exception {
-        Path deploy = Files.createDirectory(folder.resolve("deploy"));
+        Path deploy = Files.createDirectory(directory.resolve("deploy"));
         for (int id : IDS) {
             writeBundle(id, deploy);
         }
-        Path configuration = Files.writeString(folder.resolve("corosync.conf"), CONFIGURATION);
+        Path configuration = Files.writeString(directory.resolve("corosync.conf"), CONFIGURATION);
         NodeProcess node = new NodeProcess(
                 FULL,
-                folder.resolve("node"),
+                directory.resolve("node"),
                 List.of(),
                 "--deploy",
                 deploy.toString(),

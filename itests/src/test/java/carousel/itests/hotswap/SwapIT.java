@@ -41,13 +41,13 @@ import org.osgi.framework.BundleException;
 import org.osgi.util.tracker.ServiceTracker;
 
 /**
- * The bundles of the standard distribution in a framework of the test's own: providers are stopped and started while this node,
- * 1, sends to another one, 2, in a process.
+ * Runs node 1 from the standard distribution's bundles in the test's own framework. Providers are stopped and started
+ * while it sends to node 2, which runs in a separate process.
  */
 @RunWith(PaxExam.class)
 @ExamReactorStrategy(PerClass.class)
 public class SwapIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String GROUP = "swap";
     private static final String CONFIGURATION = """
             totem {
@@ -84,23 +84,23 @@ public class SwapIT {
 
     private NodeProcess peer;
 
-    /** The framework's bundles and the node's configuration. */
+    /** Configures the container to run node 1. */
     @Configuration
     public Option[] configuration() throws IOException {
-        Path folder = Files.createTempDirectory("carousel-swap");
+        Path directory = Files.createTempDirectory("carousel-swap");
         Path file = Files.writeString(
-                folder.resolve("corosync.conf"), CONFIGURATION.formatted("knet_compression_model: zlib"));
-        return NodeOptions.node(file, "node1", folder.resolve("state"));
+                directory.resolve("corosync.conf"), CONFIGURATION.formatted("knet_compression_model: zlib"));
+        return NodeOptions.node(file, "node1", directory.resolve("state"));
     }
 
     /** Starts the other node. */
     @Before
     public void startPeer() throws Exception {
-        Path folder = Files.createTempDirectory("carousel-peer");
-        Path file = Files.writeString(folder.resolve("corosync.conf"), CONFIGURATION.formatted(""));
+        Path directory = Files.createTempDirectory("carousel-peer");
+        Path file = Files.writeString(directory.resolve("corosync.conf"), CONFIGURATION.formatted(""));
         peer = new NodeProcess(
                 Path.of(System.getProperty("standard.dir")),
-                folder.resolve("node2"),
+                directory.resolve("node2"),
                 List.of(),
                 "-c",
                 file.toString(),
@@ -108,8 +108,8 @@ public class SwapIT {
                 "node2");
         LoadBundle.deploy(peer);
         awaitMembers(1, 2);
-        peer.awaitMembers(PATIENCE, 1, 2);
-        peer.shell("load:join " + GROUP + " " + folder.resolve("log"));
+        peer.awaitMembers(TIMEOUT, 1, 2);
+        peer.shell("load:join " + GROUP + " " + directory.resolve("log"));
     }
 
     /** Stops the other node. */
@@ -123,7 +123,7 @@ public class SwapIT {
         ServiceTracker<T, T> tracker = new ServiceTracker<>(context, type, null);
         tracker.open();
         try {
-            T service = tracker.waitForService(PATIENCE.toMillis());
+            T service = tracker.waitForService(TIMEOUT.toMillis());
             assertTrue("no service " + type.getName(), service != null);
             return service;
         } finally {
@@ -138,7 +138,7 @@ public class SwapIT {
     private void awaitMembers(Integer... members) throws InterruptedException {
         Await.until(
                 "this node sees the members " + Arrays.toString(members),
-                PATIENCE,
+                TIMEOUT,
                 () -> status().synchronised() && status().ring().members().equals(List.of(members)));
     }
 
@@ -153,11 +153,11 @@ public class SwapIT {
         return Long.parseLong(peer.shell("load:count " + GROUP).replace("count ", ""));
     }
 
-    /** Sends compressible messages, a few at a time, until told to stop; answers how many. */
-    private static CompletableFuture<Long> sendUntil(AtomicBoolean enough, CpgSession session) {
+    /** Sends compressible messages until the flag is set. The future gives the number sent. */
+    private static CompletableFuture<Long> sendUntil(AtomicBoolean stopSending, CpgSession session) {
         return CompletableFuture.supplyAsync(() -> {
             long sent = 0;
-            while (!enough.get()) {
+            while (!stopSending.get()) {
                 session.multicast(ByteBuffer.allocate(5000)).join();
                 sent++;
             }
@@ -170,8 +170,8 @@ public class SwapIT {
         CpgSession session = service(Cpg.class).join(GROUP, (sender, message) -> {});
         session.joined().get(10, TimeUnit.SECONDS);
         RingId ring = status().ring().ring();
-        AtomicBoolean enough = new AtomicBoolean();
-        CompletableFuture<Long> sender = sendUntil(enough, session);
+        AtomicBoolean stopSending = new AtomicBoolean();
+        CompletableFuture<Long> sender = sendUntil(stopSending, session);
         try {
             awaitCompressed(100);
             bundle("carousel.compression.zlib").stop();
@@ -182,57 +182,57 @@ public class SwapIT {
             bundle("carousel.compression.zlib").start();
             awaitCompressed(100);
         } finally {
-            enough.set(true);
+            stopSending.set(true);
         }
         long sent = sender.get(20, TimeUnit.SECONDS);
-        Await.until("the other node was delivered all " + sent, PATIENCE, () -> peerCount() == sent);
+        Await.until("the other node receives all " + sent, TIMEOUT, () -> peerCount() == sent);
         assertEquals("no new ring", ring, status().ring().ring());
         session.close();
     }
 
-    /** At packet level: what one provider sealed the other opens, so nobody notices. */
+    /** The providers have the same wire format, so the peer does not notice the change. */
     @Test
-    public void cryptoProviderIsReplacedByAnotherOfTheSameFormWhileMessagesFlow() throws Exception {
+    public void cryptoProviderIsReplacedWhileMessagesFlow() throws Exception {
         CpgSession session = service(Cpg.class).join(GROUP, (sender, message) -> {});
         session.joined().get(10, TimeUnit.SECONDS);
         RingId ring = status().ring().ring();
-        AtomicBoolean enough = new AtomicBoolean();
-        CompletableFuture<Long> sender = sendUntil(enough, session);
+        AtomicBoolean stopSending = new AtomicBoolean();
+        CompletableFuture<Long> sender = sendUntil(stopSending, session);
         try {
             for (String provider : List.of("carousel.crypto.jce", "carousel.crypto.bouncycastle")) {
-                awaitSealed(100);
+                awaitEncrypted(100);
                 bundle(provider).stop();
-                awaitSealed(100);
+                awaitEncrypted(100);
                 bundle(provider).start();
             }
-            awaitSealed(100);
+            awaitEncrypted(100);
         } finally {
-            enough.set(true);
+            stopSending.set(true);
         }
         long sent = sender.get(20, TimeUnit.SECONDS);
-        Await.until("the other node was delivered all " + sent, PATIENCE, () -> peerCount() == sent);
+        Await.until("the other node receives all " + sent, TIMEOUT, () -> peerCount() == sent);
         assertEquals("no new ring", ring, status().ring().ring());
         session.close();
     }
 
-    /** Waits until more packets were sealed and more messages arrived on the other side, which takes no clear ones. */
-    private void awaitSealed(int more) throws Exception {
-        long sealed = status().knet().txCryptPackets();
+    /** Waits until more packets are encrypted and more messages reach the peer, which rejects unencrypted packets. */
+    private void awaitEncrypted(int more) throws Exception {
+        long encrypted = status().knet().txCryptPackets();
         long arrived = peerCount();
         Await.until(
-                more + " more packets are sealed and messages arrive",
-                PATIENCE,
-                () -> status().knet().txCryptPackets() >= sealed + more && peerCount() >= arrived + more);
+                more + " more packets are encrypted and messages arrive",
+                TIMEOUT,
+                () -> status().knet().txCryptPackets() >= encrypted + more && peerCount() >= arrived + more);
     }
 
     private void awaitCompressed(int more) throws Exception {
         long now = status().knet().txCompressedPackets();
-        Await.until("messages are compressed", PATIENCE, () -> status().knet().txCompressedPackets() > now + more);
+        Await.until("messages are compressed", TIMEOUT, () -> status().knet().txCompressedPackets() > now + more);
     }
 
     private void awaitUncompressed(int more) throws Exception {
         long now = status().knet().txUncompressedPackets();
-        Await.until("messages go uncompressed", PATIENCE, () -> status().knet().txUncompressedPackets() > now + more);
+        Await.until("messages go uncompressed", TIMEOUT, () -> status().knet().txUncompressedPackets() > now + more);
     }
 
     @Test
@@ -241,12 +241,12 @@ public class SwapIT {
         session.joined().get(10, TimeUnit.SECONDS);
         restart(bundle("carousel.transport.udp"));
         awaitMembers(1, 2);
-        peer.awaitMembers(PATIENCE, 1, 2);
+        peer.awaitMembers(TIMEOUT, 1, 2);
         long before = peerCount();
         for (int i = 0; i < 50; i++) {
             session.multicast(ByteBuffer.allocate(3000)).get(10, TimeUnit.SECONDS);
         }
-        Await.until("the other node hears this one again", PATIENCE, () -> peerCount() == before + 50);
+        Await.until("the other node receives messages again", TIMEOUT, () -> peerCount() == before + 50);
         session.close();
     }
 
@@ -257,7 +257,7 @@ public class SwapIT {
     }
 
     @Test
-    public void sessionOutlivesTheRingsBundle() throws Exception {
+    public void sessionSurvivesTotemRestart() throws Exception {
         CpgSession session = service(Cpg.class).join(GROUP, (sender, message) -> {});
         session.joined().get(10, TimeUnit.SECONDS);
         long before = peerCount();
@@ -266,85 +266,87 @@ public class SwapIT {
         CompletableFuture<Void> waiting = session.multicast(ByteBuffer.allocate(10));
         bundle("carousel.totem").start();
         awaitMembers(1, 2);
-        waiting.get(20, TimeUnit.SECONDS); // by the ring of one that every node forms first
+        waiting.get(20, TimeUnit.SECONDS); // Sent in the one-node ring that every node forms first.
         session.multicast(ByteBuffer.allocate(10)).get(20, TimeUnit.SECONDS);
-        Await.until("the other node was delivered it", PATIENCE, () -> peerCount() == before + 1);
+        Await.until("the other node receives the message", TIMEOUT, () -> peerCount() == before + 1);
         session.close();
     }
 
-    /** The matrix, as far as messages flow through it all; {@link SwapMatrixIT} has the rest, with a real daemon. */
+    /** Covers the swaps during which messages keep flowing. {@link SwapMatrixIT} covers all, with a Corosync daemon. */
     @Test
     public void everyPartIsSwappedWhileMessagesFlow() throws Exception {
-        Path folder = Files.createTempDirectory("carousel-jars");
+        Path directory = Files.createTempDirectory("carousel-jars");
         BundleSteps bundles = new BundleSteps(context);
         CpgSession session = service(Cpg.class).join(GROUP, (sender, message) -> {});
         session.joined().get(10, TimeUnit.SECONDS);
-        AtomicBoolean enough = new AtomicBoolean();
-        CompletableFuture<Long> sender = sendUntil(enough, session);
+        AtomicBoolean stopSending = new AtomicBoolean();
+        CompletableFuture<Long> sender = sendUntil(stopSending, session);
         try {
             for (SwapPart part : SwapPart.values()) {
                 if (part == SwapPart.TRANSPORT || part == SwapPart.CPG) {
                     continue;
                 }
-                SwapPart.Jars jars = part.jars(folder);
+                SwapPart.Jars jars = part.jars(directory);
                 for (SwapPart.Change change : SwapPart.Change.values()) {
                     if (change == SwapPart.Change.DEPLOY_ONE_NEVER_SEEN) {
-                        continue; // no folder is watched here
+                        continue; // This framework has no deploy directory.
                     }
                     bundles.take(part.away(change, jars));
                     awaitArrivals(part + " is away: " + change);
-                    bundles.take(part.back(change, jars, folder));
+                    bundles.take(part.back(change, jars, directory));
                     awaitArrivals(part + " is back: " + change);
-                    bundles.take(part.restore(change, jars, folder));
+                    bundles.take(part.restore(change, jars, directory));
                     awaitMembers(1, 2);
                 }
             }
         } finally {
-            enough.set(true);
+            stopSending.set(true);
         }
         long sent = sender.get(20, TimeUnit.SECONDS);
-        Await.until("the other node was delivered all " + sent, PATIENCE, () -> peerCount() == sent);
+        Await.until("the other node receives all " + sent, TIMEOUT, () -> peerCount() == sent);
         session.close();
     }
 
     private void awaitArrivals(String when) throws Exception {
         long arrived = peerCount();
-        Await.until(when + ", and messages arrive", PATIENCE, () -> peerCount() >= arrived + 20);
+        Await.until(when + ", and messages arrive", TIMEOUT, () -> peerCount() >= arrived + 20);
     }
 
     @Test
-    public void clientsOfTheGroupServiceAreToldThatItIsGoneAndJoinTheNextOne() throws Exception {
-        Path folder = Files.createTempDirectory("carousel-jars");
+    public void sessionsEndWithCpgServiceAndCanRejoin() throws Exception {
+        Path directory = Files.createTempDirectory("carousel-jars");
         BundleSteps bundles = new BundleSteps(context);
-        SwapPart.Jars jars = SwapPart.CPG.jars(folder);
+        SwapPart.Jars jars = SwapPart.CPG.jars(directory);
         for (SwapPart.Change change : SwapPart.Change.values()) {
             if (change == SwapPart.Change.DEPLOY_ONE_NEVER_SEEN) {
                 continue;
             }
-            Told told = new Told();
-            CpgSession session = service(Cpg.class).join(GROUP, told);
+            EndListener listener = new EndListener();
+            CpgSession session = service(Cpg.class).join(GROUP, listener);
             session.joined().get(10, TimeUnit.SECONDS);
             RingId ring = status().ring().ring();
             bundles.take(SwapPart.CPG.away(change, jars));
             if (change == SwapPart.Change.STOP_AND_START) {
                 assertEquals("the ring does not need it", ring, status().ring().ring());
             }
-            bundles.take(SwapPart.CPG.back(change, jars, folder));
-            assertTrue("told why", !told.reason.get(10, TimeUnit.SECONDS).isEmpty());
+            bundles.take(SwapPart.CPG.back(change, jars, directory));
+            assertTrue(
+                    "the listener gets a reason",
+                    !listener.reason.get(10, TimeUnit.SECONDS).isEmpty());
             assertTrue("refused", session.multicast(ByteBuffer.allocate(10)).isCompletedExceptionally());
             awaitMembers(1, 2);
             CpgSession next = service(Cpg.class).join(GROUP, (sender, message) -> {});
             next.joined().get(10, TimeUnit.SECONDS);
             long before = peerCount();
             next.multicast(ByteBuffer.allocate(10)).get(10, TimeUnit.SECONDS);
-            Await.until("the other node was delivered it", PATIENCE, () -> peerCount() == before + 1);
+            Await.until("the other node receives the message", TIMEOUT, () -> peerCount() == before + 1);
             next.close();
-            bundles.take(SwapPart.CPG.restore(change, jars, folder));
+            bundles.take(SwapPart.CPG.restore(change, jars, directory));
             awaitMembers(1, 2);
         }
     }
 
-    private static final class Told implements GroupListener {
+    private static final class EndListener implements GroupListener {
         final CompletableFuture<String> reason = new CompletableFuture<>();
 
         @Override

@@ -32,28 +32,28 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * On node 3 of a ring with a real daemon (1) and another node (2), each kind of bundle is stopped, updated, replaced,
- * reinstalled and deployed anew, while members on all three send. What must hold is said by {@link SwapPart.Claim}.
+ * Stops, updates, replaces, reinstalls and deploys each kind of bundle on node 3 while all nodes send. Node 1 is a
+ * Corosync daemon. {@link SwapPart.Claim} states what must hold for each bundle.
  */
 class SwapMatrixIT {
     private static final int DAEMON = 1;
     private static final int OTHER = 2;
     private static final int NODE = 3;
 
-    /** Messages that a member gets at least before it counts as going on. */
-    private static final int SOME = 30;
+    /** The number of messages that a member must receive to show that traffic continues. */
+    private static final int MIN_MESSAGES = 30;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static NamespaceRing ring;
-    private static UnencryptedPackets clearPackets;
+    private static UnencryptedPackets unencryptedPackets;
     private static NodeBundles bundles;
 
     private final List<GroupPeer> peers = new ArrayList<>();
     private final List<Traffic> traffic = new ArrayList<>();
 
-    /** Also where a test failed: the next one wants the ring for itself. */
+    /** Also runs after a failure, because the next test needs an idle ring. */
     @AfterEach
     void stopTraffic() throws IOException {
         for (Traffic sender : traffic) {
@@ -66,7 +66,7 @@ class SwapMatrixIT {
         Optional<String> missing = NamespaceRing.missing(1);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         ring = new NamespaceRing(
-                folder,
+                directory,
                 1,
                 2,
                 "--token",
@@ -79,7 +79,7 @@ class SwapMatrixIT {
                 "aes256/sha256",
                 "--compress",
                 "zlib");
-        clearPackets = UnencryptedPackets.of(ring.cluster(), 3);
+        unencryptedPackets = UnencryptedPackets.of(ring.cluster(), 3);
         bundles = new NodeBundles(ring.node(NODE));
     }
 
@@ -107,13 +107,15 @@ class SwapMatrixIT {
         return peers.get(node - 1);
     }
 
-    /** Each of the first members of the group is delivered more. */
-    private void assertTrafficGoesOn(int count) throws IOException, InterruptedException {
+    /** Waits until each of the first {@code count} members has received more messages. */
+    private void assertTrafficContinues(int count) throws IOException, InterruptedException {
         for (int i = 0; i < count; i++) {
             GroupPeer peer = peers.get(i);
             long before = peer.count();
             Await.until(
-                    "messages go on at node " + (i + 1), NamespaceRing.PATIENCE, () -> peer.count() >= before + SOME);
+                    "messages keep arriving at node " + (i + 1),
+                    NamespaceRing.PATIENCE,
+                    () -> peer.count() >= before + MIN_MESSAGES);
         }
     }
 
@@ -126,26 +128,26 @@ class SwapMatrixIT {
                 .orElseThrow();
     }
 
-    /** The messages of these senders, in the order in which a member was delivered them. */
+    /** Returns the messages of these senders, in the order in which a member received them. */
     private static List<String> of(List<Integer> senders, GroupPeer member) throws IOException {
         return member.messages().messages().stream()
                 .filter(line -> senders.contains(Integer.valueOf(line.split(" ", 3)[1])))
                 .toList();
     }
 
-    /** All that was sent is there, everywhere in the same order. */
+    /** Checks that all members received every message in the same order. */
     private void assertNothingLost() throws IOException, InterruptedException {
         assertNothingLost(peers);
     }
 
-    /** What the two that stayed have sent is there, in one order; answers what each sender has sent. */
-    private long[] awaitAllOfThoseWhoStayed() throws IOException, InterruptedException {
+    /** Waits until nodes 1 and 2 have all of each other's messages in one order. Returns the count per sender. */
+    private long[] awaitMessagesOfRemainingNodes() throws IOException, InterruptedException {
         long[] sent = new long[traffic.size()];
         for (int i = 0; i < sent.length; i++) {
             sent[i] = traffic.get(i).stop();
         }
         List<Integer> stayed = List.of(DAEMON, OTHER);
-        Await.until("all of those who stayed is delivered", NamespaceRing.PATIENCE, () -> {
+        Await.until("all messages of the remaining nodes are delivered", NamespaceRing.PATIENCE, () -> {
             for (int member : stayed) {
                 for (int sender : stayed) {
                     if (of(List.of(sender), peer(member)).size() != sent[sender - 1]) {
@@ -159,9 +161,9 @@ class SwapMatrixIT {
         return sent;
     }
 
-    /** The same; the one that was away has a part of it, in that order. */
-    private void assertNothingLostByThoseWhoStayed() throws IOException, InterruptedException {
-        long[] sent = awaitAllOfThoseWhoStayed();
+    /** Also checks that node 3, which left the ring, received a subsequence of those messages. */
+    private void assertRemainingNodesLostNothing() throws IOException, InterruptedException {
+        long[] sent = awaitMessagesOfRemainingNodes();
         assertEquals(sent[NODE - 1], of(List.of(NODE), peer(NODE)).size(), "its own, in whatever ring");
         List<Integer> stayed = List.of(DAEMON, OTHER);
         List<String> all = of(stayed, peer(DAEMON));
@@ -178,7 +180,7 @@ class SwapMatrixIT {
     @ParameterizedTest
     @EnumSource(value = SwapPart.class, mode = EnumSource.Mode.EXCLUDE, names = "CPG")
     void partIsSwappedUnderLoad(SwapPart part) throws Exception {
-        Jars jars = part.jars(folder);
+        Jars jars = part.jars(directory);
         Path deploy = ring.node(NODE).deploy();
         join(part.name(), DAEMON, OTHER, NODE);
         send(3);
@@ -188,25 +190,25 @@ class SwapMatrixIT {
             int logged = ring.logFile(NODE).length();
             String before = ringId();
             List<String> steps = new ArrayList<>(part.away(change, jars));
-            if (part != SwapPart.SHELL) { // without a shell nothing could be asked of the node
+            if (part != SwapPart.SHELL) { // The test needs the shell to control the node.
                 bundles.take(steps);
                 steps.clear();
-                assertTrafficGoesOn(leaves ? 2 : 3);
+                assertTrafficContinues(leaves ? 2 : 3);
                 if (part == SwapPart.CONFIG && change == Change.STOP_AND_START) {
-                    assertReloadIsRefused();
+                    assertReloadIsRejected();
                 }
             }
             steps.addAll(part.back(change, jars, deploy));
             bundles.take(steps);
             ring.awaitRing(DAEMON, OTHER, NODE);
-            assertTrafficGoesOn(3);
+            assertTrafficContinues(3);
             List<String> restore = part.restore(change, jars, deploy);
             if (!restore.isEmpty()) {
                 bundles.take(restore);
                 ring.awaitRing(DAEMON, OTHER, NODE);
-                assertTrafficGoesOn(3);
+                assertTrafficContinues(3);
             }
-            Claim claim = isDeaf(logged) ? Claim.LEAVES : part.claim(change);
+            Claim claim = hasLostAllLinks(logged) ? Claim.LEAVES : part.claim(change);
             anyLeft |= claim == Claim.LEAVES;
             switch (claim) {
                 case UNNOTICED -> assertEquals(before, ringId(), change + " made a new ring");
@@ -216,19 +218,19 @@ class SwapMatrixIT {
             }
         }
         if (anyLeft) {
-            assertNothingLostByThoseWhoStayed();
+            assertRemainingNodesLostNothing();
         } else {
             assertNothingLost();
         }
-        assertEquals(0, clearPackets.count(), "packets in clear");
+        assertEquals(0, unencryptedPackets.count(), "unencrypted packets");
     }
 
-    /** An update in place may take longer than the node waits for a provider, on a machine that is busy. */
-    private static boolean isDeaf(int logged) throws IOException {
+    /** Returns whether the links went down. On a busy machine, an update can outlast the node's wait for a provider. */
+    private static boolean hasLostAllLinks(int logged) throws IOException {
         return ring.logFile(NODE).substring(logged).contains("all links are down until there is one");
     }
 
-    private static void assertReloadIsRefused() throws IOException {
+    private static void assertReloadIsRejected() throws IOException {
         try (ShellConnection shell = new ShellConnection(ring.node(NODE).state())) {
             ShellConnection.Result result = shell.execute("carousel:reload");
             assertTrue(
@@ -239,9 +241,9 @@ class SwapMatrixIT {
 
     @ParameterizedTest
     @EnumSource(Change.class)
-    void groupsAreRebuiltWhenTheirServiceComesBack(Change change) throws Exception {
+    void groupsAreRebuiltAfterCpgServiceRestart(Change change) throws Exception {
         SwapPart part = SwapPart.CPG;
-        Jars jars = part.jars(folder);
+        Jars jars = part.jars(directory);
         Path deploy = ring.node(NODE).deploy();
         String group = "rebuilt-" + change;
         join(group, DAEMON, OTHER);
@@ -254,17 +256,17 @@ class SwapMatrixIT {
             awaitMembers(2);
             ring.awaitRing(DAEMON, OTHER, NODE); // the ring does not need it
         }
-        assertTrafficGoesOn(2);
+        assertTrafficContinues(2);
         bundles.take(part.back(change, jars, deploy));
-        awaitMembers(2); // its members have ended, and are not there again by themselves
+        awaitMembers(2); // The node's sessions have ended and do not rejoin by themselves.
         GroupPeer after = ring.join(NODE, group, group + NODE + "-again");
         awaitMembers(3);
         after.awaitMembers(3, NamespaceRing.PATIENCE);
-        assertTrafficGoesOn(2);
+        assertTrafficContinues(2);
         bundles.take(part.restore(change, jars, deploy));
         ring.awaitRing(DAEMON, OTHER, NODE);
         assertNothingLost();
-        assertEquals(0, clearPackets.count(), "packets in clear");
+        assertEquals(0, unencryptedPackets.count(), "unencrypted packets");
     }
 
     private void awaitMembers(int count) throws InterruptedException {
@@ -275,34 +277,34 @@ class SwapMatrixIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"carousel.knet", "carousel.totem", "carousel.engine"})
-    void nodeLeavesInOrderIsUpdatedInPlaceAndItsSessionsGoOn(String bundle) throws Exception {
+    void sessionsSurviveUpdateOfCoreBundle(String bundle) throws Exception {
         join(bundle, DAEMON, OTHER, NODE);
         send(2);
         String process = peer(NODE).members().get(2);
         Path jar = NamespaceRing.jar(bundle);
-        Path newer = BundleVariant.of(jar, bundle, "0.1.1", folder.resolve(bundle + "-newer.jar"));
+        Path newer = BundleVariant.of(jar, bundle, "0.1.1", directory.resolve(bundle + "-newer.jar"));
         for (Path next : List.of(newer, jar)) {
             long changes = changes();
             bundles.take(List.of("update " + bundle + " " + next));
             ring.awaitRing(DAEMON, OTHER, NODE);
             peer(DAEMON).awaitMembers(3, NamespaceRing.PATIENCE);
             peer(NODE).awaitMembers(3, NamespaceRing.PATIENCE);
-            Await.until("the application is told of other rings", NamespaceRing.PATIENCE, () -> changes() > changes);
+            Await.until("the application sees the ring changes", NamespaceRing.PATIENCE, () -> changes() > changes);
             assertTrue(peer(DAEMON).members().contains(process), "the session is the same");
             long before = of(List.of(NODE), peer(DAEMON)).size();
             peer(NODE).send(10, before + 1, "3000");
             Await.until(
-                    "the daemon is delivered what the session sends",
+                    "the daemon receives the session's messages",
                     NamespaceRing.PATIENCE,
                     () -> of(List.of(NODE), peer(DAEMON)).size() == before + 10);
-            assertTrafficGoesOn(3);
+            assertTrafficContinues(3);
         }
-        assertTrue(peer(DAEMON).count() > SOME);
-        awaitAllOfThoseWhoStayed();
-        assertEquals(0, clearPackets.count(), "packets in clear");
+        assertTrue(peer(DAEMON).count() > MIN_MESSAGES);
+        awaitMessagesOfRemainingNodes();
+        assertEquals(0, unencryptedPackets.count(), "unencrypted packets");
     }
 
-    /** Changes of the ring that the session of node 3 was told. */
+    /** Returns the number of ring changes that node 3's session has seen. */
     private long changes() throws IOException {
         peer(NODE).count();
         return Files.readAllLines(peer(NODE).log()).stream()
@@ -311,18 +313,18 @@ class SwapMatrixIT {
     }
 
     @Test
-    void withoutAnyCryptoProviderNothingIsSentInClearAndTheNodeComesBack() throws Exception {
+    void neverSendsUnencryptedWithoutCryptoProvider() throws Exception {
         join("sealed", DAEMON, OTHER, NODE);
         send(2);
         bundles.take(List.of("stop carousel.crypto.jce", "stop carousel.crypto.bouncycastle"));
         ring.awaitRing(DAEMON, OTHER);
-        assertTrafficGoesOn(2);
+        assertTrafficContinues(2);
         bundles.take(List.of("start carousel.crypto.bouncycastle"));
         ring.awaitRing(DAEMON, OTHER, NODE);
         bundles.take(List.of("start carousel.crypto.jce"));
-        assertTrafficGoesOn(3);
+        assertTrafficContinues(3);
         assertNothingLost(peers.subList(0, 2));
-        assertEquals(0, clearPackets.count(), "packets in clear");
+        assertEquals(0, unencryptedPackets.count(), "unencrypted packets");
     }
 
     private void assertNothingLost(List<GroupPeer> members) throws IOException, InterruptedException {

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A kind of bundle that is swapped while the ring turns: a row of the matrix. */
+/** A kind of bundle that is swapped at run time: one row of the test matrix. */
 enum SwapPart {
     CRYPTO("carousel.crypto.jce", Claim.UNNOTICED),
     COMPRESSION("carousel.compression.zlib", Claim.UNNOTICED),
@@ -18,19 +18,19 @@ enum SwapPart {
     SHELL("carousel.shell", Claim.UNNOTICED),
     CONFIG("carousel.config", Claim.UNNOTICED);
 
-    /** What must hold when it is swapped on one node. */
+    /** The guarantee for swapping the bundle on one node. */
     enum Claim {
-        /** Nothing is lost, and the ring stays. */
+        /** No message is lost, and the ring does not change. */
         UNNOTICED,
-        /** Nothing is lost; when it comes back, all members form a ring anew to bring it up to date. */
+        /** No message is lost. When the bundle returns, the members form a new ring to synchronise it. */
         SYNCHRONISES,
-        /** As before, but the node's members of groups end, and join again. */
+        /** Like {@link #SYNCHRONISES}, but the node's group sessions end and must join again. */
         CLIENTS_END,
-        /** The node may lose its ring, as with a cable that is pulled, and comes back to it; the others lose nothing of theirs. */
+        /** The node may leave the ring and rejoin it. The other nodes lose none of their messages. */
         LEAVES
     }
 
-    /** What is done to it: a column of the matrix. */
+    /** The way in which the bundle is swapped: one column of the test matrix. */
     enum Change {
         STOP_AND_START,
         UPDATE,
@@ -51,13 +51,13 @@ enum SwapPart {
         return bundle;
     }
 
-    /** What must hold for this change. Who cannot read what the others compress is like one whose cable is pulled. */
+    /** Returns the guarantee for a change. A node that cannot decompress its peers' messages drops out of the ring. */
     Claim claim(Change change) {
         boolean isAway = change != Change.UPDATE && change != Change.REPLACE_BY_ANOTHER;
         return this == COMPRESSION && isAway ? Claim.LEAVES : claim;
     }
 
-    /** By another hand. */
+    /** Returns the symbolic name of an equivalent third-party bundle. */
     private String other() {
         return bundle + ".other";
     }
@@ -65,22 +65,22 @@ enum SwapPart {
     /**
      * The jars that a change needs.
      *
-     * @param original as it ships
-     * @param newer of a later version
-     * @param other of another name, with the same content
+     * @param original the bundle as it is shipped
+     * @param newer a copy with a higher version
+     * @param other a copy with a different symbolic name
      */
     record Jars(Path original, Path newer, Path other) {}
 
-    /** Makes them. */
-    Jars jars(Path folder) throws IOException {
+    /** Creates the jars in a directory. */
+    Jars jars(Path directory) throws IOException {
         Path original = NamespaceRing.jar(bundle);
         return new Jars(
                 original,
-                BundleVariant.of(original, bundle, "0.1.1", folder.resolve(bundle + "-newer.jar")),
-                BundleVariant.of(original, other(), "1.0.0", folder.resolve(other() + ".jar")));
+                BundleVariant.of(original, bundle, "0.1.1", directory.resolve(bundle + "-newer.jar")),
+                BundleVariant.of(original, other(), "1.0.0", directory.resolve(other() + ".jar")));
     }
 
-    /** Steps for {@code BundleSteps}, until the part is away or in other hands; none where it is exchanged in one. */
+    /** Returns the {@code BundleSteps} that remove or replace the bundle. An update needs none. */
     List<String> away(Change change, Jars jars) {
         return switch (change) {
             case STOP_AND_START -> List.of("stop " + bundle);
@@ -90,7 +90,7 @@ enum SwapPart {
         };
     }
 
-    /** Steps until it is there again, or what came in its place. */
+    /** Returns the steps that bring back the bundle or its replacement. */
     List<String> back(Change change, Jars jars, Path deploy) {
         return switch (change) {
             case STOP_AND_START -> List.of("start " + bundle);
@@ -101,7 +101,7 @@ enum SwapPart {
         };
     }
 
-    /** Steps until the framework has what it had before. */
+    /** Returns the steps that restore the framework's original bundles. */
     List<String> restore(Change change, Jars jars, Path deploy) {
         return switch (change) {
             case STOP_AND_START, REPLACE_BY_ANOTHER, UNINSTALL_AND_REINSTALL -> List.of();
