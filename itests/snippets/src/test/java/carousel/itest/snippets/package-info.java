@@ -1,0 +1,5 @@
+/** Checks that the Java snippets in the manual compile. */
+@NullMarked
+package carousel.itest.snippets;
+
+import org.jspecify.annotations.NullMarked;
