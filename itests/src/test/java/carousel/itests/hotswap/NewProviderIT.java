@@ -156,7 +156,7 @@ class NewProviderIT {
         Path taken = Files.createDirectories(directory.resolve("taken"));
         Run rejected = newProvider("transport", "x", taken.toString());
         assertEquals(1, rejected.status());
-        assertTrue(rejected.output().contains("is there already"), rejected.output());
+        assertTrue(rejected.output().contains("already exists"), rejected.output());
         try (Stream<Path> files = Files.list(taken)) {
             assertEquals(0, files.count());
         }

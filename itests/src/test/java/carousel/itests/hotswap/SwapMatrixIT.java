@@ -227,14 +227,14 @@ class SwapMatrixIT {
 
     /** Returns whether the links went down. On a busy machine, an update can outlast the node's wait for a provider. */
     private static boolean hasLostAllLinks(int logged) throws IOException {
-        return ring.logFile(NODE).substring(logged).contains("all links are down until there is one");
+        return ring.logFile(NODE).substring(logged).contains("All links stay down until you install its bundle");
     }
 
     private static void assertReloadIsRejected() throws IOException {
         try (ShellConnection shell = new ShellConnection(ring.node(NODE).state())) {
             ShellConnection.Result result = shell.execute("carousel:reload");
             assertTrue(
-                    (result.errors() + result.output()).contains("no bundle that reads it is running"),
+                    (result.errors() + result.output()).contains("the bundle carousel.config is not active"),
                     result::toString);
         }
     }
