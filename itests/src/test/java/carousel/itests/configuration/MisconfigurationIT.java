@@ -126,7 +126,7 @@ class MisconfigurationIT {
                 check.errors(),
                 "quorum: auto_tie_breaker_node",
                 "sam: the application shop is not started",
-                "satellites.edge: nodeid 1 is a node of the ring",
+                "satellites.edge: nodeid 1 is already used by a node of the ring",
                 "maglev.mtu is \"large\"",
                 "nozzle: the interface is not created",
                 "watchdog_timeout",

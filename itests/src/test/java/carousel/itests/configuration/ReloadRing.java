@@ -172,7 +172,7 @@ public final class ReloadRing {
         String log = Files.readString(ring.node(node).state().resolve("carousel.log"));
         assertFalse(log.contains("Unable to reload"), log);
         return log.lines()
-                .filter(line -> line.matches(".* crypto: (nss|openssl) aes256/sha256 is done by .*"))
+                .filter(line -> line.matches(".* crypto: (nss|openssl) aes256/sha256 is provided by .*"))
                 .count();
     }
 

@@ -218,7 +218,7 @@ class NotificationsIT {
         } finally {
             webhook.stop(0);
         }
-        awaitLog("shop has written: ");
+        awaitLog("Output of shop: ");
         assertFalse(node.log().contains(SECRET), node::log);
         Path archive = folder.resolve("incident.zip");
         node.shell("incident " + archive);

@@ -271,7 +271,7 @@ class MixedRingIT {
         }
         Throwable problem = sending.handle((done, failure) -> failure).get(60, TimeUnit.SECONDS);
         assertTrue(
-                String.valueOf(problem).contains("changed between the pieces"),
+                String.valueOf(problem).contains("changed between the fragments"),
                 () -> "joins met no message under way: " + problem);
         for (GroupPeer peer : peers) {
             peer.awaitMembers(3, NamespaceRing.PATIENCE);

@@ -258,7 +258,7 @@ class LogTargetsComponentTest {
                                         + " is not installed"))
                         .count());
         assertTrue(
-                lines.get(lines.size() - 1).endsWith("The log takes lines to syslog (/dev/log) again, 2 were lost."));
+                lines.get(lines.size() - 1).endsWith("Logging to syslog (/dev/log) has resumed; 2 lines were lost."));
         assertEquals(1, syslog.received.size());
     }
 

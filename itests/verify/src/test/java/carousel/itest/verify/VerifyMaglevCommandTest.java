@@ -31,8 +31,8 @@ class VerifyMaglevCommandTest {
     @Test
     void everyCaseHoldsInTheKernel() {
         Outcome outcome = Outcome.of(VerifyMaglevCommand.commandLine(), "--kernel", VECTORS.toString());
-        assumeFalse(outcome.errors().contains("libbpf cannot be called"), outcome.errors());
-        assumeFalse(outcome.errors().contains("The kernel refuses the balancer's program"), outcome.errors());
+        assumeFalse(outcome.errors().contains("libbpf is not available"), outcome.errors());
+        assumeFalse(outcome.errors().contains("The kernel rejected the XDP program"), outcome.errors());
         assertEquals("", outcome.errors());
         assertEquals(List.of("4 files, 41 cases, 0 failed"), outcome.output());
         assertEquals(0, outcome.status());
