@@ -84,6 +84,7 @@
     <module>launcher/distributions/satellite</module>
     <module>itests/support</module>
     <module>samples/cluster-test</module>
+    <module>itests/snippets</module>
     <module>itests/load</module>
     <module>itests/satellites</module>
     <module>itests/benchmarks</module>
