@@ -78,7 +78,7 @@ class SilentNameServerIT {
             Duration waited = Duration.ofNanos(System.nanoTime() - begin);
             assertTrue(
                     String.valueOf(refused.getMessage())
-                            .contains("/etc/hosts does not have 'nine.example', and no name server answers"),
+                            .contains("'nine.example' is not in /etc/hosts, and no name server responds"),
                     refused::toString);
             assertTrue(silent.output().contains("nine"), "the server was asked");
             assertTrue(waited.compareTo(TOKEN.multipliedBy(3)) > 0, () -> "answered after " + waited);
