@@ -22,11 +22,11 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Sealing and opening of one packet, between direct buffers as in a node. With {@code packets=46} and {@code packetBytes=1460}
- * it is a frame of 64 KiB, whose bytes no longer fit the processor's nearest cache.
+ * Measures encryption and decryption between direct buffers, as in a node. {@code packets=46} with {@code
+ * packetBytes=1460} is a 64 KiB frame, which does not fit the L1 cache.
  *
- * <p>The median of samples is what to look at: averages grow with the load of the machine. The warm-up is long because the JVM
- * compiles AES and hashes in many steps: only after about 16,000 packets, and later on a busy machine, is it done.
+ * <p>Use the median, because averages grow with the machine's load. The warm-up is long because the JVM needs about
+ * 16,000 packets to finish compiling AES and the hashes, and more on a busy machine.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.SampleTime)

@@ -8,8 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Finds a change that makes the ring or the links several times slower. Each is held against fixed work in the same thread, in turn and by processor
- * time, so that neither the machine nor its load counts. Ends with 1 when one is beyond its limit in every round.
+ * Detects a change that makes the ring or the links several times slower. Each benchmark alternates with a fixed
+ * workload on the same thread and is compared by CPU time, so that the machine's speed and load cancel out. Exits with
+ * status 1 if a benchmark exceeds its limit in every round.
  */
 public final class SpeedGuard {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();

@@ -8,7 +8,7 @@ import carousel.embedded.Carousel;
 import carousel.embedded.ClusterNode;
 import java.nio.ByteBuffer;
 
-/** A process group on a node in this program, with every setting left as it is. */
+/** A process group on an embedded node with default settings. */
 final class CarouselGroup implements Group {
     private final ClusterNode node;
     private final CpgSession session;

@@ -2,7 +2,7 @@ package carousel.benchmarks.group;
 
 import java.util.List;
 
-/** A group whose members hear all messages in one order. */
+/** A group whose members receive all messages in the same order. */
 sealed interface Group extends AutoCloseable permits CarouselGroup, JGroupsGroup {
     List<String> ADDRESSES = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3");
 

@@ -8,7 +8,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.stream.LongStream;
 
-/** What a member hears. A message begins with its kind, its sender, and the time at which it was sent. */
+/** Processes the messages that a member receives. A message begins with its kind, sender and send time. */
 final class Inbox {
     static final int HEADER_BYTES = 2 + Long.BYTES;
 

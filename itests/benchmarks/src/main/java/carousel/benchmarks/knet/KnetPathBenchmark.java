@@ -27,8 +27,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What the link manager itself costs per message, without a network: fragments, sequence numbers, duplicate window,
- * reassembly and crypto. To be run with {@code -prof gc}: a message must cost no memory.
+ * Measures the link manager's cost per message without a network: fragmentation, sequence numbers, duplicate window,
+ * reassembly and crypto. Run it with {@code -prof gc} to confirm that a message allocates nothing.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Endpoints in one memory. Packets are delivered within the call, or to nobody. */
+/** An in-memory transport that either delivers a packet synchronously or discards it. */
 final class MemoryTransport implements TransportProvider {
     private final Map<InetSocketAddress, TransportListener> listeners = new HashMap<>();
     private final ByteBuffer packet = ByteBuffer.allocateDirect(65_536);

@@ -7,8 +7,8 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 
 /**
- * A network that loses nothing and takes no time: a datagram is copied once, as a socket would, and handed to each of its
- * receivers in the order of sending. Its buffers are used again, so that what is measured to be allocated is the ring's.
+ * A lossless network without latency. It copies a datagram once, as a socket would, and delivers it in send order. It
+ * reuses its buffers, so that all measured allocations come from the ring.
  */
 final class MemoryNetwork {
     private static final int DATAGRAM_BYTES = 65_536;

@@ -6,7 +6,7 @@ import carousel.api.transport.TransportProvider;
 import java.util.List;
 import java.util.Map;
 
-/** The link manager's component with given providers, as the framework would put it together. */
+/** Creates the link manager component with the given providers, without a framework. */
 public final class AssembledKnet {
     private AssembledKnet() {}
 

@@ -1,6 +1,9 @@
 package carousel.itest.fuzz;
 
-/** Raw datagrams against a link manager in clear. Each is led by a byte for its host and link and two for its length. */
+/**
+ * Fuzzes a link manager without encryption. Each datagram is prefixed with one byte for its host and link and two for
+ * its length.
+ */
 public final class ClearTarget {
     private ClearTarget() {}
 

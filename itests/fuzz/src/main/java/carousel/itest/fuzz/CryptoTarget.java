@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Bytes against the openers of every crypto model, cipher and hash. One byte for the configuration, one for what is done, one
- * for the place of a damage; the rest is the packet, taken as sealed or as plain.
+ * Fuzzes decryption for every crypto model, cipher and hash. Three bytes select the configuration, the operation and
+ * the position to corrupt. The rest is the packet, used as ciphertext or plaintext.
  */
 public final class CryptoTarget {
     private static final String[] CIPHERS = {"none", "aes128", "aes192", "aes256"};

@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Bytes against the decoder of every compression model. One byte for the model and the kind of buffers, one for the room in the
- * target; the rest is the stream.
+ * Fuzzes the decoder of every compression model. One byte selects the model and buffer type, and one the capacity of
+ * the output buffer. The rest is the stream.
  */
 public final class DecompressorTarget {
     private static final int LONGEST_MESSAGE_BYTES = 65_536;

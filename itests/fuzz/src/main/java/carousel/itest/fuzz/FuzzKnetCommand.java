@@ -10,7 +10,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Runs the fuzzer over the targets, one after the other, each in a process of its own. */
+/** Runs the fuzzer over each knet target in turn, in separate processes. */
 @Command(
         name = "carousel fuzz knet",
         description = {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Lets Jazzer loose on one target, in a process of its own. */
+/** Runs Jazzer on one target in a separate process. */
 final class Fuzzer {
     private static final int LONGEST_INPUT_BYTES = 8192;
     private static final int SECONDS_PER_INPUT = 20;

@@ -2,7 +2,7 @@ package carousel.itest.fuzz;
 
 import java.util.Arrays;
 
-/** What the fuzzer made up, read from the front. Whatever is missing at the end is zero. */
+/** Reads a fuzzer input sequentially. Reads past the end return zero. */
 public final class Input {
     private final byte[] bytes;
     private int position;

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** First inputs for {@link IpcTarget}: the requests of each recording. */
+/** Creates the seed inputs of {@link IpcTarget} from the requests of each recording. */
 final class IpcSeeds {
     private static final int LONGEST_SEED_BYTES = 6000;
     private static final int HEADER_BYTES = 16;

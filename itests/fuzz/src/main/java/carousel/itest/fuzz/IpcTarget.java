@@ -11,8 +11,8 @@ import java.nio.ByteOrder;
 import java.util.List;
 
 /**
- * Requests of one client. The first byte chooses the service, or the message that begins a connection. Each request is led by a byte for its
- * id, one for what the node makes of it, and two for its length behind the header.
+ * Fuzzes the requests of one IPC client. The first byte selects the service or the connection setup message. Each
+ * request is prefixed with one byte for its id, one for the node's reaction and two for its length after the header.
  */
 public final class IpcTarget {
     /** The services in the order of the first byte. */

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 
-/** Two crypto configurations that the fuzzer has the keys of. */
+/** Two crypto configurations whose keys the fuzzer knows. */
 final class Keys {
     private static final int LONGEST_PACKET_BYTES = 65_535;
     private static final List<CryptoProvider> PROVIDERS = new Providers().cryptos();

@@ -1,6 +1,6 @@
 package carousel.itest.fuzz;
 
-/** Where an attacker's packet comes from, of one byte. */
+/** Decodes the source of an attacker's packet from one byte. */
 final class Origin {
     private static final int[] HOSTS = {Victim.TWO_LINKS, Victim.TWO_LINKS, Victim.DYNAMIC, Victim.DYNAMIC};
     private static final int[] LINKS = {0, 1, 0, Victim.DYNAMIC_LINK};

@@ -51,7 +51,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 
-/** The node's services as the IPC server sees them: what it asks is granted, refused, or granted a while later. */
+/** Fakes the node's services for the IPC server. A call succeeds or fails, either immediately or after a delay. */
 final class PretendedServices {
     private static final int NODE = 1;
     private static final int REFUSED = 1;

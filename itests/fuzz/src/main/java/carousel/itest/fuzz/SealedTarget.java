@@ -1,9 +1,9 @@
 package carousel.itest.fuzz;
 
 /**
- * Datagrams against a link manager with two crypto slots. The fuzzer has the keys: what it makes up is sealed for it, so that
- * it gets behind the HMAC, or sealed and then damaged, or sent as it is. Each datagram is led by a byte for its origin and
- * sealing and two for its length.
+ * Fuzzes a link manager with two crypto slots. A datagram is encrypted so that it passes the HMAC check, encrypted and
+ * then corrupted, or sent unchanged. Each is prefixed with one byte for its origin and treatment and two for its
+ * length.
  */
 public final class SealedTarget {
     private static final int RAW = 3;

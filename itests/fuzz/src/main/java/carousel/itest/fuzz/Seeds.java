@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/** First inputs, made of recorded traffic of libknet (knet-wire 11), so that the fuzzer need not find out what a packet is. */
+/** Creates seed inputs from recorded libknet traffic (knet-wire 11), so that the fuzzer starts with valid packets. */
 final class Seeds {
     private static final int LONGEST_SEED_BYTES = 4096;
     private static final int DATA_HEADER_BYTES = 14;

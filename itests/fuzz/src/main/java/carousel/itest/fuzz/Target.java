@@ -2,7 +2,7 @@ package carousel.itest.fuzz;
 
 import java.util.Locale;
 
-/** What is fuzzed. */
+/** The targets of {@code carousel fuzz knet}. */
 enum Target {
     /** Raw datagrams in clear. */
     CLEAR(ClearTarget.class),

@@ -1,6 +1,6 @@
 package carousel.itest.fuzz;
 
-/** An invariant does not hold: what the fuzzer is after. */
+/** Reports a violated invariant, which the fuzzer records as a finding. */
 public final class Violation extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

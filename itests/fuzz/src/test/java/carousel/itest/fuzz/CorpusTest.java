@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Every invariant holds for what fuzzing has found worth keeping, for what once failed, and for recorded traffic. */
+/** Checks all invariants against the stored corpus, earlier findings and recorded traffic. */
 class CorpusTest {
     private static final Path CORPUS = Path.of("src/test/resources/corpus");
     private static final Path RECORDINGS = Path.of("../recordings/src/main/resources/vectors");

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Every invariant holds for recorded requests of clients, and for what fuzzing has found worth keeping. */
+/** Checks all invariants against recorded client requests and the stored corpus. */
 class IpcCorpusTest {
     private static final Path CORPUS = Path.of("src/test/resources/corpus/ipc");
     private static final Path RECORDINGS = Path.of("../recordings/src/main/resources/ipc");

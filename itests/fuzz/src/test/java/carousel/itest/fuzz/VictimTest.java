@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import carousel.api.knet.DropReason;
 import org.junit.jupiter.api.Test;
 
-/** The harness itself: it lets good and bad packets through to the link manager, and sees when the honest peer is cut off. */
+/** Tests the harness: valid and invalid packets reach the link manager, and a disconnected honest peer is detected. */
 class VictimTest {
     @Test
     void attackersReachTheLinkManager() {

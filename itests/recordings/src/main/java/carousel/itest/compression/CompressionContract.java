@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** What knet asks of a compression model (knet-wire 2.3 and the contracts of the API), whatever library makes it. */
+/** Tests the requirements that knet and the API place on every compression provider (knet-wire 2.3). */
 public abstract class CompressionContract {
     /** The longest message of knet. */
     protected static final int LARGEST_MESSAGE_BYTES = 65_536;

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/** Programs such as {@code xz}, which are encoders and decoders that nobody of us wrote. */
+/** Runs independent encoders and decoders such as {@code xz}. */
 public final class ExternalTool {
     private static final int LONGEST_RUN_SECONDS = 60;
 

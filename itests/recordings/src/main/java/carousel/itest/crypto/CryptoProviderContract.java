@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What holds for each crypto provider; a provider's own test extends this class. */
+/** Tests the requirements on every crypto provider. Each provider's test extends this class. */
 public abstract class CryptoProviderContract {
     /** The longest packet that knet has (knet-wire 1.1). */
     private static final int MAX_PACKET_BYTES = 65_562;

@@ -10,7 +10,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The format written down once more, as plainly as it can be, for providers to be compared with. */
+/** A minimal, independent implementation of the packet format, against which providers are compared. */
 final class ReferenceCrypto {
     private static final Map<String, Integer> AES_KEY_BYTES = Map.of("aes128", 16, "aes192", 24, "aes256", 32);
     private static final int BLOCK_BYTES = 16;

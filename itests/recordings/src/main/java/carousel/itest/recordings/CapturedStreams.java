@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Compressed messages out of the captured traffic of libknet, put together from their fragments. */
+/** Reassembles compressed messages from captured libknet traffic. */
 public final class CapturedStreams {
     private static final int DATA_HEADER_BYTES = 14;
 

@@ -15,8 +15,8 @@ import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * AES in counter mode, which only the development branch of libknet has (knet-wire 2.6) and no crypto model here offers. It
- * opens those recordings, so that everything else in them can be checked.
+ * AES in counter mode, which only libknet's development branch supports (knet-wire 2.6). No crypto provider offers it,
+ * so this class decrypts those recordings to allow the other checks.
  */
 final class CounterModeCrypto implements CryptoProvider {
     private static final String SUFFIX = "-ctr";

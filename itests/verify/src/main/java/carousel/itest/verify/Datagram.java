@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One datagram of a recording as the file gives it. */
+/** One datagram as stored in a recording. */
 final class Datagram {
     /** The file does not say which slot the datagram was sealed with. */
     static final int UNKNOWN_SLOT = -1;

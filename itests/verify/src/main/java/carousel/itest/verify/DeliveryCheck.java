@@ -27,8 +27,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receiving half: a link manager that gets the datagrams of one direction delivers what libknet delivered, in that order,
- * drops the rest, and answers pings and probes as libknet did (knet-wire 3).
+ * Verifies the receive path. Given the datagrams of one direction, a link manager must deliver the same messages in the
+ * same order as libknet, drop the rest, and send the same replies to pings and probes (knet-wire 3).
  */
 final class DeliveryCheck {
     private static final long START_MILLIS = 3000;

@@ -3,7 +3,7 @@ package carousel.itest.verify;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HexFormat;
 
-/** Typed access to the fields of a recording: what is missing or of another type is a {@link Mismatch}. */
+/** Reads typed fields of a recording. A missing field or a wrong type causes a {@link Mismatch}. */
 final class Fields {
     private Fields() {}
 

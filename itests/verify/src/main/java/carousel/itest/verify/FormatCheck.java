@@ -18,8 +18,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every datagram by itself: it opens, its fields are read right, and it is written back byte for byte, sealed with its own
- * salt (knet-wire 1, 2.6). Answers fit a request, probes the arithmetic (5.2).
+ * Verifies each datagram separately: it must decrypt, decode to the recorded fields, and encode to the same bytes with
+ * the recorded salt (knet-wire 1, 2.6). Replies must match a request, and probes must have the calculated size (5.2).
  */
 final class FormatCheck {
     private static final int LAST_COMPRESSION_MODEL = 7;

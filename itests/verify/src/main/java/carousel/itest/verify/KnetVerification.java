@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Everything that is checked of one recording. */
+/** Runs all checks on one recording. */
 final class KnetVerification {
     private final Providers providers = new Providers();
 

@@ -2,7 +2,7 @@ package carousel.itest.verify;
 
 import java.util.Arrays;
 
-/** Something in a recording is not as it has to be. */
+/** Reports a difference between a recording and Carousel's behaviour. */
 final class Mismatch extends RuntimeException {
     /** Stands for no datagram in particular. */
     static final int WHOLE_FILE = -1;

@@ -7,7 +7,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** The messages that a recording gives in full or by a generator (knet-wire 11). */
+/** The messages of a recording, stored in full or described by a generator (knet-wire 11). */
 final class Payloads {
     private Payloads() {}
 

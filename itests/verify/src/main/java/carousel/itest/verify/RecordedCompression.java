@@ -9,9 +9,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compresses by a real model and compares the stream with the recorded one. Encoders of zlib make the same stream everywhere;
- * those of other models may differ from version to version: then their stream has to decompress to the message, and the
- * recorded one goes out, so that everything behind can be compared byte for byte.
+ * Compresses with a real provider and compares the stream with the recorded one. zlib streams must be identical. Other
+ * encoders vary between versions, so their stream only has to decompress to the message. The recorded stream is then
+ * sent instead, so that the later steps can be compared byte for byte.
  */
 final class RecordedCompression implements CompressionProvider {
     private static final int ZLIB = 1;

@@ -17,7 +17,7 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/** Opens and seals the packets of one recording with every crypto model that has its ciphers. */
+/** Decrypts and encrypts the packets of one recording with every crypto model that supports its ciphers. */
 final class Seals {
     private static final int LONGEST_PACKET_BYTES = 65_562;
     private static final int SALT_BYTES = 16;

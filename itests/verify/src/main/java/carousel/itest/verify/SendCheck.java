@@ -23,8 +23,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sending half: two link managers with the settings of the recording, given its messages, send its data packets: the same
- * headers, numbers, fragments, compressed bytes and sealed lengths, on the same links, with the same forced pings
+ * Verifies the send path. Given the settings and messages of a recording, two link managers must send the same data
+ * packets: equal headers, sequence numbers, fragments, compressed bytes, encrypted lengths, links and forced pings
  * (knet-wire 2).
  */
 final class SendCheck {

@@ -6,9 +6,8 @@ import java.security.Security;
 import java.util.function.Supplier;
 
 /**
- * A source of randomness that gives what it is told to. Crypto models draw their salts from a {@link
- * java.security.SecureRandom}; one that was made while this was the preferred source can be made to seal a packet as it was
- * recorded.
+ * A random source that returns preset bytes. Crypto models take their salts from a {@link java.security.SecureRandom},
+ * so a model created while this is the preferred provider can reproduce a recorded packet.
  */
 final class SteeredRandom extends Provider {
     private static final long serialVersionUID = 1L;

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Objects;
 
-/** What the payloads of two daemons begin with (knet-wire 8.2). */
+/** Checks the Totem header at the start of the payloads between two daemons (knet-wire 8.2). */
 final class TotemHeader {
     private static final int VERSION_OFFSET = 2;
     private static final int TYPE_OFFSET = 3;

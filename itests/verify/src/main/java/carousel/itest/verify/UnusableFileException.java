@@ -2,7 +2,7 @@ package carousel.itest.verify;
 
 import java.nio.file.Path;
 
-/** A file that is no recording at all; the sentence names the file and the place. */
+/** Reports a file that is not a valid recording. The message names the file and the position. */
 final class UnusableFileException extends Exception {
     private static final long serialVersionUID = 1L;
 

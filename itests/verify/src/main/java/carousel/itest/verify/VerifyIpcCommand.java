@@ -9,7 +9,7 @@ import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** Verifies a folder of recorded exchanges of libqb's clients. */
+/** Verifies a directory of recorded libqb client exchanges. */
 @Command(
         name = "carousel verify ipc",
         description = {

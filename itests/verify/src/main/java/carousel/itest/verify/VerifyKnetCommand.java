@@ -7,7 +7,7 @@ import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** Verifies a folder of recordings. */
+/** Verifies a directory of libknet recordings. */
 @Command(
         name = "carousel verify knet",
         description = {

@@ -13,7 +13,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Verifies a folder of the balancer's vectors. */
+/** Verifies a directory of load balancer test vectors. */
 @Command(
         name = "carousel verify maglev",
         description = {

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever is changed in a recording, the verification says where. */
+/** Corrupts recordings and checks that the verification reports each change. */
 class DamageTest {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 

@@ -5,7 +5,7 @@ import java.io.StringWriter;
 import java.util.List;
 import picocli.CommandLine;
 
-/** What a command ended with. */
+/** The exit status and output of a command. */
 record Outcome(int status, List<String> output, String errors) {
     static Outcome of(CommandLine command, String... arguments) {
         StringWriter output = new StringWriter();

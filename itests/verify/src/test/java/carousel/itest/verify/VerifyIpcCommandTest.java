@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** All recorded exchanges, damaged ones, and wrong use. */
+/** Tests the command with all recorded exchanges, corrupted recordings and usage errors. */
 class VerifyIpcCommandTest {
     private static final Path RECORDINGS = Path.of("../recordings/src/main/resources/ipc");
 

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The whole of libknet's recorded traffic, and wrong use. */
+/** Tests the command with all libknet recordings and with usage errors. */
 class VerifyKnetCommandTest {
     @TempDir
     private Path folder;

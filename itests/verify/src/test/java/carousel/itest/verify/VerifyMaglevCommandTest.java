@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** All vectors, changed ones, and wrong use. */
+/** Tests the command with all vectors, modified vectors and usage errors. */
 class VerifyMaglevCommandTest {
     private static final Path VECTORS = Path.of("../recordings/src/main/resources/maglev");
 

@@ -2,7 +2,7 @@ package carousel.transport.tcp.internal;
 
 import carousel.api.transport.TransportProvider;
 
-/** The transport's component with a key, as it has one from a node. */
+/** Creates the TLS transport component with a key, without a framework. */
 public final class AssembledTls {
     private AssembledTls() {}
 

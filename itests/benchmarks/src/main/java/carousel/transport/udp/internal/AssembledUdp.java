@@ -3,7 +3,7 @@ package carousel.transport.udp.internal;
 import carousel.api.transport.TransportProvider;
 import carousel.os.internal.LibCSocketErrors;
 
-/** The transport's component with the service that it works best with, as the framework would put it together. */
+/** Creates the UDP transport component with its optional service, without a framework. */
 public final class AssembledUdp {
     private AssembledUdp() {}
 

@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * What a group member of a benchmark is told: counts, times on the way, and the moments of changes. Times are of the clock
- * CLOCK_MONOTONIC, which all processes of a machine share, so that one-way times between nodes on one machine are true.
+ * Records the message counts, latencies and membership change times of a benchmark member. Times come from
+ * CLOCK_MONOTONIC, which all processes share, so one-way latencies between nodes on one machine are valid.
  */
 final class BenchMember implements GroupListener {
     private static final int MOST_SAMPLES = 1_000_000;

@@ -15,8 +15,8 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 
 /**
- * Gogo commands {@code load:change}, {@code load:changed}, {@code load:resources}: the bundles of a node are changed behind its back, so
- * that the shell may be among them.
+ * Gogo commands {@code load:change}, {@code load:changed} and {@code load:resources}. Bundles are changed in the
+ * background, so the shell bundle itself can be changed.
  */
 @Component(
         service = BundleCommands.class,

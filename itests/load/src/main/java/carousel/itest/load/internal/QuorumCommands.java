@@ -5,7 +5,9 @@ import carousel.api.quorum.QuorumState;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.osgi.service.component.annotations.Component;
 
-/** Gogo command {@code load:quorum}: what an application on the whiteboard was told of quorum, the latest last. */
+/**
+ * Gogo command {@code load:quorum}: prints the quorum notifications that a whiteboard listener received, oldest first.
+ */
 @Component(
         service = {QuorumCommands.class, QuorumListener.class},
         immediate = true,

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.zip.CRC32;
 
 /**
- * Writes what a member is told to a file, a line an event, in the form that the C program {@code cpgpeer} tells: {@code C}
- * for a change of members, {@code M} for a message, {@code R} for a change of the ring.
+ * Writes a member's events to a file, one per line, in the format of the C program {@code cpgpeer}: {@code C} for a
+ * membership change, {@code M} for a message and {@code R} for a ring change.
  */
 final class Recorder implements GroupListener, AutoCloseable {
     private final Writer log;

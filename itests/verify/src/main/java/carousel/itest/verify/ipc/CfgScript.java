@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Service cfg. */
+/** Replays the recorded results of the cfg service. */
 final class CfgScript extends Script implements Cfg {
     private static final int LINKS = 8;
     private static final int ADDRESS_BYTES = 16;

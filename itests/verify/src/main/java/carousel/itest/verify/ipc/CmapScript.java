@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The maps. */
+/** Replays the recorded results of the cmap service. */
 final class CmapScript extends Script implements Cmap {
     private static final int PREFIX = 8;
 

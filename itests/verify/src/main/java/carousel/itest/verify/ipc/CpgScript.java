@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Groups of processes. */
+/** Replays the recorded results of the CPG service. */
 final class CpgScript extends Script implements Cpg {
     private static final int JOIN_CURRENT_RING = 1;
     private static final int LAST = 3;

@@ -5,7 +5,10 @@ import java.nio.ByteOrder;
 import java.util.Map;
 import java.util.Objects;
 
-/** The server here does not do what the recorded daemon did; the sentence names the record and what differs. */
+/**
+ * Reports that the IPC server behaves differently from the recorded daemon. The message names the record and the
+ * difference.
+ */
 final class Difference extends RuntimeException {
     /** The error of success. */
     static final int OK = 1;

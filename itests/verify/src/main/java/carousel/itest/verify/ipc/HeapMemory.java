@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 
-/** Memory that a client is said to share (zero copy, ipc-wire 9); no file is touched. */
+/** Simulates a client's zero-copy shared memory on the heap, without files (ipc-wire 9). */
 public final class HeapMemory implements SharedMemory {
     private static final int ADDRESS = 8;
     private static final int REQUEST = 16;

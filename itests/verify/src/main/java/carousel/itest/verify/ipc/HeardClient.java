@@ -8,7 +8,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A client that keeps what it is sent; what is to be done on the loop is done there and then. */
+/** An IPC client that stores the messages it receives and runs event loop tasks immediately. */
 public final class HeardClient implements IpcClient {
     private static final int MOST_MESSAGE_BYTES = 1 << 20;
     private static final int PROCESS_ID = 4711;

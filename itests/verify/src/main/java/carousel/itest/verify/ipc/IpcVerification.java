@@ -15,8 +15,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Replays recorded connections: requests go into the IPC server's services, which ask a {@link Script} in the place of the node; what they ask has
- * to be what the request says, and what they answer and send has to be what the daemon answered and sent.
+ * Replays recorded connections against the IPC server's services, which call a {@link Script} instead of the node.
+ * Their calls must match the requests, and their responses and events must match the daemon's.
  */
 public final class IpcVerification {
     private static final int REQUEST_ID = 0;

@@ -13,7 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Quorum. */
+/** Replays the recorded results of the quorum service. */
 final class QuorumScript extends Script implements Quorum {
     private static final String NODES = "RES_V1_NODELIST_NOTIFICATION";
     private static final int CURRENT_OR_CHANGES = 3;

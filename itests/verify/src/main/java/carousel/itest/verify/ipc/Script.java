@@ -9,8 +9,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands behind the IPC server in the place of a service of the node: it has the results that the recorded daemon had, and writes down
- * what the server asks, so that this can be compared with the request.
+ * Replaces a node service during a replay. It returns the recorded daemon's results and records the IPC server's calls
+ * for comparison with the request.
  */
 abstract class Script {
     private static final Fields NOTHING = new Fields();

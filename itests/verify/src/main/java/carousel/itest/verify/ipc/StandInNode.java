@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** A node of which only the id is asked. */
+/** A stub node that supplies only its id. */
 public final class StandInNode implements Node {
     private final int nodeId;
 

@@ -9,7 +9,10 @@ import java.util.Queue;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What was said on one connection. Answers come in the order of their requests; multicasts have none (ipc-wire 5.1). */
+/**
+ * The messages of one connection. Responses follow the order of their requests; multicasts have no response (ipc-wire
+ * 5.1).
+ */
 final class Transcript {
     private static final String UNANSWERED = "REQ_MCAST";
 

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.osgi.framework.BundleContext;
 
-/** Votequorum and its device. */
+/** Replays the recorded results of the votequorum service, including its quorum device calls. */
 final class VotequorumScript extends Script implements Votequorum, QuorumDevice {
     private static final String QUORUM = "RES_QUORUM_NOTIFICATION";
     private static final int CURRENT_OR_CHANGES = 3;

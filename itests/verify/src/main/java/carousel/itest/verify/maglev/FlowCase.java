@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Hashes of flows, and the slots they belong to: of two backends one has that slot alone. */
+/** Checks flow hashes and their slots, using two backends of which one owns only the expected slot. */
 final class FlowCase implements VectorCase {
     private static final String HIT = "b-slot";
 

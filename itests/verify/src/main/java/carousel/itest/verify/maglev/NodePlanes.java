@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 
-/** As packets meet them on a node: the program in the kernel, and behind it the plane in user space for what the first one leaves. */
+/**
+ * Chains the data planes as on a node: the kernel program first, then the user-space plane for the packets it passes
+ * on.
+ */
 public final class NodePlanes implements DataPlane, AutoCloseable {
     private final DetachedPlane kernel = new DetachedPlane();
     private final MemoryPlane userSpace = new MemoryPlane(System::nanoTime);

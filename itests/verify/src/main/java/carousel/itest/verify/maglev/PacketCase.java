@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Packets in and out. */
+/** Checks the output packets for given input packets. */
 final class PacketCase implements VectorCase {
     private static final int IDENTIFICATION = 4;
     private static final int FLAGS = 6;

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Tables by names and weights. */
+/** Checks the lookup tables for given backend names and weights. */
 final class TableCase implements VectorCase {
     @Override
     public @Nullable String verify(JsonNode one) {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Tries the cases of one kind. */
+/** Checks the test vectors of one kind. */
 @FunctionalInterface
 interface VectorCase {
     /** What differs, null when nothing does. */

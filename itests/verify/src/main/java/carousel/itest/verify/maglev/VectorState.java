@@ -16,7 +16,7 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 
-/** Forwarding states as vectors need them: one pool. */
+/** Builds forwarding states with one pool for test vectors. */
 final class VectorState {
     static final String POOL = "pool";
 

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** A link manager with given providers that keeps what it delivers. */
+/** A link manager with given providers that records the messages it delivers. */
 public final class KnetNode implements KnetListener, AutoCloseable {
     private static final long PING_INTERVAL_MILLIS = 400;
     private static final long PING_TIMEOUT_MILLIS = 1500;

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Every crypto and compression model there is, made without a framework. One that is not on the class path is left out. */
+/** Instantiates every crypto and compression provider on the class path, without a framework. */
 public final class Providers {
     private static final List<String> CRYPTO_CLASSES = List.of(
             "carousel.crypto.jce.internal.JceProvider",

@@ -6,7 +6,10 @@ import carousel.service.maglev.internal.plane.TunPlane;
 import java.io.IOException;
 import java.util.List;
 
-/** Balances in the network of {@code run-maglev} until its input ends. Argument: the network interface; without one in user space, by the TUN device "bench". */
+/**
+ * Runs a load balancer in the network of {@code run-maglev} until standard input closes. The argument is the network
+ * interface. Without it, the balancer runs in user space on the TUN device "bench".
+ */
 public final class BenchBalancer {
     private static final int FIRST_BACKEND = 11;
 

@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Microseconds from a new state to the moment when no packet is decided by the one before, without a network interface. Argument: the number of
- * rounds. Prints median, least and most.
+ * Measures the microseconds from installing a new state until no packet uses the previous one, without a network
+ * interface. The argument is the number of rounds. Prints the median, minimum and maximum.
  */
 public final class ChangeBench {
     private static final int ADDRESSES = 100;

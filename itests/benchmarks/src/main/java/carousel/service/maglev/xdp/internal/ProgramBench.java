@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Nanoseconds that the balancer's program takes for a packet, by the kernel's own test run, without a network interface. Arguments: the object of
- * {@code native/maglevbench.bpf.c} and the number of rounds. Prints a line for each kind of packets: name, flows, median, least, most.
+ * Measures the nanoseconds per packet of the XDP program with the kernel's test run, without a network interface. The
+ * arguments are the object file of {@code native/maglevbench.bpf.c} and the number of rounds. Prints the name, flows,
+ * median, minimum and maximum for each kind of packet.
  */
 public final class ProgramBench {
     private static final int PACKETS = 1 << 20;

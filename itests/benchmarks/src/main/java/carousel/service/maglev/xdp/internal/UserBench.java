@@ -13,7 +13,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
 import java.util.stream.IntStream;
 
-/** Times the balancer's work in user space, without a device. Argument: the number of rounds. Prints a line for each: name, median, least, most. */
+/**
+ * Times the balancer's user-space operations without a device. The argument is the number of rounds. Prints the name,
+ * median, minimum and maximum for each operation.
+ */
 public final class UserBench {
     private static final int BACKENDS = 1000;
     private static final int LARGE_TABLE = 655_373;
