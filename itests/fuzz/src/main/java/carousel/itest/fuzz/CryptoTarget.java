@@ -52,11 +52,11 @@ public final class CryptoTarget {
         ByteBuffer sealed = ByteBuffer.allocate(packet.length + LONGEST_OVERHEAD_BYTES);
         crypto.seal(ByteBuffer.wrap(packet), sealed);
         byte[] wire = Arrays.copyOf(sealed.array(), sealed.position());
-        Violation.unless(wire.length == crypto.sealedBytes(packet.length), "the sealed length is not as announced");
+        Violation.unless(wire.length == crypto.sealedBytes(packet.length), "the encrypted length differs from sealedBytes");
         switch (what % 4) {
             case 1 -> {
                 byte[] plain = expect(crypto, wire, true, packet.length);
-                Violation.unless(Arrays.equals(packet, plain), "what was sealed is opened to something else");
+                Violation.unless(Arrays.equals(packet, plain), "decryption does not restore the packet");
             }
             case 2 -> {
                 wire[place * wire.length / 256] ^= (byte) (1 << (what >> 5));
@@ -74,10 +74,10 @@ public final class CryptoTarget {
         ByteBuffer sealed = ByteBuffer.wrap(wire);
         ByteBuffer plain = ByteBuffer.allocate(roomBytes);
         boolean isOpened = crypto.open(sealed, plain);
-        Violation.unless(isOpened == isAuthentic, isOpened ? "a packet is opened" : "an authentic packet is refused");
+        Violation.unless(isOpened == isAuthentic, isOpened ? "a forged packet is accepted" : "an authentic packet is rejected");
         Violation.unless(
-                sealed.position() == 0 && sealed.limit() == wire.length, "the sealed buffer is not left as it was");
-        Violation.unless(isOpened || plain.position() == 0, "a refused packet moves the target");
+                sealed.position() == 0 && sealed.limit() == wire.length, "decryption changed the position or limit of its input buffer");
+        Violation.unless(isOpened || plain.position() == 0, "a rejected packet changed the position of the output buffer");
         return Arrays.copyOf(plain.array(), plain.position());
     }
 }

@@ -12,31 +12,31 @@ import picocli.CommandLine.Option;
 @Command(
         name = "carousel fuzz ipc",
         description = {
-            "Feeds the services of the IPC server with requests that a coverage-guided fuzzer (Jazzer) makes up, beginning with"
-                    + " recorded ones of Corosync's clients. What it learns is kept for the next run.",
+            "Tests the IPC server's services with a coverage-guided fuzzer (Jazzer), starting from recorded requests of C"
+                    + " clients. The corpus is kept for the next run.",
         },
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit status:%n",
         exitCodeList = {
-            "0:nothing was found",
-            "1:something was found; the line says where the input is",
-            "2:wrong options"
+            "0:no fault was found",
+            "1:a fault was found; the output names the input",
+            "2:usage error"
         })
 public final class FuzzIpcCommand implements Callable<Integer> {
     private static final int FOUND = 1;
 
-    @Option(names = "--seconds", paramLabel = "N", defaultValue = "60", description = "default 60")
+    @Option(names = "--seconds", paramLabel = "N", defaultValue = "60", description = "run time in seconds (default: 60)")
     private int seconds;
 
     @Option(
             names = "--recordings",
             paramLabel = "DIR",
             required = true,
-            description = "recorded exchanges to begin with")
+            description = "directory with the IPC recordings that seed the corpus")
     private Path recordings = Path.of("");
 
-    @Option(names = "--work", paramLabel = "DIR", required = true, description = "where inputs and logs are kept")
+    @Option(names = "--work", paramLabel = "DIR", required = true, description = "directory for the corpus, findings and logs")
     private Path work = Path.of("");
 
     private FuzzIpcCommand() {}

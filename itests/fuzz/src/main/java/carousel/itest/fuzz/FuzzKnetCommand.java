@@ -14,17 +14,17 @@ import picocli.CommandLine.Option;
 @Command(
         name = "carousel fuzz knet",
         description = {
-            "Feeds the receive path with packets that a coverage-guided fuzzer (Jazzer) makes up, beginning with recorded traffic"
-                    + " of libknet. What it learns is kept for the next run.",
+            "Tests the knet receive path with a coverage-guided fuzzer (Jazzer), starting from recorded libknet traffic."
+                    + " The corpus is kept for the next run.",
             "Targets: clear, sealed, sequence, crypto, decompressor."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit status:%n",
         exitCodeList = {
-            "0:nothing was found",
-            "1:something was found; the line says where the input is",
-            "2:wrong options"
+            "0:no fault was found",
+            "1:a fault was found; the output names the input",
+            "2:usage error"
         })
 public final class FuzzKnetCommand implements Callable<Integer> {
     private static final int FOUND = 1;
@@ -33,16 +33,16 @@ public final class FuzzKnetCommand implements Callable<Integer> {
             names = "--seconds",
             paramLabel = "N",
             defaultValue = "60",
-            description = "for all targets together, default 60")
+            description = "total run time of all targets in seconds (default: 60)")
     private int seconds;
 
-    @Option(names = "--target", paramLabel = "NAME", description = "only this target")
+    @Option(names = "--target", paramLabel = "NAME", description = "run only this target")
     private String only = "";
 
-    @Option(names = "--recordings", paramLabel = "DIR", required = true, description = "recorded traffic to begin with")
+    @Option(names = "--recordings", paramLabel = "DIR", required = true, description = "directory with the libknet recordings that seed the corpus")
     private Path recordings = Path.of("");
 
-    @Option(names = "--work", paramLabel = "DIR", required = true, description = "where inputs and logs are kept")
+    @Option(names = "--work", paramLabel = "DIR", required = true, description = "directory for the corpus, findings and logs")
     private Path work = Path.of("");
 
     private FuzzKnetCommand() {}
@@ -59,7 +59,7 @@ public final class FuzzKnetCommand implements Callable<Integer> {
                 .toList();
         if (chosen.isEmpty() || seconds < chosen.size()) {
             System.err.println("carousel fuzz: "
-                    + (chosen.isEmpty() ? "there is no target " + only : "each target needs at least one second"));
+                    + (chosen.isEmpty() ? "unknown target " + only : "--seconds must allow at least one second for each target"));
             return CommandLine.ExitCode.USAGE;
         }
         boolean isFound = false;

@@ -14,13 +14,13 @@ import picocli.CommandLine.Option;
         name = "carousel fuzz network",
         description = {
             "Tests the parsers of satellite frames, TCP links and the internal process groups with a coverage-guided fuzzer"
-                    + " (Jazzer). The inputs that it learns are kept for the next run.",
+                    + " (Jazzer). The corpus is kept for the next run.",
             "Targets: satellite, tcp, maglev, parents, console, administration."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit status:%n",
-        exitCodeList = {"0:nothing was found", "1:a fault was found; the output names the input", "2:usage error"})
+        exitCodeList = {"0:no fault was found", "1:a fault was found; the output names the input", "2:usage error"})
 public final class FuzzNetworkCommand implements Callable<Integer> {
     private static final int FOUND = 1;
 
@@ -32,13 +32,13 @@ public final class FuzzNetworkCommand implements Callable<Integer> {
             names = "--seconds",
             paramLabel = "N",
             defaultValue = "60",
-            description = "for all targets together, default 60")
+            description = "total run time of all targets in seconds (default: 60)")
     private int seconds;
 
-    @Option(names = "--target", paramLabel = "NAME", description = "only this target")
+    @Option(names = "--target", paramLabel = "NAME", description = "run only this target")
     private String only = "";
 
-    @Option(names = "--work", paramLabel = "DIR", required = true, description = "where inputs and logs are kept")
+    @Option(names = "--work", paramLabel = "DIR", required = true, description = "directory for the corpus, findings and logs")
     private Path work = Path.of("");
 
     private FuzzNetworkCommand() {}
@@ -55,7 +55,7 @@ public final class FuzzNetworkCommand implements Callable<Integer> {
                 .toList();
         if (chosen.isEmpty() || seconds < chosen.size()) {
             System.err.println("carousel fuzz: "
-                    + (chosen.isEmpty() ? "there is no target " + only : "each target needs at least one second"));
+                    + (chosen.isEmpty() ? "unknown target " + only : "--seconds must allow at least one second for each target"));
             return CommandLine.ExitCode.USAGE;
         }
         boolean isFound = false;

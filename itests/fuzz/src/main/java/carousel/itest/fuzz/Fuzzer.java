@@ -75,7 +75,7 @@ final class Fuzzer {
         System.out.println(label + ": " + runs + " inputs, "
                 + (status == 0
                         ? "nothing found"
-                        : "ended with status " + status + ", see " + log + " and " + findings));
+                        : "failed with exit status " + status + "; see " + log + " and " + findings));
         return status != 0;
     }
 }

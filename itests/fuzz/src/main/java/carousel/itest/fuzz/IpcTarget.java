@@ -48,7 +48,7 @@ public final class IpcTarget {
             }
             Violation.unless(
                     allocated <= MOST_ALLOCATED_BYTES,
-                    SERVICES.get(chosen) + " takes " + allocated + " bytes of memory for one request");
+                    SERVICES.get(chosen) + " allocates " + allocated + " bytes for one request");
         }
     }
 
@@ -58,7 +58,7 @@ public final class IpcTarget {
         request.put(0, input.next(SetupMessages.REQUEST_BYTES));
         if (SetupMessages.validate(request) == null) {
             ByteBuffer welcome = SetupMessages.welcome(0, "/a", "/b", "/c", SetupMessages.maxMessageBytes(request));
-            Violation.unless(welcome.getInt(SIZE) == welcome.limit(), "the welcome is longer than it says");
+            Violation.unless(welcome.getInt(SIZE) == welcome.limit(), "the size field of the setup response differs from its length");
         }
     }
 
@@ -116,6 +116,6 @@ public final class IpcTarget {
         int length = message.limit();
         Violation.unless(
                 length >= ANSWER_HEADER_BYTES && length <= mostBytes && message.getInt(SIZE) == length,
-                what + " makes a message of " + length + " bytes that says " + message.getInt(SIZE));
+                what + " produces a message of " + length + " bytes whose size field is " + message.getInt(SIZE));
     }
 }

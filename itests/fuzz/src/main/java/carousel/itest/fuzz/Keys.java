@@ -43,7 +43,7 @@ final class Keys {
     static byte[] open(byte[] sealed) {
         ByteBuffer plain = ByteBuffer.allocate(LONGEST_PACKET_BYTES);
         Violation.unless(
-                CRYPTOS.get(0).open(ByteBuffer.wrap(sealed), plain), "a packet leaves without the seal of slot 1");
+                CRYPTOS.get(0).open(ByteBuffer.wrap(sealed), plain), "a sent packet is not encrypted with slot 1");
         return Arrays.copyOf(plain.array(), plain.position());
     }
 }

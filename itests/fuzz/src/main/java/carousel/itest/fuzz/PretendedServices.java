@@ -129,7 +129,7 @@ final class PretendedServices {
 
     private void refuseIfSo() {
         if (way == REFUSED) {
-            throw new CorosyncException(CorosyncStatus.ACCESS, "It is not to be.");
+            throw new CorosyncException(CorosyncStatus.ACCESS, "Simulated denial.");
         }
     }
 
@@ -137,7 +137,7 @@ final class PretendedServices {
         CompletableFuture<@Nullable Object> future = new CompletableFuture<>();
         Runnable settle = way == REFUSED || way == REFUSED_LATER
                 ? () -> future.completeExceptionally(
-                        new CorosyncException(CorosyncStatus.TRY_AGAIN, "It is not to be now."))
+                        new CorosyncException(CorosyncStatus.TRY_AGAIN, "Simulated temporary failure."))
                 : () -> future.complete(result);
         if (way == LATER || way == REFUSED_LATER) {
             unsettled.add(settle);

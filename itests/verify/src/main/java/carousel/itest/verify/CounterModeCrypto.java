@@ -33,7 +33,7 @@ final class CounterModeCrypto implements CryptoProvider {
     public PacketCrypto newPacketCrypto(CryptoSettings settings) {
         if (!settings.cipher().endsWith(SUFFIX)) {
             throw new IllegalArgumentException(
-                    "Crypto cipher is " + settings.cipher() + ", expected one in counter mode.");
+                    "The crypto cipher is " + settings.cipher() + ", expected one in counter mode.");
         }
         int keyBytes = aesKeyBytes(settings.cipher());
         try {
@@ -41,7 +41,7 @@ final class CounterModeCrypto implements CryptoProvider {
             mac.init(new SecretKeySpec(settings.key(), mac.getAlgorithm()));
             return new CounterMode(new SecretKeySpec(settings.key(), 0, keyBytes, "AES"), mac);
         } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException("There is no " + settings + ".", e);
+            throw new IllegalArgumentException("This JVM does not support " + settings + ".", e);
         }
     }
 
@@ -112,7 +112,7 @@ final class CounterModeCrypto implements CryptoProvider {
                 cipher.init(mode, key, new IvParameterSpec(salt));
                 return cipher.doFinal(bytes);
             } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("AES in counter mode refuses bytes.", e);
+                throw new IllegalStateException("AES in counter mode failed.", e);
             }
         }
 

@@ -46,7 +46,7 @@ final class Datagram {
         byte[] given = Fields.hex(json, "hex", number);
         bytes = json.has("zeros") ? Arrays.copyOf(given, given.length + Fields.number(json, "zeros", number)) : given;
         if (isCut ? bytes.length > lengthBytes : bytes.length != lengthBytes) {
-            throw new Mismatch(number, "there are " + bytes.length + " bytes, \"len\" is " + lengthBytes);
+            throw new Mismatch(number, "the datagram has " + bytes.length + " bytes, but \"len\" is " + lengthBytes);
         }
         JsonNode fields = json.get("decoded");
         decoded = fields == null || fields.isNull() ? null : fields;
@@ -83,7 +83,7 @@ final class Datagram {
     /** A numeric header field. */
     int field(String name) {
         if (decoded == null) {
-            throw new Mismatch(number, "it has no \"decoded\"");
+            throw new Mismatch(number, "the field \"decoded\" is missing");
         }
         return Fields.number(decoded, name, number);
     }

@@ -94,7 +94,7 @@ final class DeliveryCheck {
                 continue;
             }
             if (!node.isConnected(peerId, datagram.link)) {
-                throw new Mismatch(datagram.number, "link " + datagram.link + " is down before it comes");
+                throw new Mismatch(datagram.number, "link " + datagram.link + " is down when the datagram arrives");
             }
             Packet packet = packets.get(datagram.number);
             long droppedBefore = dropped(node);
@@ -207,7 +207,7 @@ final class DeliveryCheck {
                 return Arrays.equals(own, packet.plain());
             });
             if (!isAnswered && !recording.isCorosync() && !isRequestCut(datagrams, datagram)) {
-                throw new Mismatch(datagram.number, "this answer was not given here");
+                throw new Mismatch(datagram.number, "Carousel did not send this reply");
             }
         }
     }

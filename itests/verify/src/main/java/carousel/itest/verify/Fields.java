@@ -10,7 +10,7 @@ final class Fields {
     static JsonNode field(JsonNode object, String name, int datagram) {
         JsonNode value = object.get(name);
         if (value == null || value.isNull()) {
-            throw new Mismatch(datagram, "there is no \"" + name + "\"");
+            throw new Mismatch(datagram, "the field \"" + name + "\" is missing");
         }
         return value;
     }
@@ -18,7 +18,7 @@ final class Fields {
     static int number(JsonNode object, String name, int datagram) {
         JsonNode value = field(object, name, datagram);
         if (!value.canConvertToInt()) {
-            throw new Mismatch(datagram, "\"" + name + "\" is no number");
+            throw new Mismatch(datagram, "\"" + name + "\" is not a number");
         }
         return value.intValue();
     }
@@ -26,7 +26,7 @@ final class Fields {
     static String text(JsonNode object, String name, int datagram) {
         JsonNode value = field(object, name, datagram);
         if (!value.isTextual()) {
-            throw new Mismatch(datagram, "\"" + name + "\" is no text");
+            throw new Mismatch(datagram, "\"" + name + "\" is not a string");
         }
         return value.textValue();
     }

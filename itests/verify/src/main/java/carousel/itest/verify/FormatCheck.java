@@ -89,7 +89,7 @@ final class FormatCheck {
                 return;
             }
         }
-        throw new Mismatch(datagram.number, "there is no datagram " + source + " before it");
+        throw new Mismatch(datagram.number, "it refers to datagram " + source + ", which does not precede it");
     }
 
     private Packet open(Datagram datagram) {
@@ -102,7 +102,7 @@ final class FormatCheck {
         }
         byte @Nullable [] plain = seals.open(datagram.number, slot, datagram.bytes);
         if (plain == null) {
-            throw new Mismatch(datagram.number, "crypto slot " + slot + " does not open it");
+            throw new Mismatch(datagram.number, "crypto slot " + slot + " cannot decrypt it");
         }
         return new Packet(datagram, slot, plain);
     }
@@ -110,7 +110,7 @@ final class FormatCheck {
     /** Of a long sealed probe only the beginning is recorded; what was sealed is known all the same. */
     private static byte[] rebuiltProbe(Datagram datagram) {
         if (!datagram.isOfType("PMTUD")) {
-            throw new Mismatch(datagram.number, "it is cut, but no probe");
+            throw new Mismatch(datagram.number, "it is truncated but is not an MTU probe");
         }
         byte[] plain = new byte[datagram.plainBytes()];
         ByteBuffer probe = ByteBuffer.wrap(plain);
@@ -126,12 +126,12 @@ final class FormatCheck {
         Datagram datagram = packet.datagram();
         for (byte[] sealed : seals.sealAgain(datagram.number, packet.slot(), packet.plain(), datagram.bytes)) {
             if (datagram.isCut) {
-                Mismatch.unlessEqual(datagram.number, "the sealed length", datagram.lengthBytes, sealed.length);
+                Mismatch.unlessEqual(datagram.number, "the encrypted length", datagram.lengthBytes, sealed.length);
                 Mismatch.unlessEqual(datagram.number, "the hash", datagram.sha256(), Payloads.sha256(sealed));
             }
             Mismatch.unlessSame(
                     datagram.number,
-                    "sealed with its salt, it",
+                    "the packet encrypted with the recorded salt",
                     datagram.bytes,
                     datagram.isCut ? Arrays.copyOf(sealed, datagram.bytes.length) : sealed);
         }
@@ -142,7 +142,7 @@ final class FormatCheck {
         if (packet.datagram().isOfType("DATA")) {
             int model = packet.datagram().field("compress");
             if (model <= LAST_COMPRESSION_MODEL && model != 0 && providers.compression(model) == null) {
-                throw new Mismatch(packet.number(), "no provider here has compression model " + model);
+                throw new Mismatch(packet.number(), "no provider supports compression model " + model);
             }
         }
     }
@@ -166,7 +166,7 @@ final class FormatCheck {
     private void checkHeader(Packet packet, ByteBuffer header) {
         PacketCheck verdict = KnetPacket.validate(header, 0, packet.plain().length);
         if (verdict != PacketCheck.ACCEPTED && !recording.isScripted()) {
-            throw new Mismatch(packet.number(), "it is taken for malformed: " + verdict.description());
+            throw new Mismatch(packet.number(), "it is rejected as malformed: " + verdict.description());
         }
         check(packet, "version", Header.version(header, 0));
         check(packet, "node", Header.node(header, 0));
@@ -254,7 +254,7 @@ final class FormatCheck {
         int mtu = overhead.dataMtu(payloadBytes);
         Mismatch.unlessEqual(packet.number(), "the plain length of the probe", bytes.length, mtu + Header.MAX_BYTES);
         Mismatch.unlessEqual(
-                packet.number(), "the sealed length of the probe", payloadBytes, overhead.encryptedBytes(bytes.length));
+                packet.number(), "the encrypted length of the probe", payloadBytes, overhead.encryptedBytes(bytes.length));
         if (!packet.datagram().isDropped) {
             (packet.datagram().isFromA ? probedMtusOfA : probedMtusOfB).add(mtu);
         }
@@ -275,7 +275,7 @@ final class FormatCheck {
         }
         written[Header.PAD1_OFFSET] = packet.plain()[Header.PAD1_OFFSET];
         written[Header.PAD2_OFFSET] = packet.plain()[Header.PAD2_OFFSET];
-        Mismatch.unlessSame(packet.number(), "written anew, it", packet.plain(), written);
+        Mismatch.unlessSame(packet.number(), "the re-encoded packet", packet.plain(), written);
     }
 
     /** Some request before, answered as this library does, is the recorded answer. */
@@ -292,7 +292,7 @@ final class FormatCheck {
         }
         // a capture of two daemons keeps only some of the pings
         if (!recording.isCorosync()) {
-            throw new Mismatch(answer.number(), "it answers no request before it");
+            throw new Mismatch(answer.number(), "the reply matches no earlier request");
         }
     }
 }

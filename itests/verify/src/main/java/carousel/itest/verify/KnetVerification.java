@@ -49,7 +49,7 @@ final class KnetVerification {
         } catch (Mismatch e) {
             wrong.add(e.sentence());
         } catch (RuntimeException e) {
-            wrong.add("the check ended with " + e);
+            wrong.add("the check failed with " + e);
         }
     }
 }

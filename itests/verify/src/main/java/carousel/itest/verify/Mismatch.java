@@ -19,7 +19,7 @@ final class Mismatch extends RuntimeException {
     /** Throws when two values differ; the sentence says how. */
     static void unlessEqual(int datagram, String name, Object recorded, Object own) {
         if (!recorded.equals(own)) {
-            throw new Mismatch(datagram, name + " is " + recorded + " in the recording, " + own + " here");
+            throw new Mismatch(datagram, name + " is " + recorded + " in the recording, " + own + " in Carousel");
         }
     }
 
@@ -30,12 +30,12 @@ final class Mismatch extends RuntimeException {
             throw new Mismatch(
                     datagram,
                     name + " differs at byte " + at + ": " + describe(recorded, at) + " in the recording, "
-                            + describe(own, at) + " here");
+                            + describe(own, at) + " in Carousel");
         }
     }
 
     private static String describe(byte[] bytes, int at) {
-        return at < bytes.length ? String.format("%02x", bytes[at]) : "it ends";
+        return at < bytes.length ? String.format("%02x", bytes[at]) : "end of data";
     }
 
     /** The line about it, without the file's name. */

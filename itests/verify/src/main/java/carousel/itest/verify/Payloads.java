@@ -22,7 +22,7 @@ final class Payloads {
                         Fields.number(payload, "seed", Mismatch.WHOLE_FILE),
                         length);
         if (bytes.length != length || !sha256(bytes).equals(Fields.text(payload, "sha256", Mismatch.WHOLE_FILE))) {
-            throw new Mismatch(Mismatch.WHOLE_FILE, "payload " + id + " is not what its length and sha256 say");
+            throw new Mismatch(Mismatch.WHOLE_FILE, "payload " + id + " does not match its length and sha256");
         }
         return bytes;
     }
@@ -59,7 +59,7 @@ final class Payloads {
                 }
                 return Arrays.copyOf(text.toString().getBytes(StandardCharsets.US_ASCII), length);
             }
-            default -> throw new Mismatch(Mismatch.WHOLE_FILE, "there is no generator " + generator);
+            default -> throw new Mismatch(Mismatch.WHOLE_FILE, "unknown payload generator " + generator);
         }
         return bytes;
     }

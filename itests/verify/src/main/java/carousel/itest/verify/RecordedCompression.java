@@ -84,7 +84,7 @@ final class RecordedCompression implements CompressionProvider {
                 source.get(source.position(), message);
                 Mismatch.unlessSame(
                         datagram,
-                        "compressed by " + model() + " and decompressed again, the message",
+                        "the message after a round trip through " + model(),
                         message,
                         RecordedMessage.decompress(datagram, modelNumber(), own, providers));
             }

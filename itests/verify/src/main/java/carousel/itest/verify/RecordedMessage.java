@@ -84,7 +84,7 @@ final class RecordedMessage {
     static byte[] decompress(int datagram, int model, byte[] stream, Providers providers) {
         CompressionProvider provider = providers.compression(model);
         if (provider == null) {
-            throw new Mismatch(datagram, "no provider here has compression model " + model);
+            throw new Mismatch(datagram, "no provider supports compression model " + model);
         }
         ByteBuffer content = ByteBuffer.allocate(LONGEST_MESSAGE_BYTES);
         try (Decompressor decompressor = provider.newDecompressor()) {

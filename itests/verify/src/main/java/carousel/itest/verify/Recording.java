@@ -32,15 +32,15 @@ final class Recording {
             throw new UnusableFileException(
                     file,
                     "line " + e.getLocation().getLineNr() + ", column "
-                            + e.getLocation().getColumnNr() + ": this is not JSON: " + e.getOriginalMessage());
+                            + e.getLocation().getColumnNr() + ": invalid JSON: " + e.getOriginalMessage());
         } catch (IOException e) {
-            throw new UnusableFileException(file, "it cannot be read: " + e.getMessage());
+            throw new UnusableFileException(file, "cannot read the file: " + e.getMessage());
         }
         if (!root.path("format").asText().equals(FORMAT)) {
             throw new UnusableFileException(file, "\"format\" is not " + FORMAT);
         }
         if (!root.path("datagrams").isArray()) {
-            throw new UnusableFileException(file, "\"datagrams\" is no list");
+            throw new UnusableFileException(file, "\"datagrams\" is not an array");
         }
         return new Recording(file.getFileName().toString(), root);
     }

@@ -44,7 +44,7 @@ final class Seals {
                 }
             }
             if (able.isEmpty()) {
-                throw new Mismatch(Mismatch.WHOLE_FILE, "no crypto provider here does " + settings);
+                throw new Mismatch(Mismatch.WHOLE_FILE, "no crypto provider supports " + settings);
             }
             openers.put(number, able);
         });
@@ -102,7 +102,7 @@ final class Seals {
             if (!isFirst && !Arrays.equals(first, plain)) {
                 throw new Mismatch(
                         datagram,
-                        "the crypto models do not agree, " + opener.steered().model() + " reads it another way");
+                        "the crypto models disagree: " + opener.steered().model() + " decrypts it differently");
             }
             first = plain;
             isFirst = false;
@@ -145,7 +145,7 @@ final class Seals {
             if (result == null) {
                 throw new Mismatch(
                         datagram,
-                        "crypto model " + opener.steered().model() + " cannot be made to use the recorded salt");
+                        "crypto model " + opener.steered().model() + " did not use the recorded salt");
             }
             sealed.add(result);
         }
@@ -170,14 +170,14 @@ final class Seals {
             cipher.init(Cipher.DECRYPT_MODE, new SecretKeySpec(settings.key(), 0, keyBytes, "AES"));
             return cipher.doFinal(block);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("AES refuses a block.", e);
+            throw new IllegalStateException("AES failed to encrypt a block.", e);
         }
     }
 
     private CryptoSettings settings(int slot) {
         CryptoSettings settings = slots.get(slot);
         if (settings == null) {
-            throw new Mismatch(Mismatch.WHOLE_FILE, "there is no crypto slot " + slot);
+            throw new Mismatch(Mismatch.WHOLE_FILE, "the recording does not define crypto slot " + slot);
         }
         return settings;
     }
@@ -185,7 +185,7 @@ final class Seals {
     private List<Opener> openers(int slot) {
         List<Opener> able = openers.get(slot);
         if (able == null) {
-            throw new Mismatch(Mismatch.WHOLE_FILE, "there is no crypto slot " + slot);
+            throw new Mismatch(Mismatch.WHOLE_FILE, "the recording does not define crypto slot " + slot);
         }
         return able;
     }

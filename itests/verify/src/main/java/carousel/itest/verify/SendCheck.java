@@ -193,7 +193,7 @@ final class SendCheck {
                 throw new Mismatch(
                         Mismatch.WHOLE_FILE,
                         "data MTU of node " + (side.isA ? "A" : "B") + " is " + expected + " in the recording, "
-                                + side.node.knet().dataMtuBytes() + " here");
+                                + side.node.knet().dataMtuBytes() + " in Carousel");
             }
             clock.runMillis(SETTLE_MILLIS);
         }
@@ -269,7 +269,7 @@ final class SendCheck {
         boolean isFirst = side.sequence == 0 && message.sequence == 1;
         for (int filled = 0; !isFirst && side.sequence != before; filled++) {
             if (filled > 65_535) {
-                throw new Mismatch(message.first().number(), "sequence number " + message.sequence + " never comes");
+                throw new Mismatch(message.first().number(), "sequence number " + message.sequence + " is never reached");
             }
             side.send(new byte[1], true);
             sent.clear();
@@ -293,7 +293,7 @@ final class SendCheck {
             }
             byte @Nullable [] plain = seals.open(Mismatch.WHOLE_FILE, side.slot, bytes);
             if (plain == null) {
-                throw new Mismatch(Mismatch.WHOLE_FILE, "a packet sent here cannot be opened");
+                throw new Mismatch(Mismatch.WHOLE_FILE, "a packet that Carousel sent cannot be decrypted");
             }
             ByteBuffer ping = ByteBuffer.wrap(plain);
             if (Header.type(ping, 0) == Header.TYPE_DATA) {
@@ -311,7 +311,7 @@ final class SendCheck {
             Packet packet = expected.get(i);
             Mismatch.unlessEqual(
                     packet.number(),
-                    "where it goes",
+                    "the destination",
                     VirtualNetwork.address(side.peer(), packet.datagram().link, recording.isIpv6()),
                     sent.get(i).to());
             Mismatch.unlessEqual(
@@ -326,9 +326,9 @@ final class SendCheck {
             byte @Nullable [] own =
                     seals.open(packet.number(), side.slot, sent.get(i).bytes());
             if (own == null) {
-                throw new Mismatch(packet.number(), "the packet sent here cannot be opened");
+                throw new Mismatch(packet.number(), "the packet that Carousel sent cannot be decrypted");
             }
-            Mismatch.unlessSame(packet.number(), "the packet sent here", recorded, own);
+            Mismatch.unlessSame(packet.number(), "the sent packet", recorded, own);
         }
     }
 
@@ -354,7 +354,7 @@ final class SendCheck {
         return Arrays.stream(LinkPolicy.values())
                 .filter(known -> known.name().toLowerCase(Locale.ROOT).equals(policy))
                 .findFirst()
-                .orElseThrow(() -> new Mismatch(Mismatch.WHOLE_FILE, "there is no policy " + policy));
+                .orElseThrow(() -> new Mismatch(Mismatch.WHOLE_FILE, "unknown link policy " + policy));
     }
 
     private @Nullable CompressionSettings compressionSettings() {
@@ -377,7 +377,7 @@ final class SendCheck {
                 return new RecordedCompression(provider, providers);
             }
         }
-        throw new Mismatch(Mismatch.WHOLE_FILE, "no provider here has compression model " + wanted.model());
+        throw new Mismatch(Mismatch.WHOLE_FILE, "no provider supports compression model " + wanted.model());
     }
 
     private int firstSlot(boolean ofA) {

@@ -16,12 +16,12 @@ import picocli.CommandLine.Spec;
 @Command(
         mixinStandardHelpOptions = true,
         exitCodeListHeading = "%nExit status:%n",
-        exitCodeList = {"0:everything holds", "1:something does not", "2:wrong use, or a file that cannot be read"})
+        exitCodeList = {"0:all checks passed", "1:at least one check failed", "2:usage error or unreadable file"})
 abstract class VerifyCommand implements Callable<Integer> {
     private static final int FAILED = 1;
     private static final int WRONG_USE = 2;
 
-    @Parameters(paramLabel = "DIR", description = "folder with the files, *.json")
+    @Parameters(paramLabel = "DIR", description = "directory with the *.json files to verify")
     private Path folder = Path.of("");
 
     @Spec
@@ -59,7 +59,7 @@ abstract class VerifyCommand implements Callable<Integer> {
 
     private List<Path> jsonFiles() throws UnusableFileException, IOException {
         if (!Files.isDirectory(folder)) {
-            throw new UnusableFileException(folder, "there is no such folder");
+            throw new UnusableFileException(folder, "no such directory");
         }
         try (Stream<Path> entries = Files.list(folder)) {
             return entries.filter(file -> file.toString().endsWith(".json"))

@@ -13,11 +13,11 @@ import picocli.CommandLine.Command;
 @Command(
         name = "carousel verify ipc",
         description = {
-            "Checks recorded exchanges between Corosync's clients and a real daemon (in the format of ipc-wire 16) against the IPC server:"
-                    + " every request is read as the reference reads it, and every answer and event comes out with the fields that the"
-                    + " daemon sent.",
-            "A line for each file that fails, then: N files, N messages, N failed. Files of layouts and of rings in shared memory are"
-                    + " passed over."
+            "Replays recorded exchanges between C clients and a Corosync daemon against Carousel's IPC server."
+                    + " Every request must be decoded as specified, and every response and event must have the fields that the"
+                    + " daemon sent. The file format is in docs/protocol/ipc-wire.md, section 16.",
+            "Prints a line for each file that fails, then \"N files, N messages, N failed\". Files that describe layouts or shared"
+                    + " memory rings are skipped."
         })
 public final class VerifyIpcCommand extends VerifyCommand {
     private VerifyIpcCommand() {}
@@ -51,7 +51,7 @@ public final class VerifyIpcCommand extends VerifyCommand {
             }
         }
         if (files == 0) {
-            throw nothing("there is no recording of exchanges in it");
+            throw nothing("the directory contains no IPC recordings");
         }
         out.println(files + " files, " + messages + " messages, " + failed + " failed");
         return failed;

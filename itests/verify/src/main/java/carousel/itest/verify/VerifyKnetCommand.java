@@ -11,10 +11,10 @@ import picocli.CommandLine.Command;
 @Command(
         name = "carousel verify knet",
         description = {
-            "Checks recorded traffic of libknet (in the format of knet-wire 11) against the link manager and its crypto and compression"
-                    + " models: every datagram is opened, read, delivered and answered as libknet did, and everything that two nodes sent"
-                    + " is sent again, byte for byte.",
-            "A line for each file that fails, then: N files, N packets, N failed."
+            "Replays recorded libknet traffic against Carousel's link manager and its crypto and compression providers."
+                    + " Every datagram must be decrypted, decoded, delivered and answered as libknet did, and the sent packets must be"
+                    + " reproduced byte for byte. The file format is in docs/protocol/knet-wire.md, section 11.",
+            "Prints a line for each file that fails, then \"N files, N packets, N failed\"."
         })
 public final class VerifyKnetCommand extends VerifyCommand {
     private VerifyKnetCommand() {}
@@ -31,7 +31,7 @@ public final class VerifyKnetCommand extends VerifyCommand {
     @Override
     int verify(List<Path> files, PrintWriter out) throws UnusableFileException, IOException {
         if (files.isEmpty()) {
-            throw nothing("there is no file *.json in it");
+            throw nothing("the directory contains no *.json files");
         }
         KnetVerification verification = new KnetVerification();
         int packets = 0;

@@ -17,15 +17,15 @@ import picocli.CommandLine.Option;
 @Command(
         name = "carousel verify maglev",
         description = {
-            "Checks the balancer against vectors (\"format\": \"maglev-vector-1\"): lookup tables by names and weights, hashes of flows with"
-                    + " their slots, and packets that go in with those that have to come out.",
-            "A line for each case that fails, then: N files, N cases, N failed. Other JSON files are passed over."
+            "Checks the load balancer against test vectors (\"format\": \"maglev-vector-1\"). The vectors cover lookup tables, flow"
+                    + " hashes with their slots, and input packets with their expected output.",
+            "Prints a line for each case that fails, then \"N files, N cases, N failed\". Other JSON files are skipped."
         })
 public final class VerifyMaglevCommand extends VerifyCommand {
     @Option(
             names = "--kernel",
             description =
-                    "has the balancer's program in the kernel decide, and user space what that leaves; needs root and libbpf1")
+                    "run packets through the XDP program first, and the remaining ones through user space; requires root and libbpf1")
     private boolean isInKernel;
 
     private VerifyMaglevCommand() {}
@@ -71,7 +71,7 @@ public final class VerifyMaglevCommand extends VerifyCommand {
             }
         }
         if (files == 0) {
-            throw nothing("there are no vectors of the balancer in it");
+            throw nothing("the directory contains no load balancer vectors");
         }
         out.println(files + " files, " + cases + " cases, " + failed + " failed");
         return failed;

@@ -36,18 +36,18 @@ class DamageTest {
                         "seq is 1 in the recording",
                         first("DATA", hex(SEQUENCE_OFFSET))),
                 damage("a decoded field", "clear-basic", "channel is 9", first("DATA", decoded("channel", 9))),
-                damage("a type", "clear-basic", "it is taken for malformed", first("PING", hex(1))),
+                damage("a type", "clear-basic", "it is rejected as malformed", first("PING", hex(1))),
                 damage("the length", "clear-basic", "\"len\" is 1", first("DATA", d -> d.put("len", 1))),
                 damage(
                         "half a byte",
                         "clear-basic",
                         "pairs of hexadecimal digits",
                         first("DATA", d -> d.put("hex", "0"))),
-                damage("a field is missing", "clear-basic", "there is no \"hex\"", first("PING", d -> d.remove("hex"))),
+                damage("a field is missing", "clear-basic", "the field \"hex\" is missing", first("PING", d -> d.remove("hex"))),
                 damage(
                         "the time in an answer",
                         "clear-basic",
-                        "it answers no request",
+                        "the reply matches no earlier request",
                         first("PONG", hex(SEQUENCE_OFFSET).andThen(d -> {
                             ObjectNode fields = (ObjectNode) d.get("decoded");
                             fields.put("tv_sec", fields.get("tv_sec").asInt() ^ 1);
@@ -64,7 +64,7 @@ class DamageTest {
                 damage(
                         "the fill of a probe",
                         "pmtud-9000-ipv4",
-                        "written anew",
+                        "the re-encoded packet",
                         first(
                                 "PMTUD",
                                 d -> d.put("hex", d.get("hex").asText() + "01")
@@ -74,28 +74,28 @@ class DamageTest {
                         "pmtud-blackhole",
                         "data_mtu of node A is 1175",
                         d -> ((ObjectNode) d.get("nodes").get("A")).put("data_mtu", 1175)),
-                damage("a sealed byte", "crypto-nss-aes256-sha256", "does not open it", first("DATA", hex(40))),
-                damage("a salt", "crypto-openssl-aes128-md5", "does not open it", first("PING", hex(3))),
-                damage("an HMAC", "crypto-openssl-none-sha512", "does not open it", first("PONG", hex(60))),
+                damage("a sealed byte", "crypto-nss-aes256-sha256", "cannot decrypt it", first("DATA", hex(40))),
+                damage("a salt", "crypto-openssl-aes128-md5", "cannot decrypt it", first("PING", hex(3))),
+                damage("an HMAC", "crypto-openssl-none-sha512", "cannot decrypt it", first("PONG", hex(60))),
                 damage(
                         "a key",
                         "crypto-nss-aes192-sha1",
-                        "does not open it",
+                        "cannot decrypt it",
                         d -> flip((ObjectNode) d.get("keys"), "k1", 90)),
                 damage(
                         "the cipher",
                         "crypto-nss-aes192-sha1",
-                        "does not open it",
+                        "cannot decrypt it",
                         d -> ((ObjectNode) d.get("crypto").get(0)).put("cipher", "aes256")),
                 damage(
                         "a cipher nobody has",
                         "crypto-nss-aes192-sha1",
-                        "no crypto provider here",
+                        "no crypto provider supports",
                         d -> ((ObjectNode) d.get("crypto").get(0)).put("cipher", "rot13")),
                 damage(
                         "the slot",
                         "crypto-rekey",
-                        "crypto slot 2 does not open it",
+                        "crypto slot 2 cannot decrypt it",
                         first("DATA", d -> d.put("crypto_slot", 2))),
                 damage(
                         "the hash of a cut probe",
@@ -131,12 +131,12 @@ class DamageTest {
                 damage(
                         "a model nobody has",
                         "compress-zlib-1",
-                        "no provider here has compression model",
+                        "no provider supports compression model",
                         d -> ((ObjectNode) d.get("compress")).put("model", "gzip")),
                 damage(
                         "a link",
                         "links-rr",
-                        "where it goes",
+                        "the destination",
                         whole(
                                 d -> d.path("decoded").path("type").asText().equals("DATA"),
                                 d -> d.put("link", 1 - d.get("link").asInt()))),
@@ -144,7 +144,7 @@ class DamageTest {
                 damage(
                         "the seed of a payload",
                         "clear-fragments-64k",
-                        "is not what its length and sha256 say",
+                        "does not match its length and sha256",
                         d -> ((ObjectNode) d.get("payloads").get(0)).put("seed", 4711)),
                 damage("a missing message", "clear-unicast", "the number of", d -> remove(d, "DATA")),
                 damage("a missing forced ping", "clear-seqwrap", "forced pings", d -> remove(d, "PING")),

@@ -48,7 +48,7 @@ class VerifyIpcCommandTest {
         Outcome outcome = Outcome.of(
                 VerifyIpcCommand.commandLine(), folder.resolve("nowhere").toString());
         assertEquals(2, outcome.status());
-        assertTrue(outcome.errors().contains("nowhere: there is no such folder"), outcome.errors());
+        assertTrue(outcome.errors().contains("nowhere: no such directory"), outcome.errors());
     }
 
     @Test
@@ -56,7 +56,7 @@ class VerifyIpcCommandTest {
         Files.copy(RECORDINGS.resolve("structs.json"), folder.resolve("structs.json"));
         Outcome outcome = Outcome.of(VerifyIpcCommand.commandLine(), folder.toString());
         assertEquals(2, outcome.status());
-        assertTrue(outcome.errors().contains(folder + ": there is no recording of exchanges in it"), outcome.errors());
+        assertTrue(outcome.errors().contains(folder + ": the directory contains no IPC recordings"), outcome.errors());
     }
 
     @Test
@@ -88,7 +88,7 @@ class VerifyIpcCommandTest {
                 + " 03000000000000004000000000000000010000000000000001000000000000000200000000000000020000000000000002000000010000000100000001000000,"
                 + " (votequorum RES_QUORUM_NOTIFICATION): ",
         "events-cpg-two-nodes, ffffffff0000000018000000, fdffffff0000000018000000,"
-                + " is refused here: its first message has the id -3"
+                + " is rejected by Carousel: its first message has the id -3"
     })
     void whatDiffersIsNamed(String file, String recorded, String changed, String expected) throws IOException {
         String json = Files.readString(RECORDINGS.resolve(file + ".json"));

@@ -32,7 +32,7 @@ class VerifyKnetCommandTest {
     void aMissingFolderIsNamed() {
         Run run = Run.of(folder.resolve("nowhere").toString());
         assertEquals(2, run.status());
-        assertTrue(run.errors().contains("nowhere: there is no such folder"), run.errors());
+        assertTrue(run.errors().contains("nowhere: no such directory"), run.errors());
         assertEquals(List.of(), run.output());
     }
 
@@ -40,7 +40,7 @@ class VerifyKnetCommandTest {
     void anEmptyFolderIsNamed() {
         Run run = Run.of(folder.toString());
         assertEquals(2, run.status());
-        assertTrue(run.errors().contains(folder + ": there is no file *.json in it"), run.errors());
+        assertTrue(run.errors().contains(folder + ": the directory contains no *.json files"), run.errors());
     }
 
     @Test

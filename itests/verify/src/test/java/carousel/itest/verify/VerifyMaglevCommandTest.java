@@ -44,7 +44,7 @@ class VerifyMaglevCommandTest {
         Outcome outcome = Outcome.of(VerifyMaglevCommand.commandLine(), folder.toString());
         assertEquals(2, outcome.status());
         assertTrue(
-                outcome.errors().contains(folder + ": there are no vectors of the balancer in it"), outcome.errors());
+                outcome.errors().contains(folder + ": the directory contains no load balancer vectors"), outcome.errors());
     }
 
     @Test

@@ -171,12 +171,12 @@ final class CfgScript extends Script implements Cfg {
         int flags = event.fields().integer("flags");
         CompletableFuture<Boolean> open = vote;
         if (Difference.error(event) == TIMEOUT && open != null) {
-            open.completeExceptionally(new CorosyncException(CorosyncStatus.TRY_AGAIN, "The time is over."));
+            open.completeExceptionally(new CorosyncException(CorosyncStatus.TRY_AGAIN, "The request timed out."));
             return;
         }
         ShutdownListener asked = listener;
         if (asked == null) {
-            throw new Difference(event, "is for somebody who does not track here");
+            throw new Difference(event, "is a tracking event, but the client is not tracking in the replay");
         }
         for (ShutdownMode mode : ShutdownMode.values()) {
             if (mode.number() == flags) {

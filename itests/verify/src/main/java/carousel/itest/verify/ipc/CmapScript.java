@@ -128,7 +128,7 @@ final class CmapScript extends Script implements Cmap {
         CmapListener listener = listeners.get(fields.number("clientHandle"));
         if (listener == null) {
             throw new Difference(
-                    event, "is for the track " + fields.number("clientHandle") + ", which there is not here");
+                    event, "is for tracker " + fields.number("clientHandle") + ", which does not exist in the replay");
         }
         for (CmapEvent.Kind kind : CmapEvent.Kind.values()) {
             if (kind.number() == fields.integer("what")) {

@@ -159,7 +159,7 @@ final class CpgScript extends Script implements Cpg {
             return;
         }
         if (listener == null) {
-            throw new Difference(event, "is for a member of a group, which the client is not here");
+            throw new Difference(event, "is a group event, but the client has not joined a group in the replay");
         }
         GroupMember sender = new GroupMember(
                 event.name().equals("RES_CONFCHG_CALLBACK") ? 0 : fields.integer("node"),
@@ -233,7 +233,7 @@ final class CpgScript extends Script implements Cpg {
             if (request().name().equals("REQ_MCAST")) {
                 hear("length", data.length);
             } else if (!HexFormat.of().formatHex(data).equals(HexFormat.of().formatHex(nextMessage()))) {
-                throw new Difference(request(), "sends another message than the one in shared memory");
+                throw new Difference(request(), "sends a message that differs from the one in shared memory");
             }
             return true;
         }

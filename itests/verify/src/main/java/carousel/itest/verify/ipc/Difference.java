@@ -29,7 +29,7 @@ final class Difference extends RuntimeException {
     /** Throws when a field differs. */
     static void unlessEqual(Message message, String field, Object recorded, Object own) {
         if (!recorded.equals(own)) {
-            throw new Difference(message, field + " is " + recorded + " in the recording, " + own + " here");
+            throw new Difference(message, field + " is " + recorded + " in the recording, " + own + " in Carousel");
         }
     }
 
@@ -43,7 +43,7 @@ final class Difference extends RuntimeException {
         ByteBuffer bytes = recorded.bytes();
         own.order(ByteOrder.nativeOrder());
         if (own.limit() < HEADER_BYTES) {
-            throw new Difference(recorded, "has " + own.limit() + " bytes here, expected at least " + HEADER_BYTES);
+            throw new Difference(recorded, "has " + own.limit() + " bytes in Carousel, expected at least " + HEADER_BYTES);
         }
         unlessEqual(recorded, "id", bytes.getInt(0), own.getInt(0));
         if (hasError) {

@@ -16,7 +16,7 @@ public final class HeapMemory implements SharedMemory {
 
     @Override
     public Region create(Path file, int sizeBytes, int userId, int groupId, boolean doubled) {
-        throw new UnsupportedOperationException("Clients make the files.");
+        throw new UnsupportedOperationException("Only clients create shared memory files.");
     }
 
     @Override
@@ -46,12 +46,12 @@ public final class HeapMemory implements SharedMemory {
     private record HeapRegion(ByteBuffer bytes) implements Region {
         @Override
         public void openSemaphore(int offset) {
-            throw new UnsupportedOperationException("There is no semaphore in it.");
+            throw new UnsupportedOperationException("A heap region has no semaphores.");
         }
 
         @Override
         public void post(int offset) {
-            throw new UnsupportedOperationException("There is no semaphore in it.");
+            throw new UnsupportedOperationException("A heap region has no semaphores.");
         }
 
         @Override

@@ -39,14 +39,14 @@ public final class IpcRecording {
         } catch (JsonProcessingException e) {
             throw new IOException(
                     file + ": line " + e.getLocation().getLineNr() + ", column "
-                            + e.getLocation().getColumnNr() + ": this is not JSON: " + e.getOriginalMessage(),
+                            + e.getLocation().getColumnNr() + ": invalid JSON: " + e.getOriginalMessage(),
                     e);
         }
         if (root.has("structs") || root.has("rings")) {
             return null;
         }
         if (!root.path("records").isArray()) {
-            throw new IOException(file + ": \"records\" is no list");
+            throw new IOException(file + ": \"records\" is not an array");
         }
         List<Message> messages = new ArrayList<>();
         int number = 0;

@@ -61,7 +61,7 @@ public final class IpcVerification {
                     Difference.unlessEqual(message, "length", request.limit(), SetupMessages.REQUEST_BYTES);
                     String problem = SetupMessages.validate(request);
                     if (problem != null) {
-                        throw new Difference(message, "is refused here: " + problem);
+                        throw new Difference(message, "is rejected by Carousel: " + problem);
                     }
                     most = SetupMessages.maxMessageBytes(request);
                     Difference.unlessEqual(message, "most", fields.number("most"), (long) most);
@@ -94,7 +94,7 @@ public final class IpcVerification {
         try {
             return message.fields();
         } catch (IndexOutOfBoundsException e) {
-            throw new Difference(message, "ends before its fields do");
+            throw new Difference(message, "is too short for its fields");
         }
     }
 
@@ -116,7 +116,7 @@ public final class IpcVerification {
                 case "cpg" -> new CpgScript(transcript, ownHandles);
                 case "quorum" -> new QuorumScript(transcript);
                 case "votequorum" -> new VotequorumScript(transcript);
-                default -> throw new Difference(transcript.messages().get(0), "is of a service that is not known");
+                default -> throw new Difference(transcript.messages().get(0), "belongs to an unknown service");
             };
             service = script.service();
             session = service.connected(client);
@@ -136,7 +136,7 @@ public final class IpcVerification {
             }
             for (Message event : recorded) {
                 if (events == client.events().size()) {
-                    throw new Difference(event, "is not sent here");
+                    throw new Difference(event, "is not sent by Carousel");
                 }
                 Difference.unlessSame(
                         event, client.events().get(events++), !EVENTS_WITHOUT_ERROR.contains(event.name()));
@@ -144,7 +144,7 @@ public final class IpcVerification {
             if (client.events().size() - events > script.unreadEvents()) {
                 throw new Difference(
                         transcript.messages().get(transcript.messages().size() - 1),
-                        "is the last, but " + (client.events().size() - events) + " more events are sent here");
+                        "is the last message, but Carousel sends " + (client.events().size() - events) + " more events");
             }
             session.closed();
         }
@@ -165,7 +165,7 @@ public final class IpcVerification {
                 } catch (Difference e) {
                     throw e;
                 } catch (RuntimeException e) {
-                    throw new Difference(message, "ends the connection here: " + e);
+                    throw new Difference(message, "makes Carousel close the connection: " + e);
                 }
             }
             answered(message);
@@ -178,8 +178,8 @@ public final class IpcVerification {
             if (client.answers().size() != expected) {
                 throw new Difference(
                         message,
-                        "has " + expected + " answers in the recording, "
-                                + client.answers().size() + " here");
+                        "has " + expected + " responses in the recording, "
+                                + client.answers().size() + " in Carousel");
             }
             if (answer != null) {
                 ByteBuffer own = client.answers().get(0);
@@ -206,7 +206,7 @@ public final class IpcVerification {
             Map<String, Object> heard = script.heard().all();
             Map<String, Object> recorded = message.fields().all();
             if (heard.isEmpty() && script.isGranted() && script.heardRequests().contains(message.name())) {
-                throw new Difference(message, "is not asked of the node here");
+                throw new Difference(message, "does not cause a call to the node's service");
             }
             heard.forEach((name, value) -> {
                 Object expected = recorded.get(name);

@@ -59,7 +59,7 @@ abstract class Script {
     Message request() {
         Message asked = request;
         if (asked == null) {
-            throw new IllegalStateException("Nothing was asked.");
+            throw new IllegalStateException("No request is being replayed.");
         }
         return asked;
     }
@@ -93,10 +93,10 @@ abstract class Script {
         int number = recorded == null ? 0 : Difference.error(recorded);
         for (CorosyncStatus status : CorosyncStatus.values()) {
             if (status.number() == number) {
-                return new CorosyncException(status, "The daemon refused it.");
+                return new CorosyncException(status, "The recorded daemon rejected the request.");
             }
         }
         throw new Difference(
-                request(), "is answered by the error " + number + ", which is none of the status of services");
+                request(), "has a response with the unknown error code " + number);
     }
 }

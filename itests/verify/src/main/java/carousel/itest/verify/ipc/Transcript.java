@@ -47,7 +47,7 @@ final class Transcript {
         } else if (message.is("response")) {
             Message request = unanswered.poll();
             if (request == null) {
-                throw new Difference(message, "answers nothing that was asked");
+                throw new Difference(message, "is a response without a request");
             }
             answers.put(request, message);
         }

@@ -48,7 +48,7 @@ final class VotequorumScript extends Script implements Votequorum, QuorumDevice 
                 VotequorumScript.class.getClassLoader(),
                 new Class<?>[] {BundleContext.class},
                 (proxy, method, arguments) -> {
-                    throw new IllegalStateException(method + " is not for this place");
+                    throw new IllegalStateException(method + " is not expected during a replay");
                 });
         return new VotequorumIpcService(untouched, votequorum, new StandInNode(1));
     }
@@ -104,7 +104,7 @@ final class VotequorumScript extends Script implements Votequorum, QuorumDevice 
                 return state;
             }
         }
-        throw new IllegalArgumentException("There is no state " + number + " of a node.");
+        throw new IllegalArgumentException("Unknown node state " + number + ".");
     }
 
     @Override

@@ -76,7 +76,7 @@ final class PacketCase implements VectorCase {
             return "the outcome is " + verdict + ", expected " + expected;
         }
         if (!forwarded.backend().equals(one.path("backend").asText())) {
-            return "it goes to " + forwarded.backend() + ", expected "
+            return "the packet is forwarded to " + forwarded.backend() + ", expected "
                     + one.path("backend").asText();
         }
         byte[] out = new byte[forwarded.packet().remaining()];

@@ -48,7 +48,7 @@ final class TableCase implements VectorCase {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java has SHA-256", e);
+            throw new AssertionError("every JVM supports SHA-256", e);
         }
     }
 }

@@ -59,7 +59,7 @@ public final class Providers {
         } catch (ClassNotFoundException e) {
             return null;
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Provider " + name + " cannot be made.", e);
+            throw new IllegalStateException("Cannot instantiate provider " + name + ".", e);
         }
     }
 }
