@@ -52,7 +52,8 @@ public final class CryptoTarget {
         ByteBuffer sealed = ByteBuffer.allocate(packet.length + LONGEST_OVERHEAD_BYTES);
         crypto.seal(ByteBuffer.wrap(packet), sealed);
         byte[] wire = Arrays.copyOf(sealed.array(), sealed.position());
-        Violation.unless(wire.length == crypto.sealedBytes(packet.length), "the encrypted length differs from sealedBytes");
+        Violation.unless(
+                wire.length == crypto.sealedBytes(packet.length), "the encrypted length differs from sealedBytes");
         switch (what % 4) {
             case 1 -> {
                 byte[] plain = expect(crypto, wire, true, packet.length);
@@ -74,10 +75,13 @@ public final class CryptoTarget {
         ByteBuffer sealed = ByteBuffer.wrap(wire);
         ByteBuffer plain = ByteBuffer.allocate(roomBytes);
         boolean isOpened = crypto.open(sealed, plain);
-        Violation.unless(isOpened == isAuthentic, isOpened ? "a forged packet is accepted" : "an authentic packet is rejected");
         Violation.unless(
-                sealed.position() == 0 && sealed.limit() == wire.length, "decryption changed the position or limit of its input buffer");
-        Violation.unless(isOpened || plain.position() == 0, "a rejected packet changed the position of the output buffer");
+                isOpened == isAuthentic, isOpened ? "a forged packet is accepted" : "an authentic packet is rejected");
+        Violation.unless(
+                sealed.position() == 0 && sealed.limit() == wire.length,
+                "decryption changed the position or limit of its input buffer");
+        Violation.unless(
+                isOpened || plain.position() == 0, "a rejected packet changed the position of the output buffer");
         return Arrays.copyOf(plain.array(), plain.position());
     }
 }

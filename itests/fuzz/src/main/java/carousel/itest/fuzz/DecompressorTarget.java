@@ -62,9 +62,11 @@ public final class DecompressorTarget {
         target.limit(roomBytes);
         boolean isWhole = decoder.decompress(source, target);
         Violation.unless(
-                source.position() == 0 && source.limit() == stream.length, "decompression changed the position or limit of its input buffer");
+                source.position() == 0 && source.limit() == stream.length,
+                "decompression changed the position or limit of its input buffer");
         Violation.unless(target.limit() == roomBytes, "the limit of the output buffer changed");
-        Violation.unless(isWhole || target.position() == 0, "an invalid stream changed the position of the output buffer");
+        Violation.unless(
+                isWhole || target.position() == 0, "an invalid stream changed the position of the output buffer");
         ByteBuffer guard = target.duplicate().clear();
         for (int i = roomBytes; i < roomBytes + GUARD_BYTES; i++) {
             Violation.unless(guard.get(i) == GUARD, "bytes were written past the limit of the output buffer");

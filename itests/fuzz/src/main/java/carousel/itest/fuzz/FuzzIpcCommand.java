@@ -18,15 +18,15 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit status:%n",
-        exitCodeList = {
-            "0:no fault was found",
-            "1:a fault was found; the output names the input",
-            "2:usage error"
-        })
+        exitCodeList = {"0:no fault was found", "1:a fault was found; the output names the input", "2:usage error"})
 public final class FuzzIpcCommand implements Callable<Integer> {
     private static final int FOUND = 1;
 
-    @Option(names = "--seconds", paramLabel = "N", defaultValue = "60", description = "run time in seconds (default: 60)")
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            defaultValue = "60",
+            description = "run time in seconds (default: 60)")
     private int seconds;
 
     @Option(
@@ -36,7 +36,11 @@ public final class FuzzIpcCommand implements Callable<Integer> {
             description = "directory with the IPC recordings that seed the corpus")
     private Path recordings = Path.of("");
 
-    @Option(names = "--work", paramLabel = "DIR", required = true, description = "directory for the corpus, findings and logs")
+    @Option(
+            names = "--work",
+            paramLabel = "DIR",
+            required = true,
+            description = "directory for the corpus, findings and logs")
     private Path work = Path.of("");
 
     private FuzzIpcCommand() {}

@@ -21,11 +21,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         exitCodeListHeading = "%nExit status:%n",
-        exitCodeList = {
-            "0:no fault was found",
-            "1:a fault was found; the output names the input",
-            "2:usage error"
-        })
+        exitCodeList = {"0:no fault was found", "1:a fault was found; the output names the input", "2:usage error"})
 public final class FuzzKnetCommand implements Callable<Integer> {
     private static final int FOUND = 1;
 
@@ -39,10 +35,18 @@ public final class FuzzKnetCommand implements Callable<Integer> {
     @Option(names = "--target", paramLabel = "NAME", description = "run only this target")
     private String only = "";
 
-    @Option(names = "--recordings", paramLabel = "DIR", required = true, description = "directory with the libknet recordings that seed the corpus")
+    @Option(
+            names = "--recordings",
+            paramLabel = "DIR",
+            required = true,
+            description = "directory with the libknet recordings that seed the corpus")
     private Path recordings = Path.of("");
 
-    @Option(names = "--work", paramLabel = "DIR", required = true, description = "directory for the corpus, findings and logs")
+    @Option(
+            names = "--work",
+            paramLabel = "DIR",
+            required = true,
+            description = "directory for the corpus, findings and logs")
     private Path work = Path.of("");
 
     private FuzzKnetCommand() {}
@@ -59,7 +63,9 @@ public final class FuzzKnetCommand implements Callable<Integer> {
                 .toList();
         if (chosen.isEmpty() || seconds < chosen.size()) {
             System.err.println("carousel fuzz: "
-                    + (chosen.isEmpty() ? "unknown target " + only : "--seconds must allow at least one second for each target"));
+                    + (chosen.isEmpty()
+                            ? "unknown target " + only
+                            : "--seconds must allow at least one second for each target"));
             return CommandLine.ExitCode.USAGE;
         }
         boolean isFound = false;

@@ -38,7 +38,11 @@ public final class FuzzNetworkCommand implements Callable<Integer> {
     @Option(names = "--target", paramLabel = "NAME", description = "run only this target")
     private String only = "";
 
-    @Option(names = "--work", paramLabel = "DIR", required = true, description = "directory for the corpus, findings and logs")
+    @Option(
+            names = "--work",
+            paramLabel = "DIR",
+            required = true,
+            description = "directory for the corpus, findings and logs")
     private Path work = Path.of("");
 
     private FuzzNetworkCommand() {}
@@ -55,7 +59,9 @@ public final class FuzzNetworkCommand implements Callable<Integer> {
                 .toList();
         if (chosen.isEmpty() || seconds < chosen.size()) {
             System.err.println("carousel fuzz: "
-                    + (chosen.isEmpty() ? "unknown target " + only : "--seconds must allow at least one second for each target"));
+                    + (chosen.isEmpty()
+                            ? "unknown target " + only
+                            : "--seconds must allow at least one second for each target"));
             return CommandLine.ExitCode.USAGE;
         }
         boolean isFound = false;

@@ -58,7 +58,9 @@ public final class IpcTarget {
         request.put(0, input.next(SetupMessages.REQUEST_BYTES));
         if (SetupMessages.validate(request) == null) {
             ByteBuffer welcome = SetupMessages.welcome(0, "/a", "/b", "/c", SetupMessages.maxMessageBytes(request));
-            Violation.unless(welcome.getInt(SIZE) == welcome.limit(), "the size field of the setup response differs from its length");
+            Violation.unless(
+                    welcome.getInt(SIZE) == welcome.limit(),
+                    "the size field of the setup response differs from its length");
         }
     }
 

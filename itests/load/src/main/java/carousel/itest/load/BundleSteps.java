@@ -89,7 +89,8 @@ public final class BundleSteps {
                 while (!condition.getAsBoolean()) {
                     long leftMillis = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
                     if (leftMillis <= 0) {
-                        throw new IllegalStateException("Timed out after " + PATIENCE_SECONDS + " s waiting until: " + what);
+                        throw new IllegalStateException(
+                                "Timed out after " + PATIENCE_SECONDS + " s waiting until: " + what);
                     }
                     wait(leftMillis);
                 }

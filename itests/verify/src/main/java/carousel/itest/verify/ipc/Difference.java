@@ -43,7 +43,8 @@ final class Difference extends RuntimeException {
         ByteBuffer bytes = recorded.bytes();
         own.order(ByteOrder.nativeOrder());
         if (own.limit() < HEADER_BYTES) {
-            throw new Difference(recorded, "has " + own.limit() + " bytes in Carousel, expected at least " + HEADER_BYTES);
+            throw new Difference(
+                    recorded, "has " + own.limit() + " bytes in Carousel, expected at least " + HEADER_BYTES);
         }
         unlessEqual(recorded, "id", bytes.getInt(0), own.getInt(0));
         if (hasError) {

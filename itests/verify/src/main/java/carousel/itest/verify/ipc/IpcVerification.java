@@ -144,7 +144,8 @@ public final class IpcVerification {
             if (client.events().size() - events > script.unreadEvents()) {
                 throw new Difference(
                         transcript.messages().get(transcript.messages().size() - 1),
-                        "is the last message, but Carousel sends " + (client.events().size() - events) + " more events");
+                        "is the last message, but Carousel sends "
+                                + (client.events().size() - events) + " more events");
             }
             session.closed();
         }
