@@ -116,7 +116,7 @@ final class PretendedServices {
                 refuseIfSo();
                 yield joined((JoinRequest) arguments[0], (GroupListener) arguments[1]);
             }
-            case "follow" -> (AutoCloseable) () -> {};
+            case "trackRing" -> (AutoCloseable) () -> {};
             case "state" -> new QuorumState(true, true, RING, List.of(NODE));
             case "device" -> pretended(QuorumDevice.class);
             case "offer" -> way == 0;
