@@ -42,7 +42,7 @@ public final class CryptoTarget {
         int place = input.nextByte();
         byte[] packet = input.rest();
         if (what % 4 == 0) {
-            // nobody guesses an HMAC
+            // The fuzzer cannot guess a valid HMAC.
             expect(crypto, packet, false, packet.length);
             return;
         }
@@ -63,7 +63,7 @@ public final class CryptoTarget {
                 wire[place * wire.length / 256] ^= (byte) (1 << (what >> 5));
                 expect(crypto, wire, false, packet.length);
             }
-            // there is no room for it, or a part is missing
+            // The output buffer is too small, or the packet is truncated.
             default -> {
                 expect(crypto, wire, false, packet.length - 1);
                 expect(crypto, Arrays.copyOf(wire, place * wire.length / 256), false, packet.length);

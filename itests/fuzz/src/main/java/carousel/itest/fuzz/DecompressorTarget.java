@@ -40,7 +40,7 @@ public final class DecompressorTarget {
         boolean isDirect = choice / MODELS.size() % 2 == 0;
         int roomBytes = room == 0 ? LONGEST_MESSAGE_BYTES : room * 16;
         decompress(DECODERS.get(model), stream, roomBytes, isDirect);
-        // whatever came, the decoder is as good as new
+        // The decoder must still work after any input.
         ByteBuffer target = decompress(DECODERS.get(model), GOOD_STREAMS.get(model), GOOD_MESSAGE.length, isDirect);
         byte[] message = new byte[target.flip().remaining()];
         target.get(message);

@@ -45,7 +45,7 @@ public final class FuzzIpcCommand implements Callable<Integer> {
 
     private FuzzIpcCommand() {}
 
-    /** Runs the fuzzer; the process ends with the result. */
+    /** Runs the fuzzer and exits with the result. */
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new FuzzIpcCommand()).execute(arguments));
     }

@@ -51,7 +51,7 @@ public final class FuzzKnetCommand implements Callable<Integer> {
 
     private FuzzKnetCommand() {}
 
-    /** Runs the fuzzer; the process ends with the result. */
+    /** Runs the fuzzer and exits with the result. */
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new FuzzKnetCommand()).execute(arguments));
     }

@@ -20,9 +20,9 @@ final class Fuzzer {
     private final String label;
 
     /**
-     * Makes the target's folders.
+     * Creates the target's directories.
      *
-     * @param work where inputs and logs of all targets are kept
+     * @param work the directory for the inputs and logs of all targets
      */
     Fuzzer(Path work, String label) throws IOException {
         this.label = label;
@@ -31,15 +31,15 @@ final class Fuzzer {
         findings = Files.createDirectories(folder.resolve("findings"));
     }
 
-    /** Adds an input to begin with. */
+    /** Adds a seed input. */
     void addSeed(String name, byte[] input) throws IOException {
         Files.write(corpus.resolve("seed-" + name), input);
     }
 
     /**
-     * Fuzzes, and says on standard output what came of it.
+     * Runs the fuzzer and prints the result.
      *
-     * @return whether something was found
+     * @return whether a fault was found
      */
     boolean run(Class<?> entry, int seconds, String... jazzerOptions) throws IOException, InterruptedException {
         Path log = folder.resolve("log");

@@ -23,7 +23,7 @@ public final class Input {
         return nextByte() << 8 | nextByte();
     }
 
-    /** So many bytes, or as many as are left. */
+    /** Returns this many bytes, or the remaining ones if fewer are left. */
     public byte[] next(int length) {
         int end = Math.min(bytes.length, position + length);
         byte[] taken = Arrays.copyOfRange(bytes, position, end);

@@ -22,10 +22,12 @@ public final class IpcTarget {
     private static final int ANSWER_HEADER_BYTES = 24;
     private static final int SIZE = 8;
 
-    /** Ids without an answer: a multicast of cpg. */
+    /** The request without a response: a CPG multicast. */
     private static final int CPG_MULTICAST = 2;
 
-    /** The longest answer is that to a question for a value, as long as any message may be. The rest is for what leads there. */
+    /**
+     * The largest response, a cmap value, may have the maximum message size. The rest allows for intermediate buffers.
+     */
     private static final long MOST_ALLOCATED_BYTES = 8L << 20;
 
     private static final ThreadMXBean MEMORY = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -52,7 +54,7 @@ public final class IpcTarget {
         }
     }
 
-    /** The first message: refused with a sentence, or taken. */
+    /** Checks that the setup message is either accepted or rejected with a reason. */
     private static void begin(Input input) {
         ByteBuffer request = ByteBuffer.allocate(SetupMessages.REQUEST_BYTES).order(ByteOrder.nativeOrder());
         request.put(0, input.next(SetupMessages.REQUEST_BYTES));
@@ -64,7 +66,7 @@ public final class IpcTarget {
         }
     }
 
-    /** Serves all requests; answers how many bytes of memory the most demanding took. */
+    /** Serves all requests and returns the largest allocation of a single request, in bytes. */
     private static long serve(String name, Input input) {
         long mostAllocated = 0;
         HeardClient client = new HeardClient();

@@ -23,7 +23,7 @@ final class Keys {
 
     private Keys() {}
 
-    /** Some key; the same for the same number. */
+    /** Returns a key that is derived from the number. */
     static byte[] key(int number) {
         byte[] key = new byte[CryptoSettings.MIN_KEY_BYTES];
         for (int i = 0; i < key.length; i++) {
@@ -32,14 +32,14 @@ final class Keys {
         return key;
     }
 
-    /** Seals with slot 1 or 2. */
+    /** Encrypts with slot 1 or 2. */
     static byte[] seal(int slot, byte[] plain) {
         ByteBuffer sealed = ByteBuffer.allocate(plain.length + 128);
         CRYPTOS.get(slot - 1).seal(ByteBuffer.wrap(plain), sealed);
         return Arrays.copyOf(sealed.array(), sealed.position());
     }
 
-    /** Opens a packet that was sealed with slot 1. */
+    /** Decrypts a packet that was encrypted with slot 1. */
     static byte[] open(byte[] sealed) {
         ByteBuffer plain = ByteBuffer.allocate(LONGEST_PACKET_BYTES);
         Violation.unless(

@@ -64,7 +64,7 @@ final class PretendedServices {
     private final List<Runnable> unsettled = new ArrayList<>();
     private int way;
 
-    /** The service of a name, on top of these. */
+    /** Returns the named IPC service, backed by these fakes. */
     IpcService service(String name) {
         return switch (name) {
             case "cmap" -> new CmapIpcService(pretended(Cmap.class));
@@ -77,7 +77,7 @@ final class PretendedServices {
         };
     }
 
-    /** What becomes of what is asked next, and whether what is due happens before. */
+    /** Sets the reaction to the next call, and whether pending tasks run before it. */
     void decide(int number) {
         way = number % WAYS;
         if (number / WAYS % 2 == 0) {
@@ -85,7 +85,7 @@ final class PretendedServices {
         }
     }
 
-    /** Everything that was to happen later happens. */
+    /** Runs all pending tasks. */
     void settle() {
         while (!unsettled.isEmpty()) {
             List<Runnable> due = List.copyOf(unsettled);
@@ -167,7 +167,7 @@ final class PretendedServices {
         };
     }
 
-    /** Whoever begins to listen is told of something, at once or later. */
+    /** Sends a new listener one notification, immediately or later. */
     private void tellOf(Object listener) {
         Runnable telling = () -> {
             if (listener instanceof QuorumListener quorum) {
@@ -203,7 +203,9 @@ final class PretendedServices {
         return session;
     }
 
-    /** Memory that a client shares; its beginning is zero but for what the server writes, and what the last one left. */
+    /**
+     * A client's shared memory. Its first bytes are zero, except for what the server wrote or the previous region left.
+     */
     private static SharedMemory.Region region(int sizeBytes) {
         ByteBuffer bytes = SHARED.slice(0, sizeBytes).order(ByteOrder.nativeOrder());
         return (SharedMemory.Region) Proxy.newProxyInstance(

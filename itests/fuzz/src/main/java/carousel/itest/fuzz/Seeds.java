@@ -25,7 +25,7 @@ final class Seeds {
 
     private Seeds() {}
 
-    /** Hands over the seeds of a target, each with a name for its file. */
+    /** Passes each seed of a target, with its file name, to the consumer. */
     static void make(Target target, Path recordings, BiConsumer<String, byte[]> taker) throws IOException {
         try (Stream<Path> files = Files.list(recordings)) {
             for (Path file : files.filter(path -> path.toString().endsWith(".json"))

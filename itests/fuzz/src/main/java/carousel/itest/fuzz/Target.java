@@ -4,9 +4,9 @@ import java.util.Locale;
 
 /** The targets of {@code carousel fuzz knet}. */
 enum Target {
-    /** Raw datagrams in clear. */
+    /** Unencrypted datagrams. */
     CLEAR(ClearTarget.class),
-    /** Datagrams behind the HMAC. */
+    /** Datagrams that pass the HMAC check. */
     SEALED(SealedTarget.class),
     /** Sequences of nearly right packets. */
     SEQUENCE(SequenceTarget.class),
@@ -26,7 +26,7 @@ enum Target {
         return entry;
     }
 
-    /** The name for people and folders. */
+    /** Returns the name used on the command line and for directories. */
     String label() {
         return name().toLowerCase(Locale.ROOT);
     }

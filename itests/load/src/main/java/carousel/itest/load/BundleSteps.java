@@ -26,15 +26,15 @@ public final class BundleSteps {
 
     private final BundleContext context;
 
-    /** In the framework of this context. */
+    /** Creates an instance for the framework of this context. */
     public BundleSteps(BundleContext context) {
         this.context = context;
     }
 
     /**
-     * Takes the steps in their order, and returns behind the last one, or at the first that fails.
+     * Runs the steps in order and stops at the first failure.
      *
-     * @throws IllegalStateException when there is no such bundle, or what is waited for does not happen within 20 s
+     * @throws IllegalStateException if a bundle does not exist, or an awaited state is not reached within 20 s
      */
     public void take(List<String> steps) throws BundleException, IOException, InterruptedException {
         for (String step : steps) {
@@ -63,7 +63,7 @@ public final class BundleSteps {
         }
     }
 
-    /** As a careful user would: the folder never has a half of it. */
+    /** Moves the file into place, so that the directory never contains a partial jar. */
     private static void drop(Path jar, Path place) throws IOException {
         Path partial = place.resolveSibling("." + place.getFileName());
         Files.copy(jar, partial, StandardCopyOption.REPLACE_EXISTING);

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One datagram as stored in a recording. */
 final class Datagram {
-    /** The file does not say which slot the datagram was sealed with. */
+    /** Indicates that the recording does not specify the datagram's crypto slot. */
     static final int UNKNOWN_SLOT = -1;
 
     /** Its number in the capture. */
@@ -23,7 +23,7 @@ final class Datagram {
 
     final boolean isCut;
 
-    /** The header's fields, null when the datagram is none that the receiver can read. */
+    /** The header fields, or null if the receiver cannot read the datagram. */
     final @Nullable JsonNode decoded;
 
     final int slot;
@@ -31,7 +31,7 @@ final class Datagram {
 
     private final JsonNode json;
 
-    /** Reads a datagram; {@link Mismatch} when it cannot be. */
+    /** Reads a datagram, or throws {@link Mismatch} if it is invalid. */
     Datagram(JsonNode json) {
         this.json = json;
         number = Fields.number(json, "n", Mismatch.WHOLE_FILE);
@@ -54,17 +54,17 @@ final class Datagram {
         isDropped = json.path("dropped_by_relay").asBoolean();
     }
 
-    /** The length before sealing, -1 when the file does not say. */
+    /** Returns the length before encryption, or -1 if it is not recorded. */
     int plainBytes() {
         return json.path("plain_len").asInt(-1);
     }
 
-    /** The hash of all bytes, of a datagram that is cut. */
+    /** Returns the hash of the complete bytes of a truncated datagram. */
     String sha256() {
         return Fields.text(json, "sha256", number);
     }
 
-    /** The number of the datagram whose first bytes this one is, -1 when it is not such. */
+    /** Returns the number of the datagram of which this one is a prefix, or -1. */
     int prefixOf() {
         return json.path("prefix_of").asInt(-1);
     }

@@ -120,7 +120,7 @@ final class DeliveryCheck {
         }
     }
 
-    /** What goes no further is counted, once, whatever the reason. */
+    /** Every dropped packet is counted exactly once, whatever the reason. */
     private static void checkDropped(Datagram datagram, boolean isNothingDelivered, long dropped) {
         boolean isData = datagram.isOfType("DATA");
         boolean isPartOfMessage = isData && datagram.field("frag_num") > 1;
@@ -129,7 +129,7 @@ final class DeliveryCheck {
         }
     }
 
-    /** Dropped packets; a message that is given up was not one packet. */
+    /** Returns the number of dropped packets, excluding abandoned reassemblies. */
     private static long dropped(KnetNode node) {
         return node.knet().statistics().dropped().entrySet().stream()
                 .filter(reason -> reason.getKey() != DropReason.INCOMPLETE)
@@ -177,7 +177,7 @@ final class DeliveryCheck {
         }
     }
 
-    /** The file does not tell what was delivered: it was what the packets carry, and a message of Totem if daemons talked. */
+    /** Without recorded deliveries, expects the packets' payloads. Between daemons, these must be Totem messages. */
     private void compareMessages(Map<Integer, Packet> packets, List<byte[]> delivered) {
         List<RecordedMessage> messages = RecordedMessage.in(List.copyOf(packets.values())).stream()
                 .filter(message -> message.isFromA != toA && message.isComplete())
@@ -192,7 +192,7 @@ final class DeliveryCheck {
         }
     }
 
-    /** What libknet answered to these datagrams, this node answered too. */
+    /** Checks that this node sent the same replies as libknet. */
     private void compareAnswers(List<Datagram> datagrams, Map<Integer, Packet> packets) {
         for (Datagram datagram : datagrams) {
             Packet packet = packets.get(datagram.number);
@@ -236,7 +236,10 @@ final class DeliveryCheck {
                 : datagrams.stream().anyMatch(datagram -> datagram.slot == 0);
     }
 
-    /** Keeps a link up by answering pings and probes; otherwise it is silent, so that only the recording speaks. */
+    /**
+     * Keeps a link up by replying to pings and probes. It sends nothing else, so all other traffic comes from the
+     * recording.
+     */
     private final class Peer implements TransportListener {
         private final int id;
         private final TransportLink link;

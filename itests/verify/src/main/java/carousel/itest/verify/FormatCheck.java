@@ -40,7 +40,7 @@ final class FormatCheck {
         this.headersBytes = VirtualNetwork.headersBytes(recording.isIpv6());
     }
 
-    /** Checks the next datagram; null when it is none that can be opened and read, and is not meant to be. */
+    /** Checks the next datagram. Returns null for one that is intentionally unreadable. */
     @Nullable
     Packet check(Datagram datagram, List<Datagram> before) {
         if (datagram.decoded == null) {
@@ -73,7 +73,10 @@ final class FormatCheck {
         }
     }
 
-    /** libknet 1.25 may answer with the beginning of the sealed request (knet-wire 10.1); a scripted peer sends what it likes. */
+    /**
+     * libknet 1.25 may reply with a prefix of the encrypted request (knet-wire 10.1). A scripted peer may send
+     * anything.
+     */
     private static void checkGarbage(Datagram datagram, List<Datagram> before) {
         int source = datagram.prefixOf();
         if (source < 0) {
@@ -107,7 +110,7 @@ final class FormatCheck {
         return new Packet(datagram, slot, plain);
     }
 
-    /** Of a long sealed probe only the beginning is recorded; what was sealed is known all the same. */
+    /** Only the start of a long encrypted probe is recorded, but its plaintext is known. */
     private static byte[] rebuiltProbe(Datagram datagram) {
         if (!datagram.isOfType("PMTUD")) {
             throw new Mismatch(datagram.number, "it is truncated but is not an MTU probe");
@@ -137,7 +140,7 @@ final class FormatCheck {
         }
     }
 
-    /** Without the model, everything behind would fail for a reason that nobody sees. */
+    /** Reports a missing model here, because the later checks would fail with a misleading reason. */
     private void checkCompressionModel(Packet packet) {
         if (packet.datagram().isOfType("DATA")) {
             int model = packet.datagram().field("compress");
@@ -254,7 +257,10 @@ final class FormatCheck {
         int mtu = overhead.dataMtu(payloadBytes);
         Mismatch.unlessEqual(packet.number(), "the plain length of the probe", bytes.length, mtu + Header.MAX_BYTES);
         Mismatch.unlessEqual(
-                packet.number(), "the encrypted length of the probe", payloadBytes, overhead.encryptedBytes(bytes.length));
+                packet.number(),
+                "the encrypted length of the probe",
+                payloadBytes,
+                overhead.encryptedBytes(bytes.length));
         if (!packet.datagram().isDropped) {
             (packet.datagram().isFromA ? probedMtusOfA : probedMtusOfB).add(mtu);
         }
@@ -268,7 +274,7 @@ final class FormatCheck {
         Mismatch.unlessEqual(packet.number(), name, packet.datagram().field(name), own);
     }
 
-    /** The pads are whatever the sender puts there, and the version what a scripted peer does. */
+    /** Padding bytes are arbitrary, and a scripted peer may send any version. */
     private void checkWritten(Packet packet, byte[] written) {
         if (recording.isScripted()) {
             written[0] = packet.plain()[0];
@@ -278,7 +284,7 @@ final class FormatCheck {
         Mismatch.unlessSame(packet.number(), "the re-encoded packet", packet.plain(), written);
     }
 
-    /** Some request before, answered as this library does, is the recorded answer. */
+    /** Checks that the recorded reply equals Carousel's reply to an earlier request. */
     private void checkAnswer(Packet answer, ByteBuffer header, int type) {
         for (Packet request : requests) {
             byte[] own = Arrays.copyOf(request.plain(), answer.plain().length);

@@ -11,7 +11,7 @@ import java.util.Map;
 final class KnetVerification {
     private final Providers providers = new Providers();
 
-    /** What is wrong with a recording, in the order in which it was found; empty when all is well. */
+    /** Returns the problems of a recording in the order found, or an empty list. */
     List<String> verify(Recording recording) {
         List<String> wrong = new ArrayList<>();
         List<Datagram> datagrams = new ArrayList<>();
@@ -30,7 +30,7 @@ final class KnetVerification {
                 });
             }
             guarded(wrong, format::checkDataMtus);
-            // what could not even be read would only be missed again
+            // The remaining checks would only report the unreadable datagrams again.
             if (wrong.isEmpty()) {
                 guarded(wrong, () -> new DeliveryCheck(recording, seals, providers, false).run(datagrams, packets));
             }
@@ -42,7 +42,7 @@ final class KnetVerification {
         return wrong;
     }
 
-    /** A recording may hold anything: what its checks run into is its fault until shown otherwise. */
+    /** A recording is untrusted input, so an exception in a check is reported as a problem of the recording. */
     private static void guarded(List<String> wrong, Runnable check) {
         try {
             check.run();

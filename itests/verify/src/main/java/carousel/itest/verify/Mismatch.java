@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /** Reports a difference between a recording and Carousel's behaviour. */
 final class Mismatch extends RuntimeException {
-    /** Stands for no datagram in particular. */
+    /** Marks a mismatch that concerns no single datagram. */
     static final int WHOLE_FILE = -1;
 
     private static final long serialVersionUID = 1L;
@@ -16,14 +16,14 @@ final class Mismatch extends RuntimeException {
         this.datagram = datagram;
     }
 
-    /** Throws when two values differ; the sentence says how. */
+    /** Throws if two values differ. The message shows both. */
     static void unlessEqual(int datagram, String name, Object recorded, Object own) {
         if (!recorded.equals(own)) {
             throw new Mismatch(datagram, name + " is " + recorded + " in the recording, " + own + " in Carousel");
         }
     }
 
-    /** Throws when two packets differ; the sentence names the first byte that does. */
+    /** Throws if two packets differ. The message names the first differing byte. */
     static void unlessSame(int datagram, String name, byte[] recorded, byte[] own) {
         int at = Arrays.mismatch(recorded, own);
         if (at >= 0) {
@@ -38,7 +38,7 @@ final class Mismatch extends RuntimeException {
         return at < bytes.length ? String.format("%02x", bytes[at]) : "end of data";
     }
 
-    /** The line about it, without the file's name. */
+    /** Returns the report line, without the file name. */
     String sentence() {
         return (datagram == WHOLE_FILE ? "" : "datagram " + datagram + ": ") + getMessage();
     }

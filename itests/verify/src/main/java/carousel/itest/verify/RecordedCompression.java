@@ -34,7 +34,7 @@ final class RecordedCompression implements CompressionProvider {
         mismatch = null;
     }
 
-    /** Throws what went wrong since {@link #expect}. */
+    /** Throws any mismatch found since {@link #expect}. */
     void check() {
         if (mismatch != null) {
             throw mismatch;
@@ -89,7 +89,7 @@ final class RecordedCompression implements CompressionProvider {
                         RecordedMessage.decompress(datagram, modelNumber(), own, providers));
             }
         } catch (Mismatch e) {
-            // not to be thrown here: the link manager would take it for the fault of a provider and go on
+            // Throw later: the link manager would treat an exception as a provider fault and continue.
             mismatch = e;
         }
         target.position(start);

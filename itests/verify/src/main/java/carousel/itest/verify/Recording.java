@@ -54,7 +54,7 @@ final class Recording {
         return root.path("kind").asText().equals("receive");
     }
 
-    /** Whether two daemons of Corosync talked: the messages themselves are all there is to know of them. */
+    /** Whether the recording is of two Corosync daemons, in which case it contains only the messages. */
     boolean isCorosync() {
         return root.path("kind").asText().equals("corosync");
     }
@@ -83,7 +83,7 @@ final class Recording {
         return numbers.isEmpty() ? List.of(0) : numbers;
     }
 
-    /** Whether node B learned the address of its peer; only the notes tell. */
+    /** Whether node B learned its peer's address dynamically. Only the recording's notes state this. */
     boolean isDynamicAtB() {
         return root.path("notes").has("b_status");
     }

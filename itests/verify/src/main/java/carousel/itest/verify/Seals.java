@@ -22,7 +22,7 @@ final class Seals {
     private static final int LONGEST_PACKET_BYTES = 65_562;
     private static final int SALT_BYTES = 16;
 
-    /** Models that can be steered: they are of no use but to seal again what was recorded. */
+    /** Providers with a preset random source, used only to re-encrypt recorded packets. */
     private static final List<CryptoProvider> STEERED =
             SteeredRandom.make(() -> withCounterMode(new Providers().cryptos()));
 
@@ -69,7 +69,7 @@ final class Seals {
         return slots.isEmpty();
     }
 
-    /** What the slot adds to packets; slot 0 is clear. */
+    /** Returns the overhead of a slot. Slot 0 is unencrypted. */
     CryptoOverhead overhead(int slot) {
         if (slot == 0) {
             return CryptoOverhead.NONE;
@@ -78,7 +78,7 @@ final class Seals {
         return new CryptoOverhead(crypto.saltBytes(), crypto.hashBytes(), crypto.blockBytes());
     }
 
-    /** The slots that open a packet, by every model alike; 0 when none does. */
+    /** Returns the slot that decrypts a packet with every model, or 0 if none does. */
     int slotOf(byte[] sealed) {
         for (int slot : slots.keySet()) {
             if (open(Mismatch.WHOLE_FILE, slot, sealed) != null) {
@@ -110,7 +110,7 @@ final class Seals {
         return first;
     }
 
-    /** Seals a packet with some fresh salt. */
+    /** Encrypts a packet with a new salt. */
     byte[] seal(int slot, byte[] plain) {
         if (slot == 0) {
             return plain;
@@ -121,9 +121,9 @@ final class Seals {
     }
 
     /**
-     * Seals a packet by each model with a recorded salt.
+     * Encrypts a packet with each model, using a recorded salt.
      *
-     * @param recorded the whole sealed packet, or its beginning with the salt
+     * @param recorded the encrypted packet, or a prefix of it that contains the salt
      * @return one packet for each model
      */
     List<byte[]> sealAgain(int datagram, int slot, byte[] plain, byte[] recorded) {
@@ -144,8 +144,7 @@ final class Seals {
             }
             if (result == null) {
                 throw new Mismatch(
-                        datagram,
-                        "crypto model " + opener.steered().model() + " did not use the recorded salt");
+                        datagram, "crypto model " + opener.steered().model() + " did not use the recorded salt");
             }
             sealed.add(result);
         }

@@ -140,7 +140,7 @@ final class SendCheck {
         side.receivedMessages += side.node.takeDelivered().size();
     }
 
-    /** What the packets carry is what the file says was handed to libknet, in that order. */
+    /** Checks that the packets carry the recorded payloads, in order. */
     private void checkPayloads() {
         for (boolean ofA : new boolean[] {true, false}) {
             List<JsonNode> payloads = new ArrayList<>();
@@ -244,7 +244,7 @@ final class SendCheck {
                 side.node.knet().dataMtuBytes());
     }
 
-    /** A message on a worse link than the best tells that the better ones were down (knet-wire 2.7). */
+    /** A message on a lower-priority link implies that the better links were down (knet-wire 2.7). */
     private void chooseLink(RecordedMessage message, Side side) {
         if (policy() != LinkPolicy.PASSIVE) {
             return;
@@ -269,7 +269,8 @@ final class SendCheck {
         boolean isFirst = side.sequence == 0 && message.sequence == 1;
         for (int filled = 0; !isFirst && side.sequence != before; filled++) {
             if (filled > 65_535) {
-                throw new Mismatch(message.first().number(), "sequence number " + message.sequence + " is never reached");
+                throw new Mismatch(
+                        message.first().number(), "sequence number " + message.sequence + " is never reached");
             }
             side.send(new byte[1], true);
             sent.clear();

@@ -21,7 +21,7 @@ final class SteeredRandom extends Provider {
         putService(new Service(this, "SecureRandom", NAME, Source.class.getName(), null, null));
     }
 
-    /** Makes something whose random source can be steered afterwards. */
+    /** Creates an object whose random source returns the preset bytes. */
     static synchronized <T> T make(Supplier<T> maker) {
         Security.insertProviderAt(new SteeredRandom(), 1);
         try {
@@ -31,7 +31,7 @@ final class SteeredRandom extends Provider {
         }
     }
 
-    /** What comes next, each time somebody asks. */
+    /** Sets the bytes that every later request returns. */
     static void give(byte[] bytes) {
         next = bytes.clone();
     }

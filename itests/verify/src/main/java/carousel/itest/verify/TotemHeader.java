@@ -15,7 +15,7 @@ final class TotemHeader {
 
     private TotemHeader() {}
 
-    /** Compares the header with the fields that the recording names, if it does; a broadcast is what has no target. */
+    /** Compares the header with the recorded fields, if any. A message without a target is a broadcast. */
     static void check(RecordedMessage message, byte[] content) {
         JsonNode totem =
                 Objects.requireNonNull(message.first().datagram().decoded).path("totem");

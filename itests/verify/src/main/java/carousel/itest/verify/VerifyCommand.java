@@ -42,15 +42,15 @@ abstract class VerifyCommand implements Callable<Integer> {
         }
     }
 
-    /** Prints a line for all that fails, and one at the end. Answers how much failed. */
+    /** Prints a line for each failure and a summary. Returns the number of failures. */
     abstract int verify(List<Path> files, PrintWriter out) throws UnusableFileException, IOException;
 
-    /** The folder has nothing that this command is for. */
+    /** Returns the error for a directory without suitable files. */
     final UnusableFileException nothing(String what) {
         return new UnusableFileException(folder, what);
     }
 
-    /** Prints the first of all that is wrong with a file. */
+    /** Prints the first problem of a file. */
     static void printFirst(PrintWriter out, String fileName, List<String> wrong) {
         out.println(
                 fileName + ": " + wrong.get(0) + (wrong.size() == 1 ? "" : " (and " + (wrong.size() - 1) + " more)"));

@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 public final class VerifyIpcCommand extends VerifyCommand {
     private VerifyIpcCommand() {}
 
-    /** Runs the verification; the process ends with the result. */
+    /** Runs the verification and exits with the result. */
     public static void main(String[] arguments) {
         System.exit(commandLine().execute(arguments));
     }

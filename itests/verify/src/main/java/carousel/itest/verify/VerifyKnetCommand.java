@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 public final class VerifyKnetCommand extends VerifyCommand {
     private VerifyKnetCommand() {}
 
-    /** Runs the verification; the process ends with the result. */
+    /** Runs the verification and exits with the result. */
     public static void main(String[] arguments) {
         System.exit(commandLine().execute(arguments));
     }

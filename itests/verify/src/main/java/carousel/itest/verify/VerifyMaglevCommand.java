@@ -30,7 +30,7 @@ public final class VerifyMaglevCommand extends VerifyCommand {
 
     private VerifyMaglevCommand() {}
 
-    /** Runs the verification; the process ends with the result. */
+    /** Runs the verification and exits with the result. */
     public static void main(String[] arguments) {
         System.exit(commandLine().execute(arguments));
     }

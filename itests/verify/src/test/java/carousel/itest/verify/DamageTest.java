@@ -43,7 +43,11 @@ class DamageTest {
                         "clear-basic",
                         "pairs of hexadecimal digits",
                         first("DATA", d -> d.put("hex", "0"))),
-                damage("a field is missing", "clear-basic", "the field \"hex\" is missing", first("PING", d -> d.remove("hex"))),
+                damage(
+                        "a field is missing",
+                        "clear-basic",
+                        "the field \"hex\" is missing",
+                        first("PING", d -> d.remove("hex"))),
                 damage(
                         "the time in an answer",
                         "clear-basic",

@@ -44,7 +44,8 @@ class VerifyMaglevCommandTest {
         Outcome outcome = Outcome.of(VerifyMaglevCommand.commandLine(), folder.toString());
         assertEquals(2, outcome.status());
         assertTrue(
-                outcome.errors().contains(folder + ": the directory contains no load balancer vectors"), outcome.errors());
+                outcome.errors().contains(folder + ": the directory contains no load balancer vectors"),
+                outcome.errors());
     }
 
     @Test

@@ -35,7 +35,7 @@ import org.osgi.service.component.annotations.Reference;
             "osgi.command.function=changes"
         })
 public final class BenchCommands {
-    /** Messages that wait for the ring at a time, and their bytes. */
+    /** Limits on the number and total size of pending messages. */
     private static final int WINDOW = 1000;
 
     private static final int WINDOW_BYTES = 4 << 20;
@@ -48,13 +48,11 @@ public final class BenchCommands {
     private final BenchMember member = new BenchMember();
     private @Nullable CpgSession session;
 
-    /** Called by DS. */
     @Activate
     public BenchCommands(@Reference Cpg cpg) {
         this.cpg = cpg;
     }
 
-    /** Called by DS. */
     @Deactivate
     void deactivate() {
         CpgSession joined = session;
@@ -132,7 +130,9 @@ public final class BenchCommands {
                 lost);
     }
 
-    /** Sends so many messages a second, whether the ring keeps up or not; times from the call to the own delivery. */
+    /**
+     * Sends at a fixed rate, whether or not the ring keeps up, and measures the time from each call to local delivery.
+     */
     public String latency(int size, double rate, double seconds)
             throws ExecutionException, InterruptedException, TimeoutException {
         CpgSession target = session();
@@ -157,12 +157,12 @@ public final class BenchCommands {
         return String.format(Locale.ROOT, "{\"mode\":\"lat\",\"size\":%d,\"rate\":%.0f,%s}", size, rate, times);
     }
 
-    /** From now on the messages of other members are timed on their way. */
+    /** Starts measuring the latency of messages from other members. */
     public void time() {
         member.time(BenchMember.Timed.OTHERS);
     }
 
-    /** Ends that, and tells the times. */
+    /** Stops measuring and returns the latencies. */
     public String times() {
         String times = member.quantiles();
         member.time(BenchMember.Timed.NOBODY);

@@ -18,7 +18,7 @@ final class BenchMember implements GroupListener {
     private static final double[] QUANTILES = {0, 0.5, 0.9, 0.99, 0.999, 1};
     private static final String[] QUANTILE_NAMES = {"min", "p50", "p90", "p99", "p999", "max"};
 
-    /** Whose messages are timed. */
+    /** Selects the senders whose messages are timed. */
     enum Timed {
         NOBODY,
         OWN,
@@ -88,7 +88,7 @@ final class BenchMember implements GroupListener {
                 change.left()));
     }
 
-    /** A line a change so far: when, how many members then, who left. */
+    /** Returns a line for each membership change: its time, the member count and the members that left. */
     synchronized String changes() {
         return changes.toString().strip();
     }

@@ -32,7 +32,6 @@ public final class BundleCommands {
     private final AtomicInteger changes = new AtomicInteger();
     private volatile CompletableFuture<Void> change = CompletableFuture.completedFuture(null);
 
-    /** Called by DS. */
     @Activate
     public BundleCommands(BundleContext context) {
         bundles = new BundleSteps(context);
@@ -54,7 +53,10 @@ public final class BundleCommands {
         return "begun";
     }
 
-    /** How far it is, and how many there have been: the answer to {@code load:change} may be lost with the shell. */
+    /**
+     * Returns the state and number of changes, because the response to {@code load:change} may be lost when the shell
+     * restarts.
+     */
     public String changed() {
         if (!change.isDone()) {
             return "busy";
@@ -63,7 +65,9 @@ public final class BundleCommands {
                 .join();
     }
 
-    /** What must not grow: threads, classes that are loaded (behind a collection), and bytes of direct memory in use. */
+    /**
+     * Returns figures for leak checks: threads, loaded classes after a collection, and bytes of direct memory in use.
+     */
     public String resources() {
         System.gc();
         System.gc(); // classes of a bundle that is gone go with the second one

@@ -39,14 +39,14 @@ import org.osgi.service.component.annotations.Reference;
             "osgi.command.function=count"
         })
 public final class LoadCommands {
-    /** Bytes that wait for the ring at a time: the node under test may have a small heap. */
+    /** Limits the pending bytes, because the node under test may have a small heap. */
     private static final long WINDOW_BYTES = 4 << 20;
 
     private static final int WINDOW = 256;
     private static final int STEP = 31;
     private static final long PATIENCE_SECONDS = 120;
 
-    /** Other members want to send, too, and the machine has few processors. */
+    /** Leaves CPU time for the other senders. */
     private static final long FLOW_PAUSE_MILLIS = 5;
 
     private record Member(CpgSession session, Recorder recorder) {}
@@ -57,13 +57,11 @@ public final class LoadCommands {
     private final Map<String, Member> members = new ConcurrentHashMap<>();
     private final Map<String, Flow> flows = new ConcurrentHashMap<>();
 
-    /** Called by DS. */
     @Activate
     public LoadCommands(@Reference Cpg cpg) {
         this.cpg = cpg;
     }
 
-    /** Called by DS. */
     @Deactivate
     void deactivate() throws IOException {
         for (Member member : members.values()) {
@@ -72,7 +70,7 @@ public final class LoadCommands {
         }
     }
 
-    /** Joins a group and records it; answers the own {@code node:pid}. */
+    /** Joins a group, records its events and returns this member's {@code node:pid}. */
     public String join(String group, String file)
             throws IOException, ExecutionException, InterruptedException, TimeoutException {
         Recorder recorder = new Recorder(Path.of(file));
@@ -83,10 +81,10 @@ public final class LoadCommands {
     }
 
     /**
-     * Sends messages whose sizes and content come from a seed, by the same rule as {@code cpgpeer}, waiting for the ring.
+     * Sends messages generated from a seed by the same rule as {@code cpgpeer}, and waits for the ring to accept them.
      *
-     * @param kinds sizes, separated by commas, that messages take in turn: {@code 1500} for 1 to 1500 bytes by chance,
-     *     {@code =1500} for exactly so many
+     * @param kinds comma-separated sizes that are used in rotation: {@code 1500} for a random size of 1 to 1500 bytes,
+     *     {@code =1500} for exactly that size
      */
     public String send(String group, int count, long seed, String kinds)
             throws ExecutionException, InterruptedException, TimeoutException {
@@ -116,7 +114,7 @@ public final class LoadCommands {
         return "sent " + count;
     }
 
-    /** Messages that are sent until it is told to stop. */
+    /** Sends messages until it is stopped. */
     private final class Flow {
         private volatile boolean enough;
         private final CompletableFuture<Long> end;
@@ -148,7 +146,7 @@ public final class LoadCommands {
         return "begun";
     }
 
-    /** Ends that, when the ring has taken all of it. */
+    /** Stops sending and waits until the ring has accepted all messages. */
     public String end(String group) throws ExecutionException, InterruptedException, TimeoutException {
         Flow flow = flows.get(group);
         if (flow == null) {
@@ -174,7 +172,7 @@ public final class LoadCommands {
         return random * 6364136223846793005L + 1442695040888963407L;
     }
 
-    /** Messages delivered so far; everything of them is in the file. */
+    /** Returns the number of delivered messages, all of which are in the file. */
     public String count(String group) throws IOException {
         Recorder recorder = member(group).recorder();
         long delivered = recorder.delivered();
@@ -182,12 +180,12 @@ public final class LoadCommands {
         return "count " + delivered;
     }
 
-    /** The member's listener does not come back from its next message until {@code load:resume}. */
+    /** Blocks the member's listener at its next message until {@code load:resume}. */
     public void pause(String group) {
         member(group).recorder().pause();
     }
 
-    /** The member's listener goes on. */
+    /** Unblocks the member's listener. */
     public void resume(String group) {
         member(group).recorder().resume();
     }

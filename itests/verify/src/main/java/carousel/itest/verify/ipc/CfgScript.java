@@ -59,7 +59,7 @@ final class CfgScript extends Script implements Cfg {
         return outcome(answer -> new ReloadResult(List.of(), List.of(), List.of()));
     }
 
-    /** The nodes that a ring status tells of: one for each character, the local one is {@code n}. */
+    /** Returns the nodes of a ring status, one for each character. The local node is {@code n}. */
     @Override
     public CompletableFuture<List<NodeState>> nodes() {
         return outcome(answer -> {

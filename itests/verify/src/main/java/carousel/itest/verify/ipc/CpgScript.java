@@ -60,13 +60,13 @@ final class CpgScript extends Script implements Cpg {
 
     @Override
     List<String> heardRequests() {
-        // what is sent to a group by who is not in it is lost
+        // Messages from a client that has not joined the group are dropped.
         return member == null
                 ? List.of("REQ_JOIN", "REQ_MEMBERSHIP")
                 : List.of("REQ_JOIN", "REQ_MEMBERSHIP", "REQ_MCAST");
     }
 
-    /** Shared memory is called by what the server wrote into it. */
+    /** Shared memory is identified by the value that the server wrote into it. */
     @Override
     void expect(Message next) {
         super.expect(next);

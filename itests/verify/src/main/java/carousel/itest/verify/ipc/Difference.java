@@ -10,7 +10,7 @@ import java.util.Objects;
  * difference.
  */
 final class Difference extends RuntimeException {
-    /** The error of success. */
+    /** The status code for success. */
     static final int OK = 1;
 
     private static final long serialVersionUID = 1L;
@@ -34,10 +34,10 @@ final class Difference extends RuntimeException {
     }
 
     /**
-     * Throws unless an answer or event of the server says the same as the recorded one: header and fields, not padding nor what the daemon's memory left
-     * in answers that failed.
+     * Throws unless the server's response or event has the recorded header and fields. Ignores padding and the
+     * uninitialized bytes of failed responses.
      *
-     * @param hasError whether the daemon sets the error
+     * @param hasError whether the daemon sets the error field
      */
     static void unlessSame(Message recorded, ByteBuffer own, boolean hasError) {
         ByteBuffer bytes = recorded.bytes();

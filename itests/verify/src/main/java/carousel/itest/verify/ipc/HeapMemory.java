@@ -30,7 +30,7 @@ public final class HeapMemory implements SharedMemory {
         return new HeapRegion(last);
     }
 
-    /** What the server called the memory that was shared last. */
+    /** Returns the server's handle for the most recently shared memory. */
     long address() {
         return last.getLong(ADDRESS);
     }

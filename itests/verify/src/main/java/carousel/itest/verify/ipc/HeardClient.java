@@ -18,12 +18,12 @@ public final class HeardClient implements IpcClient {
     private final List<ByteBuffer> events = new ArrayList<>();
     private boolean open = true;
 
-    /** What it was answered, in order; to be emptied by the caller. */
+    /** Returns the responses in order. The caller clears the list. */
     public List<ByteBuffer> answers() {
         return answers;
     }
 
-    /** Events that it was sent, in order; to be emptied by the caller. */
+    /** Returns the events in order. The caller clears the list. */
     public List<ByteBuffer> events() {
         return events;
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** One file of exchanges between clients and a daemon (ipc-wire 16). */
 public final class IpcRecording {
     private static final ObjectMapper MAPPER = new ObjectMapper();
-    /** Longer ones no client of Corosync's agrees to. */
+    /** Corosync's clients accept no longer messages. */
     private static final int MOST_BYTES = 16 << 20;
 
     private final String fileName;
@@ -29,8 +29,8 @@ public final class IpcRecording {
     /**
      * Reads a file.
      *
-     * @return null when it is JSON of something else: layouts, or snapshots of rings
-     * @throws IOException when it cannot be read, or is no such recording; the sentence names the file and the place
+     * @return null if the file is other JSON, such as layouts or ring snapshots
+     * @throws IOException if the file is unreadable or invalid; the message names the file and the position
      */
     public static @Nullable IpcRecording read(Path file) throws IOException {
         JsonNode root;
@@ -111,7 +111,7 @@ public final class IpcRecording {
                 .count();
     }
 
-    /** The requests, as their clients sent them: a fuzzer begins with them. */
+    /** Returns the requests as the clients sent them, for use as fuzzer seeds. */
     public List<byte[]> requests(String service) {
         return messages.stream()
                 .filter(message -> message.is("request") && message.service().equals(service))

@@ -22,13 +22,13 @@ public final class IpcVerification {
     private static final int REQUEST_ID = 0;
     private static final int REFUSED_ID = 0;
 
-    /** Answers of zero copy have no error that means anything: the daemon leaves it as it was (ipc-wire 9). */
+    /** The daemon does not set the error field of zero-copy responses (ipc-wire 9). */
     private static final Set<String> ANSWERED_WITHOUT_ERROR = Set.of("REQ_ZC_ALLOC", "REQ_ZC_FREE");
 
     private static final Set<String> EVENTS_WITHOUT_ERROR =
             Set.of("RES_DELIVER_CALLBACK", "RES_PARTIAL_DELIVER_CALLBACK");
 
-    /** What does not come back as it was recorded, a sentence for each connection; empty when all does. */
+    /** Returns a message for each connection that differs from the recording. */
     public List<String> verify(IpcRecording recording) {
         List<String> wrong = new ArrayList<>();
         try {
@@ -191,7 +191,7 @@ public final class IpcVerification {
             }
         }
 
-        /** What the server here calls what the daemon called otherwise. */
+        /** Maps the daemon's handles to those of this server. */
         private void learnHandles(Message answer, ByteBuffer own) {
             Layout layout = Layout.of(answer.service(), answer.name());
             Map<String, Object> ownFields = layout.read(own).all();
@@ -202,7 +202,7 @@ public final class IpcVerification {
             });
         }
 
-        /** What the server read from the request is what the reference reads there. */
+        /** Checks that the server decoded the request as the protocol reference specifies. */
         private void heard(Message message) {
             Map<String, Object> heard = script.heard().all();
             Map<String, Object> recorded = message.fields().all();

@@ -159,12 +159,12 @@ final class Layout {
         return LAYOUTS.getOrDefault(key, new Layout());
     }
 
-    /** Whether a field is a handle, which every server makes up for itself. */
+    /** Whether a field is a handle, whose value each server chooses itself. */
     boolean isHandle(String name) {
         return fields.stream().anyMatch(field -> field.name.equals(name) && field.kind.equals("handle"));
     }
 
-    /** The request with the handle that the server here made up in place of the daemon's. */
+    /** Returns the request with the daemon's handle replaced by this server's. */
     ByteBuffer withOwnHandle(ByteBuffer message, Map<Long, Long> ownHandles) {
         ByteBuffer copy = ByteBuffer.allocate(message.limit()).order(message.order());
         copy.put(0, message, 0, message.limit());
@@ -209,7 +209,7 @@ final class Layout {
         };
     }
 
-    /** Texts of one room behind the other; those behind the last are what was in the daemon's memory. */
+    /** Reads consecutive fixed-size strings. Entries after the last one contain uninitialized memory. */
     private static List<String> texts(ByteBuffer message, int at, Field field, Fields before) {
         String[] roomAndCount = field.count.split("\\*", 2);
         int roomBytes = Integer.parseInt(roomAndCount[0]);
@@ -220,7 +220,7 @@ final class Layout {
         return texts;
     }
 
-    /** Behind a value that is shorter than its room there is what was in the daemon's memory. */
+    /** A value that is shorter than its field is followed by uninitialized memory. */
     private static int restBytes(Field field, Fields before) {
         return field.count.isEmpty() ? Integer.MAX_VALUE : before.integer(field.count);
     }

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
  * @param bytes the whole message, little endian, from 0 to its limit
  */
 record Message(int number, int connection, String service, String channel, String name, ByteBuffer bytes) {
-    /** The channel of what is no message: the connection is over. */
+    /** The pseudo-channel that marks a disconnect. */
     static final String DISCONNECT = "disconnect";
 
     /** Its fields, as the reference has them. */

@@ -42,7 +42,7 @@ final class QuorumScript extends Script implements Quorum {
         return new QuorumState(provided, quorate, RingId.NONE, List.of());
     }
 
-    /** The present state is told at once; programs read it when they are ready to, which the recording shows. */
+    /** The current state is sent immediately. The recording shows when the client read it. */
     @Override
     public QuorumTrack track(QuorumListener listener) {
         if ((request().fields().integer("flags") & CURRENT_OR_CHANGES) == 0) {

@@ -24,13 +24,13 @@ abstract class Script {
         this.transcript = transcript;
     }
 
-    /** The server's side, on top of the script. */
+    /** Returns the IPC service, backed by this script. */
     abstract IpcService service();
 
     /** The daemon sent an event. */
     abstract void event(Message event);
 
-    /** The requests that this script hears of; all others the server deals with alone. */
+    /** Returns the requests that reach this script. The server handles all others itself. */
     abstract List<String> heardRequests();
 
     /** Events that the daemon sent, too, but that its client did not read any more. */
@@ -45,12 +45,12 @@ abstract class Script {
         heard = new Fields();
     }
 
-    /** What the server asked for since {@link #expect}. */
+    /** Returns the arguments of the server's call since {@link #expect}. */
     Fields heard() {
         return heard;
     }
 
-    /** Whether the daemon did what was asked. */
+    /** Whether the recorded request succeeded. */
     boolean isGranted() {
         Message recorded = answer;
         return recorded == null || Difference.error(recorded) == Difference.OK;
@@ -96,7 +96,6 @@ abstract class Script {
                 return new CorosyncException(status, "The recorded daemon rejected the request.");
             }
         }
-        throw new Difference(
-                request(), "has a response with the unknown error code " + number);
+        throw new Difference(request(), "has a response with the unknown error code " + number);
     }
 }

@@ -67,7 +67,7 @@ final class Transcript {
         return answers.get(request);
     }
 
-    /** Answers of the wanted kind behind a place, each to a request with a handle. */
+    /** Returns the matching responses after a message, for requests with a handle. */
     List<Fields> answersWith(long handle, Message from, String requestName) {
         List<Fields> found = new ArrayList<>();
         for (Message message : after(from, one -> one.name().equals(requestName))) {
@@ -81,7 +81,7 @@ final class Transcript {
         return found;
     }
 
-    /** What comes behind a place. */
+    /** Returns the matching messages after the given one. */
     List<Message> after(Message place, Predicate<Message> wanted) {
         return messages.stream()
                 .filter(message -> message.number() > place.number() && wanted.test(message))

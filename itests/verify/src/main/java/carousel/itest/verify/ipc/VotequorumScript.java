@@ -42,7 +42,7 @@ final class VotequorumScript extends Script implements Votequorum, QuorumDevice 
         return newService(this);
     }
 
-    /** The service; nothing registers it, because its node's configuration does not come. */
+    /** Returns the service. It is not registered, because the stub node never supplies a configuration. */
     static IpcService newService(Votequorum votequorum) {
         BundleContext untouched = (BundleContext) Proxy.newProxyInstance(
                 VotequorumScript.class.getClassLoader(),
@@ -170,7 +170,7 @@ final class VotequorumScript extends Script implements Votequorum, QuorumDevice 
         return done();
     }
 
-    /** The present state is told at once; programs read it when they are ready to, which the recording shows. */
+    /** The current state is sent immediately. The recording shows when the client read it. */
     @Override
     public QuorumTrack track(VotequorumListener listener) {
         Fields asked = request().fields();

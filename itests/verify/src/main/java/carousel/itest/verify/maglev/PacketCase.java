@@ -86,7 +86,7 @@ final class PacketCase implements VectorCase {
         return sent.equals(wanted) ? null : "the packet is " + sent + ", expected " + wanted;
     }
 
-    /** Without what a counter decides: the identification of an outer IPv4 header that may be cut, and the checksum over it. */
+    /** Masks the counter-dependent fields: the identification of a fragmentable outer IPv4 header, and its checksum. */
     private static String comparable(byte[] packet) {
         if (packet.length > CHECKSUM + 1 && packet[0] >> 4 == 4 && (packet[FLAGS] & DONT_FRAGMENT) == 0) {
             for (int at : new int[] {IDENTIFICATION, IDENTIFICATION + 1, CHECKSUM, CHECKSUM + 1}) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** Checks the test vectors of one kind. */
 @FunctionalInterface
 interface VectorCase {
-    /** What differs, null when nothing does. */
+    /** Returns the difference, or null if the case passes. */
     @Nullable
     String verify(JsonNode one) throws IOException;
 }

@@ -74,7 +74,7 @@ public final class KnetNode implements KnetListener, AutoCloseable {
                 .anyMatch(LinkStatus::connected);
     }
 
-    /** What came from the network since the last call. */
+    /** Returns the messages delivered since the last call. */
     public List<byte[]> takeDelivered() {
         List<byte[]> taken = List.copyOf(delivered);
         delivered.clear();
