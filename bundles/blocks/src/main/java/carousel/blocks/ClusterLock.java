@@ -46,7 +46,7 @@ public final class ClusterLock implements AutoCloseable {
     // Guarded by this. To avoid deadlock, take the monitor of state first and this monitor second.
     private final Map<Long, CompletableFuture<Holding>> waiting = new HashMap<>();
 
-    /** Tickets whose ENQUEUE command is in flight. */
+    /** The numbers of the lock requests (tickets) whose ENQUEUE command is in flight. */
     private final Set<Long> enqueuing = new HashSet<>();
 
     private final Set<Long> releasing = new HashSet<>();
@@ -115,7 +115,7 @@ public final class ClusterLock implements AutoCloseable {
     ClusterLock(Function<StateMachine, ReplicatedState> stateFactory, Executor completionExecutor) {
         this.completionExecutor = completionExecutor;
         table = new LockTable(new Watcher());
-        synchronized (this) { // The watcher may be called before state is assigned.
+        synchronized (this) { // The monitor blocks callbacks to the Watcher until state is assigned.
             state = stateFactory.apply(table);
         }
         failRequestsOnClose();
@@ -153,7 +153,7 @@ public final class ClusterLock implements AutoCloseable {
         return waiting.get(ticket);
     }
 
-    /** Submits the ticket as soon as there is a majority. */
+    /** Adds a lock request (ticket) to the replicated queue as soon as the group has a majority. */
     private void enqueue(long ticket) {
         CompletableFuture<byte[]> enqueued =
                 state.ready().thenCompose(ready -> state.submit(LockTable.command(LockTable.ENQUEUE, ticket)));
@@ -180,7 +180,7 @@ public final class ClusterLock implements AutoCloseable {
         }
     }
 
-    /** Releases a ticket and retries until that succeeds, because an abandoned ticket would block the other members. */
+    /** Removes a lock request from the queue and retries until that succeeds, or it would block other members. */
     private void release(long ticket) {
         synchronized (this) {
             if (!releasing.add(ticket)) {
@@ -204,7 +204,7 @@ public final class ClusterLock implements AutoCloseable {
         state.close();
     }
 
-    /** Arranges for pending requests to fail if the state is closed while it is unavailable. */
+    /** Makes pending lock requests fail if the replicated state is closed while the group has no majority. */
     private void failRequestsOnClose() {
         Futures.whenDone(state.ready(), LOG, "Cancelling the lock requests", (ready, problem) -> {
             if (problem != null) {
@@ -226,7 +226,7 @@ public final class ClusterLock implements AutoCloseable {
         return problem.getCause() == null ? problem : problem.getCause();
     }
 
-    /** Called in the group's delivery order, with the monitor of {@code state} held. */
+    /** Reacts to changes of the lock table. Called in delivery order, with the monitor of {@code state} held. */
     private final class Watcher implements LockTable.Watcher {
         @Override
         public void changed() {
@@ -270,12 +270,12 @@ public final class ClusterLock implements AutoCloseable {
                 own.add(ticket.number());
             }
         }
-        for (long number : own) { // Release the tickets that no caller waits for any more.
+        for (long number : own) { // Withdraw this member's lock requests that no caller waits for any more.
             if (!waiting.containsKey(number) && (holding == null || holding.ticket != number)) {
                 release(number);
             }
         }
-        // Resubmit the tickets that were removed while this member was partitioned.
+        // Resubmit the lock requests that the majority removed while this member was partitioned.
         for (long number : List.copyOf(waiting.keySet())) {
             if (!own.contains(number) && enqueuing.add(number)) {
                 enqueue(number);

@@ -60,11 +60,10 @@ public final class GroupRequests implements AutoCloseable {
         return new GroupRequests(cpg, group, responder, ForkJoinPool.commonPool());
     }
 
-    /** @param completions the executor that completes the returned futures */
     GroupRequests(Cpg cpg, String group, Responder responder, Executor completions) {
         this.responder = responder;
         requests = new PendingRequests<>(completions);
-        synchronized (this) { // The listener may be called before session is assigned.
+        synchronized (this) { // The monitor blocks callbacks to the Listener until session is assigned.
             session = cpg.join(group, new Listener());
             sendQueue = new SendQueue(session::multicast);
         }
@@ -98,7 +97,7 @@ public final class GroupRequests implements AutoCloseable {
      * @deprecated use {@link #request}
      */
     @Deprecated(since = "0.3.0")
-    @SuppressWarnings("InlineMeSuggester") // the annotation would add a dependency
+    @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency on Error Prone
     public CompletableFuture<Map<GroupMember, byte[]>> ask(ByteBuffer question) {
         return request(question);
     }
@@ -152,7 +151,7 @@ public final class GroupRequests implements AutoCloseable {
             failPending();
         }
 
-        /** An application's wrapper of {@link Cpg} may forward only the old callback. */
+        /** Handles the deprecated form of {@link #sessionEnded}, which a wrapper of {@link Cpg} may still call. */
         @Override
         @SuppressWarnings("deprecation")
         public void ended(String reason) {

@@ -21,7 +21,7 @@ final class LockTable implements StateMachine {
     /** The command that removes the sender's ticket, whether it holds the lock or is waiting. */
     static final byte RELEASE = 1;
 
-    /** Receives changes on this member. */
+    /** Is notified when this member's copy of the lock table changes. */
     interface Watcher {
         /** Signals that the holder may have changed. */
         void changed();

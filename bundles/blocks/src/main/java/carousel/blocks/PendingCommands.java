@@ -22,7 +22,7 @@ final class PendingCommands {
         final ByteBuffer bytes;
         final CompletableFuture<byte[]> result = new CompletableFuture<>();
 
-        /** The local result, which is valid only if the other members have also applied the command. */
+        /** The result of applying the command locally. It is valid only if the other members also applied it. */
         byte @Nullable [] response;
 
         PendingCommand(ByteBuffer bytes) {
@@ -36,7 +36,6 @@ final class PendingCommands {
     private long lastNumber;
     private long lastCompleted;
 
-    /** @param completionExecutor the executor that completes the returned futures */
     PendingCommands(Executor completionExecutor) {
         this.completionExecutor = completionExecutor;
     }
@@ -66,7 +65,7 @@ final class PendingCommands {
         }
     }
 
-    /** Resends the commands in flight, whose outcome is unknown after an exchange. Receivers ignore duplicates. */
+    /** Resends the commands in flight, whose outcome is unknown after a state exchange. Receivers skip duplicates. */
     void resend(BiConsumer<Long, ByteBuffer> sender) {
         sent.forEach((number, pending) -> sender.accept(number, pending.bytes));
     }
@@ -79,7 +78,7 @@ final class PendingCommands {
         }
     }
 
-    /** Fails a command for which the state machine threw an exception, as it does on all members. */
+    /** Fails a command for which the state machine threw an exception. It throws on all members alike. */
     void failed(long number, RuntimeException failure) {
         PendingCommand pending = sent.remove(number);
         if (pending != null) {
@@ -93,7 +92,7 @@ final class PendingCommands {
         Map<Long, PendingCommand> applied = sent.headMap(number, true);
         List<PendingCommand> done = List.copyOf(applied.values());
         applied.clear();
-        sent.values().forEach(pending -> pending.response = null); // The majority continued without these commands.
+        sent.values().forEach(pending -> pending.response = null); // The majority did not apply these.
         for (PendingCommand pending : done) {
             byte[] response = pending.response;
             if (response == null) {

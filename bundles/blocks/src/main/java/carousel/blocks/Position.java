@@ -20,8 +20,8 @@ record Position(long epoch, long stamp) implements Comparable<Position> {
     private static final int RING_STEP_BITS = 2;
 
     /**
-     * The low bits of a stamp, which count changes within a ring. The count can start at the clock's milliseconds since
-     * {@link #CLOCK_ORIGIN_MILLIS}; 41 bits last for 69 years.
+     * The number of low bits of a stamp (a change's sequence number) that count the changes within one ring. The count
+     * can start at the milliseconds since {@link #CLOCK_ORIGIN_MILLIS}; 41 bits last for 69 years.
      */
     private static final int STAMP_BITS = 41;
 
@@ -37,14 +37,14 @@ record Position(long epoch, long stamp) implements Comparable<Position> {
         return epoch == 0;
     }
 
-    /** Returns the position after a majority has agreed in the given ring. Later stamps exceed all earlier ones. */
+    /** Returns the state version after a majority agreed on the state in this ring. Stamps never go backwards. */
     Position agreedIn(long ring) {
         return new Position(ring, Math.max(stamp, base(ring)));
     }
 
     /**
-     * Returns the first position when no member has any state. Earlier members may have issued stamps in this same
-     * ring, so the count starts at the clock. This assumes that they issued at most one stamp per millisecond.
+     * Returns the first state version when no member has any state. Former members may have numbered changes in this
+     * same ring, so the numbering starts at the clock. This assumes at most one earlier change per millisecond.
      */
     static Position initial(long ring, long clockMillis) {
         return new Position(ring, base(ring) + Math.max(0, clockMillis - CLOCK_ORIGIN_MILLIS));
@@ -54,7 +54,7 @@ record Position(long epoch, long stamp) implements Comparable<Position> {
         return ring >>> RING_STEP_BITS << STAMP_BITS;
     }
 
-    /** Returns the position after one more change. */
+    /** Returns the state version after one more change. */
     Position next() {
         return new Position(epoch, stamp + 1);
     }

@@ -27,7 +27,7 @@ final class Receipts {
         stamps.merge(node, stamp, Math::max);
     }
 
-    /** Returns the highest stamp that a majority has received, or 0 if there is none yet. */
+    /** Returns the highest command stamp (sequence number) that a majority has received, or 0 if there is none. */
     long majorityStamp() {
         if (stamps.size() < majority) {
             return 0;

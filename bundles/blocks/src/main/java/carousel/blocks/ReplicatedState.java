@@ -76,20 +76,18 @@ public final class ReplicatedState implements AutoCloseable {
     private Position position = Position.NONE;
 
     /**
-     * The number of each author's last applied command; part of the replicated state. Entries are never removed,
-     * because an author that was partitioned resends its last commands.
+     * The number of the last applied command of each sender (author); part of the replicated state. Entries are never
+     * removed, because a sender that was partitioned resends its last commands.
      */
     private Map<Author, Long> applied = new HashMap<>();
 
-    /** The current exchange, or null while all members agree on the state. */
+    /** The running exchange of state versions between the members, or null while all agree on the state. */
     private @Nullable StateExchange exchange = StateExchange.notStarted();
 
     private boolean available;
     private CompletableFuture<Void> ready = new CompletableFuture<>();
 
-    /**
-     * The stamp of this member's last delivered receipt. All members of the same ring have the log up to this stamp.
-     */
+    /** The stamp in this member's last delivered acknowledgement. All members of the ring have the log up to it. */
     private long ownReceipt;
 
     private boolean receiptInFlight;
@@ -108,7 +106,6 @@ public final class ReplicatedState implements AutoCloseable {
         return new ReplicatedState(cpg, group, size, machine, ForkJoinPool.commonPool(), System::currentTimeMillis);
     }
 
-    /** @param completionExecutor the executor that completes the returned futures */
     ReplicatedState(
             Cpg cpg,
             String group,
@@ -127,7 +124,7 @@ public final class ReplicatedState implements AutoCloseable {
         majority = size / 2 + 1;
         receipts = new Receipts(majority);
         pendingCommands = new PendingCommands(completionExecutor);
-        synchronized (this) { // The listener may be called before session is assigned.
+        synchronized (this) { // The monitor blocks callbacks to the Listener until session is assigned.
             session = cpg.join(JoinRequest.of(group).withCurrentRing(), new Listener());
         }
     }
@@ -216,7 +213,7 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     private void send(StateMessage message) {
-        // A failure is harmless: if a membership change interrupts the message, a new exchange starts anyway.
+        // A failure is harmless: the membership change that interrupts a message starts a new state exchange.
         Futures.logFailureAtDebug(session.multicast(message.encode()), LOG, "Sending a replication message");
     }
 
@@ -267,16 +264,16 @@ public final class ReplicatedState implements AutoCloseable {
         closeLog();
         exchange = StateExchange.notStarted();
         if (!members.contains(session.self())) {
-            receiptInFlight = false; // The node has stopped. The member starts over when the node is running again.
+            receiptInFlight = false; // The node has stopped. This member rejoins when the node restarts.
         } else if (members.get(0).equals(session.self())) {
             send(new StateMessage.Begin(++lastExchange));
         }
     }
 
     /**
-     * Applies the commands that other members may have applied already, and discards the rest, which their authors
-     * resend. After this member's last receipt the log may have a gap, because the last messages of a failed ring are
-     * delivered even if some messages between them were lost.
+     * Applies the logged commands that other members may have applied already, and discards the rest, which their
+     * senders resend. The log may have a gap after this member's last acknowledgement, because the last messages of a
+     * failed ring are delivered even if some messages between them were lost.
      */
     private void closeLog() {
         applyUpTo(ownReceipt);
@@ -334,8 +331,8 @@ public final class ReplicatedState implements AutoCloseable {
                 .next();
         makeAvailable(true);
         machine.membersChanged(members, position.stamp());
-        // Every member that had this member's last commands is gone, and the others would wait for those numbers
-        // forever. Continue as a new author.
+        // If all members that applied this member's last commands are gone, the others would wait forever for those
+        // command numbers. So take a new sender identity and restart the numbering.
         if (ownApplied() < pendingCommands.lastCompleted()) {
             sinceMillis = Math.max(sinceMillis + 1, clockMillis.getAsLong());
             pendingCommands.renumber();
@@ -355,7 +352,7 @@ public final class ReplicatedState implements AutoCloseable {
             receiptInFlight = false;
         }
         if (exchange != null || !available) {
-            return; // The receipt refers to a discarded log.
+            return; // The acknowledgement is for commands that were discarded.
         }
         if (isOwn) {
             ownReceipt = stamp;
@@ -369,7 +366,7 @@ public final class ReplicatedState implements AutoCloseable {
         sendPendingCommands();
     }
 
-    /** Acknowledges all commands delivered so far. At most one receipt is in flight. */
+    /** Acknowledges all commands delivered so far. At most one acknowledgement is in flight. */
     private void sendReceipt() {
         if (!receiptInFlight) {
             receiptInFlight = true;
@@ -381,7 +378,7 @@ public final class ReplicatedState implements AutoCloseable {
         while (!log.isEmpty() && position.stamp() < stamp) {
             position = position.next();
             Entry entry = log.remove();
-            // Skip duplicates, and commands after a gap, which their author resends.
+            // Skip duplicates, and commands that follow a missing one; their sender resends those.
             if (entry.number() == applied.getOrDefault(entry.author(), 0L) + 1) {
                 applied.put(entry.author(), entry.number());
                 apply(entry);
@@ -429,7 +426,7 @@ public final class ReplicatedState implements AutoCloseable {
             terminate(new CorosyncException(CorosyncStatus.LIBRARY, reason));
         }
 
-        /** Receives the event from a {@link Cpg} implementation that was compiled against 0.2.0. */
+        /** Handles the deprecated form of {@link #sessionEnded}, which a {@link Cpg} built for 0.2.0 calls. */
         @Override
         @SuppressWarnings("deprecation")
         public void ended(String reason) {

@@ -9,7 +9,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A round in which members report their positions. Every change of the group or the ring starts a new round.
+ * A round in which members report their state versions (positions). Every group or ring change starts a new round.
  *
  * @param initiator the member that started the round, or null if it has not started yet
  * @param reports the reports received so far
@@ -45,7 +45,7 @@ record StateExchange(
         return reports.values().stream().allMatch(report -> report.position().equals(newest));
     }
 
-    /** Returns whether this member must send the state: it is the lowest member that has the newest position. */
+    /** Returns whether this member must send the state, because it is the lowest member with the newest version. */
     boolean isStateSender(GroupMember self, List<GroupMember> members) {
         Position newest = newest();
         return members.stream()

@@ -25,14 +25,14 @@ sealed interface StateMessage {
         }
     }
 
-    /** Starts an exchange by requesting every member's position. The sender and the number identify the exchange. */
+    /** Starts a state exchange by requesting every member's state version. Sender and number identify the exchange. */
     record Begin(long number) implements StateMessage {}
 
     /**
-     * Reports the sender's position.
+     * Reports the version (position) of the sender's state.
      *
-     * @param initiator the member that started the exchange
-     * @param clockMillis the sender's clock, used for the first stamp if no member has any state
+     * @param initiator the member that started the state exchange
+     * @param clockMillis the sender's clock, from which changes are numbered if no member has any state
      */
     record PositionReport(GroupMember initiator, long number, Position position, long clockMillis)
             implements StateMessage {}
@@ -54,7 +54,7 @@ sealed interface StateMessage {
      */
     record Command(long sinceMillis, long number, ByteBuffer bytes) implements StateMessage {}
 
-    /** Acknowledges that the sender has received all commands up to this stamp. */
+    /** Acknowledges that the sender has received all commands up to this stamp (sequence number). */
     record Received(long stamp) implements StateMessage {}
 
     private static ByteBuffer buffer(int kind, int length) {

@@ -142,7 +142,7 @@ public final class PacketBatches<S> {
                     receiver.received(source, packet.clear().limit(end).position(start));
                 }
             } finally {
-                // If the receiver threw, the loop logs the exception. Reschedule to deliver the other packets.
+                // If the receiver threw, the event loop logs the exception. Reschedule to deliver the rest.
                 if (next == count || !loop.tryExecute(this)) {
                     recycle();
                 }

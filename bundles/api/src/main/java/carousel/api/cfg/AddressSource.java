@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Provides the addresses of nodes that are not in the nodelist, such as satellites. A bundle of the node registers it
- * as a service, and {@link Cfg#addresses} falls back on it.
+ * Provides the addresses of nodes that are not in the nodelist, such as satellites (nodes outside the ring). Register
+ * it as an OSGi service; {@link Cfg#addresses} queries it for such nodes.
  */
 @ConsumerType
 public interface AddressSource {

@@ -5,13 +5,13 @@ import org.osgi.annotation.versioning.ProviderType;
 /** The registration of a {@link ShutdownListener}. Its methods are thread-safe and do not block. */
 @ProviderType
 public interface CfgTrack extends AutoCloseable {
-    /** Removes the listener. If a vote is in progress, the listener counts as having agreed, even if it vetoed. */
+    /** Removes the listener. In a shutdown vote that is in progress, it counts as agreeing, even if it vetoed. */
     @Override
     void close();
 
     /**
-     * Removes the listener, but keeps its veto in a vote that is in progress. This is what happens when a C client
-     * disconnects (ipc-wire 8).
+     * Removes the listener, but keeps its veto in a shutdown vote that is in progress. The node does this when a C
+     * client disconnects (ipc-wire 8).
      */
     void leave();
 }

@@ -16,7 +16,7 @@ public record NodeState(
         int nodeId, boolean local, boolean reachable, int onwireVersion, List<NodeLink> links, String ringTransport) {
     private static final String KNET = "knet";
 
-    /** Copies the list. */
+    /** Makes an immutable copy of {@code links}. */
     public NodeState {
         links = List.copyOf(links);
     }
@@ -26,7 +26,7 @@ public record NodeState(
         this(nodeId, local, reachable, onwireVersion, links, KNET);
     }
 
-    /** Returns whether the ring uses knet. Otherwise a link counts as connected while its node is a member. */
+    /** Returns whether the ring uses knet. Without knet, a link counts as connected while its peer is in the ring. */
     public boolean usesKnet() {
         return ringTransport.equals(KNET);
     }

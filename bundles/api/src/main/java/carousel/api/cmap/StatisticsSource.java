@@ -5,9 +5,9 @@ import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Publishes a bundle's counters as keys of a map. The map does not store them; it reads the source on each request.
- * Register the source as a service. Its keys exist for as long as it is registered. Implementations must be
- * thread-safe.
+ * Publishes a bundle's counters as cmap keys. The cmap service does not store them; it reads the source on each
+ * request. Register the source as an OSGi service. Its keys exist for as long as it is registered. Implementations must
+ * be thread-safe.
  */
 @ConsumerType
 public interface StatisticsSource {
@@ -52,7 +52,7 @@ public interface StatisticsSource {
 
     /**
      * Returns whether this source reports added and deleted keys through {@link #trackKeys}. The default is false, in
-     * which case the map polls the source.
+     * which case the cmap service polls the source.
      */
     default boolean announcesKeys() {
         return false;

@@ -51,7 +51,7 @@ public record ClusterConfiguration(
         List<String> warnings,
         ClusterSecret key) {
 
-    /** Takes the key from the crypto settings if there are any. */
+    /** Replaces {@code key} with the key of {@code knet.crypto()} if crypto is configured. */
     public ClusterConfiguration {
         CryptoSettings crypto = knet.crypto();
         if (crypto != null) {
@@ -96,13 +96,14 @@ public record ClusterConfiguration(
     }
 
     /**
-     * Returns whether a link authenticates its peers with the cluster key, which it needs even without knet's crypto.
+     * Returns whether any link uses the {@code tls} transport. Such a link needs the cluster key to authenticate its
+     * peers, even if knet's own encryption is off.
      */
     public boolean hasTlsLink() {
         return interfaces.values().stream().anyMatch(link -> link.transport().equals("tls"));
     }
 
-    /** Returns a copy with another cluster key. The key of the crypto settings takes precedence. */
+    /** Returns a copy with another cluster key. The argument is ignored if {@code knet.crypto()} is set. */
     public ClusterConfiguration withKey(ClusterSecret other) {
         return new ClusterConfiguration(
                 file,

@@ -8,7 +8,7 @@ import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * A new configuration for a running node, whose host names may not be resolved yet. It is a snapshot, so later changes
- * to the file do not affect it. The names are resolved outside the event loop. Not thread-safe.
+ * to corosync.conf do not affect it. Host names are resolved outside the event loop. Not thread-safe.
  */
 @ProviderType
 public interface ConfigurationDraft {

@@ -19,7 +19,7 @@ public record ConfigurationProblem(String file, int line, String text, String pr
     public enum Speaker {
         /** The configuration reader. It logs with priority error. */
         MAIN,
-        /** The selection of the quorum provider. It logs with priority crit. */
+        /** The code that selects the quorum provider. It logs with priority crit. */
         QUORUM,
         /** The service loader. It logs with priority error. */
         SERV

@@ -40,11 +40,11 @@ public record QuorumConfiguration(
 
     /** The algorithm that decides quorum. */
     public enum Provider {
-        /** No provider. Every node is quorate. */
+        /** No quorum provider is configured, so every node is quorate. */
         NONE,
         /** Vote counting: {@code corosync_votequorum}. */
         VOTEQUORUM,
-        /** The older YKD algorithm: {@code corosync_ykd}. */
+        /** The older dynamic voting algorithm of Yeger Lotem, Keidar and Dolev: {@code corosync_ykd}. */
         YKD
     }
 

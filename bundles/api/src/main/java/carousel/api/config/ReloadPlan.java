@@ -65,8 +65,8 @@ public record ReloadPlan(
     }
 
     /**
-     * Returns whether the cipher, hash, model or key changes, which takes three phases (config reference 9.4). In an
-     * unencrypted ring, a key change also takes these phases if a TLS link uses the old key.
+     * Returns whether the cipher, hash, crypto model or key changes. Nodes roll out such a change in three phases
+     * (config reference 9.4). In an unencrypted ring, a new key counts only if a TLS link uses the old one.
      */
     public boolean cryptoChanged() {
         return !Objects.equals(running.knet().crypto(), next.knet().crypto()) || (running.hasTlsLink() && keyChanged());

@@ -18,10 +18,10 @@ public record SystemConfiguration(
         MoveToRootCgroup moveToRootCgroup,
         boolean allowKnetHandleFallback) {
 
-    /** Represents the setting {@code max}, which selects the lowest nice value. */
+    /** The value of {@link #priority} for {@code priority: max}, which selects the lowest nice value. */
     public static final int MAX_PRIORITY = Integer.MIN_VALUE;
 
-    /** Represents the setting {@code min}, which selects the highest nice value. */
+    /** The value of {@link #priority} for {@code priority: min}, which selects the highest nice value. */
     public static final int MIN_PRIORITY = Integer.MAX_VALUE;
 
     /** The IPC mechanism for local clients. */
@@ -36,11 +36,11 @@ public record SystemConfiguration(
 
     /** Specifies when the process moves to the root control group. */
     public enum MoveToRootCgroup {
-        /** Always. */
+        /** The process always moves to the root control group. */
         YES,
-        /** Never. */
+        /** The process stays in its control group. */
         NO,
-        /** Only if real-time scheduling is not available otherwise. */
+        /** The process moves to the root control group only if it cannot get real-time scheduling otherwise. */
         AUTO
     }
 

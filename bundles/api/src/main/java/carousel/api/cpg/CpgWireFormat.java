@@ -10,27 +10,27 @@ public final class CpgWireFormat {
     /** The id of the cpg service. */
     public static final int SERVICE_ID = 2;
 
-    /** The function number of a join. */
+    /** The message type (function number) with which a process joins a group. */
     public static final int PROCJOIN = 0;
 
-    /** The function number of a leave. */
+    /** The message type (function number) with which a process leaves a group. */
     public static final int PROCLEAVE = 1;
 
-    /** The function number of the list of a node's processes, which is sent during synchronisation. */
+    /** The message type that lists a node's group members. Nodes send it when they synchronise a new ring. */
     public static final int JOINLIST = 2;
 
-    /** The function number of the list of lost nodes, which is sent during synchronisation. */
+    /** The message type that lists the nodes that left the ring. Nodes send it when they synchronise a new ring. */
     public static final int DOWNLIST = 5;
 
-    /** The offset of the group name in a join, leave or multicast. */
+    /** The offset of the group name in a join, leave or multicast message. */
     public static final int NAME_OFFSET = 16;
 
-    /** The offset of the process id in a join or leave. It directly follows the group name. */
+    /** The offset of the process id in a join or leave message. It directly follows the group name. */
     public static final int PROCESS_ID_OFFSET = 152;
 
     private CpgWireFormat() {}
 
-    /** Returns a view of the group name and process id in a join or leave. Equal views denote the same membership. */
+    /** Returns a slice with the group name and process id of a join or leave message, to match the two. */
     public static ByteBuffer membership(ByteBuffer joinOrLeave) {
         return joinOrLeave.slice(joinOrLeave.position() + NAME_OFFSET, PROCESS_ID_OFFSET + Integer.BYTES - NAME_OFFSET);
     }

@@ -85,8 +85,8 @@ public interface GroupRelay {
     boolean multicast(int nodeId, ByteBuffer message);
 
     /**
-     * Stops serving a satellite that has moved to another parent. Its processes stay in their groups. Does nothing if
-     * the satellite is not admitted here.
+     * Stops serving a satellite that is now attached to another ring node. Its processes stay in their groups. Does
+     * nothing if this node has not admitted the satellite.
      */
     void handOver(int nodeId);
 

@@ -15,13 +15,13 @@ import java.util.Optional;
  * <p>Nodes of releases before 0.3.0 do not mark their services, so all members on such a node are participants.
  */
 public enum InternalGroup {
-    /** The load balancers agree on their configuration and on the health of backends. */
+    /** The group in which the load balancers agree on their configuration and on the health of backends. */
     LOAD_BALANCER("maglev"),
-    /** The parents assign the satellites among themselves. */
+    /** The group in which ring nodes agree on which of them serves each satellite (a node outside the ring). */
     SATELLITES("carousel/satellites"),
-    /** The consoles exchange reports, actions and logs. */
+    /** The group in which the nodes' web consoles exchange reports, actions and logs. */
     CONSOLE("carousel.console"),
-    /** The nodes with the administration key exchange commands and bundles. */
+    /** The group in which nodes that have the administration key exchange commands and bundles. */
     ADMINISTRATION("carousel.administration");
 
     private final String groupName;

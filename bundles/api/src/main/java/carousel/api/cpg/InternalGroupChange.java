@@ -3,7 +3,8 @@ package carousel.api.cpg;
 import java.util.List;
 
 /**
- * A membership change of an {@link InternalGroup}.
+ * A membership change of an {@link InternalGroup}. Participants are Carousel's own services; all other members are
+ * observers.
  *
  * @param participants the change without observers
  * @param all the change with observers
@@ -11,22 +12,22 @@ import java.util.List;
  *     observers: it counts them as members and starts a state exchange when one joins.
  */
 public record InternalGroupChange(GroupChange participants, GroupChange all, boolean hasOldNodes) {
-    /** Returns whether a participant joined or left. */
+    /** Returns whether a participant (one of Carousel's own services, not an observer) joined or left. */
     public boolean changesParticipants() {
         return !participants.joined().isEmpty() || !participants.left().isEmpty();
     }
 
-    /** Returns whether any participant, old or new, reacts to this change. */
+    /** Returns whether any participant reacts to this change. Releases before 0.3.0 also react to observers. */
     public boolean concernsParticipants() {
         return hasOldNodes || changesParticipants();
     }
 
-    /** Returns whether any participant, old or new, now waits for the state of the others. */
+    /** Returns whether a join makes participants exchange state. Releases before 0.3.0 also do so for observers. */
     public boolean startsStateExchange() {
         return !participants.joined().isEmpty() || (hasOldNodes && !all.joined().isEmpty());
     }
 
-    /** Returns a member list that is the same for all participants. It contains observers only if there are old nodes. */
+    /** Returns the member list that all participants share. It has observers only if {@link #hasOldNodes} is true. */
     public List<GroupMember> commonView() {
         return hasOldNodes ? all.members() : participants.members();
     }

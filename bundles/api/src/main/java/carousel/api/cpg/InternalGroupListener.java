@@ -11,8 +11,8 @@ import org.osgi.annotation.versioning.ConsumerType;
 public interface InternalGroupListener extends GroupListener {
     /**
      * Receives every membership change, including those of observers. The default calls {@link #membershipChanged} if
-     * the participants have changed. A service overrides it if its protocol requires all participants, including
-     * those on old nodes, to react to the same changes.
+     * the participants have changed. Override it if the service must react to the same changes as its peers on releases
+     * before 0.3.0, which count observers as members.
      */
     default void groupChanged(InternalGroupChange change) {
         if (change.changesParticipants()) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class PendingRequests<P extends Comparable<P>, R> {
     private final Executor completions;
 
-    // Guarded by this, as are the fields of the requests.
+    // The monitor of this object guards these fields and the fields of each Request.
     private final Map<Long, Request> requests = new HashMap<>();
     private Set<P> peers = Set.of();
 
@@ -70,7 +70,7 @@ public final class PendingRequests<P extends Comparable<P>, R> {
         }
     }
 
-    /** Sets the peers that can respond. Requests stop waiting for all others, even if those return later. */
+    /** Sets the peers that can respond. Pending requests stop waiting for any other peer, even if it rejoins later. */
     public synchronized void setPeers(Collection<P> current) {
         peers = Set.copyOf(current);
         List.copyOf(requests.values()).forEach(Request::update);
@@ -88,7 +88,7 @@ public final class PendingRequests<P extends Comparable<P>, R> {
         failed.forEach(request -> completions.execute(() -> request.result.completeExceptionally(failure)));
     }
 
-    /** One request. Close it to stop waiting, for example after a timeout. */
+    /** A request that is waiting for responses. Close it to stop waiting, for example after a timeout. */
     public final class Request implements AutoCloseable {
         private final long number;
         private final CompletableFuture<Map<P, R>> result = new CompletableFuture<>();
@@ -127,7 +127,7 @@ public final class PendingRequests<P extends Comparable<P>, R> {
             }
         }
 
-        /** Ignores all later responses and departures. An incomplete result stays incomplete. */
+        /** Stops waiting for responses. If {@link #result} has not completed yet, it never will. */
         @Override
         public void close() {
             synchronized (PendingRequests.this) {

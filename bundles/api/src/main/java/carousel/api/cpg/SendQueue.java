@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 public final class SendQueue {
     private static final Logger LOG = LoggerFactory.getLogger("CPG");
 
-    /** Enough to saturate the ring. */
+    /** The maximum number of messages passed to the session at a time, which is enough to saturate the ring. */
     static final int MAX_IN_FLIGHT = 64;
 
     private final Function<ByteBuffer, ? extends CompletionStage<?>> multicast;

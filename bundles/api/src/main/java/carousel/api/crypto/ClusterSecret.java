@@ -56,19 +56,19 @@ public final class ClusterSecret {
         return key.clone();
     }
 
-    /** Compares the keys. Missing keys are equal, whatever the reasons. */
+    /** Compares the key bytes. Two instances without a key are equal, even if their problems differ. */
     @Override
     public boolean equals(Object other) {
         return other instanceof ClusterSecret that && MessageDigest.isEqual(key, that.key);
     }
 
-    /** Does not depend on the content of the key, because hash codes can appear in output. */
+    /** Returns a hash of the key's length only, because hash codes can appear in output and must not leak the key. */
     @Override
     public int hashCode() {
         return key == null ? 0 : key.length;
     }
 
-    /** Never includes the key. */
+    /** Returns a description with the key's length, but never the key itself. */
     @Override
     public String toString() {
         return key == null ? "no key" : "key of " + key.length + " bytes";

@@ -49,7 +49,7 @@ public interface IpcClient {
     }
 
     /**
-     * Delivers the request again for which the session returned {@link IpcSession.Progress#NO_CAPACITY}. Call this when
+     * Retries the request for which the session returned {@link IpcSession.Progress#NO_CAPACITY}. Call this when
      * capacity may be available. Does nothing if there is no such request.
      */
     void resume();

@@ -28,7 +28,7 @@ public interface IpcSession {
         @Deprecated
         NO_ROOM;
 
-        // The new names are fields, because further constants would break exhaustive switches in existing code.
+        // The replacements for the deprecated names are fields: new enum constants would break exhaustive switches.
 
         /**
          * The response will be sent later with {@link IpcClient#respond}. The client's next request waits until then.

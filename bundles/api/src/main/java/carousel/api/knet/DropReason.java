@@ -7,13 +7,13 @@ public enum DropReason {
      * handshakes.
      */
     NOT_AUTHENTIC,
-    /** No crypto configuration is installed, and unencrypted traffic is not allowed. */
+    /** Traffic was dropped because no crypto configuration is installed and unencrypted traffic is not allowed. */
     CLEAR_REFUSED,
     /** The header, length or fragment numbers are invalid. */
     MALFORMED,
     /** The sender's host id is not configured. */
     UNKNOWN_HOST,
-    /** The sender has no such link, or the source address of a data packet matches none of its links. */
+    /** The packet names an unknown or disabled link, or a data packet comes from an address that no link has. */
     UNKNOWN_LINK,
     /** The link's access list rejected the source address. */
     NOT_ALLOWED,

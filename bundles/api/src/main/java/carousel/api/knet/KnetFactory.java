@@ -4,8 +4,8 @@ import carousel.api.loop.EventLoop;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Opens link managers. The knet bundle registers this service, and discovers the transport, compression and crypto
- * providers itself.
+ * Opens link managers, which send datagrams to other nodes over redundant links. The knet bundle registers this
+ * service, and discovers the transport, compression and crypto providers itself.
  */
 @ProviderType
 public interface KnetFactory {

@@ -33,16 +33,16 @@ public record LinkStatistics(
         List<Long> downTimesNanos,
         List<Long> upTimesNanos) {
 
-    /** The maximum length of each list of times. */
+    /** The maximum number of entries in {@link #downTimesNanos} and in {@link #upTimesNanos}. */
     public static final int KEPT_TIMES = 16;
 
-    /** Copies the lists. */
+    /** Makes immutable copies of the lists of up and down times. */
     public LinkStatistics {
         downTimesNanos = List.copyOf(downTimesNanos);
         upTimesNanos = List.copyOf(upTimesNanos);
     }
 
-    /** Returns the sum of all packet types. */
+    /** Returns the traffic counters summed over data, ping, pong and path MTU packets. */
     public TrafficStatistics total() {
         return data.plus(ping).plus(pong).plus(pathMtu);
     }

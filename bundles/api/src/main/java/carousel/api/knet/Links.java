@@ -33,7 +33,10 @@ public interface Links extends AutoCloseable {
     /** Closes a link. Does nothing if it does not exist. */
     void removeLink(int hostId, int linkNumber);
 
-    /** Sets whether unlisted addresses are rejected ({@code totem.block_unlisted_ips}). Static knet links always do. */
+    /**
+     * Sets whether unlisted addresses are rejected ({@code totem.block_unlisted_ips}). A knet link with a configured
+     * peer address always rejects them.
+     */
     void setAccessLists(boolean enabled);
 
     /**

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Presents plain links, or no links, as a link manager whose knet features have no effect. */
+/** Adapts {@link Links} to {@link Knet}. Knet-only methods do nothing, as do all methods if the links are null. */
 final class LinksAdapter implements Knet {
     private static final Channel DISCARDING_CHANNEL = new Channel() {
         @Override

@@ -10,7 +10,6 @@ final class LoopTasks {
 
     private LoopTasks() {}
 
-    /** See {@link EventLoop#tryExecute}. */
     static boolean tryExecute(EventLoop loop, Runnable task) {
         try {
             loop.execute(task);

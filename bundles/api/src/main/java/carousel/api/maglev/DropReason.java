@@ -22,7 +22,7 @@ public enum DropReason {
     NO_BACKEND,
     /** The ports or the TCP flags are incomplete. */
     L4_TRUNCATED,
-    /** The fragment hides the TCP header (RFC 1858, 3128). */
+    /** The IP fragment is too short for the TCP header or overlaps it, which can evade filters (RFC 1858, 3128). */
     TINY_FRAGMENT,
     /** The virtual address does not accept fragments. */
     FRAG_DISALLOWED,
@@ -65,8 +65,8 @@ public enum DropReason {
     /** The operating system did not accept the packet for sending. */
     TX_ERROR,
     /**
-     * The packet is a nested tunnel packet, or another cluster sent it here as a fallback and no backend is available
-     * here either.
+     * The packet could loop: it is tunnelled twice, or another cluster sent it here as a fallback and this cluster has
+     * no backend either.
      */
     LOOP;
 

@@ -27,7 +27,7 @@ public sealed interface Verdict {
     /** The packet is a fragment, and is queued until the first fragment of its datagram arrives. */
     record Held() implements Verdict {}
 
-    /** The packet informs the balancer about the path to a backend, and is not forwarded. */
+    /** The data plane consumes the packet, which reports a problem on the path to a backend. */
     record Noted() implements Verdict {}
 
     /** The packet is passed to the next data plane. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class FileErrors {
     private record Errno(int number, String text) {}
 
-    /** The suffix that Java appends to the system's message for ELOOP. */
+    /** The suffix that Java appends to the system's message for ELOOP (too many levels of symbolic links). */
     private static final String ELOOP_SUFFIX = " or unable to access attributes of symbolic link";
 
     private FileErrors() {}

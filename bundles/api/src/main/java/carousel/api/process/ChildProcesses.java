@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * <p>All methods are thread-safe. They access the disk and must not be called on the event loop.
  */
 public final class ChildProcesses {
-    /** The start script lists the variables that it has changed here, separated by blanks. */
+    /** The environment variable in which the start script lists the variables it changed, separated by spaces. */
     private static final String CHANGED_VARIABLES = "CAROUSEL_CHANGED_ENV";
 
-    /** The start script saves the previous value of a changed variable, if any, under this prefix. */
+    /** The start script saves the original value of a changed variable NAME, if any, in this prefix plus NAME. */
     private static final String ORIGINAL_PREFIX = "CAROUSEL_ORIGINAL_";
 
     /** The variables with which systemd and the shell describe the node's own process. */
@@ -93,7 +93,7 @@ public final class ChildProcesses {
         }
         List<String> wrapped = new ArrayList<>(SIGNAL_RESET);
         if (program.getPath().contains("=")) {
-            // env would take this path for an assignment. nice without an adjustment only executes it.
+            // env would parse a path with "=" as an assignment, so run the program through "nice -n 0".
             wrapped.addAll(List.of("nice", "-n", "0"));
         }
         wrapped.add(program.getPath());

@@ -75,8 +75,8 @@ public interface Votequorum {
     }
 
     /**
-     * Works like {@link #setExtraInformation}, but fails with NOT_EXIST unless a quorum device is registered on this node.
-     * C clients have this behaviour.
+     * Works like {@link #setExtraInformation}, but fails with NOT_EXIST unless a quorum device is registered on this
+     * node. Requests from C clients are handled this way.
      */
     default CompletableFuture<Void> setDeviceExtraInformation(byte[] information) {
         return setExtraInformation(information);

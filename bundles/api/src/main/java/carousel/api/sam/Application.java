@@ -92,14 +92,14 @@ public record Application(
         return builder.build();
     }
 
-    /** Returns a copy that has a spare process. See {@link #hasSpare}. */
+    /** Returns a copy for which the next instance's process is started in advance. See {@link #hasSpare}. */
     public Application withSpare() {
         Builder builder = new Builder(this);
         builder.hasSpare = true;
         return builder.build();
     }
 
-    /** Returns the name and the names of the environment variables. Values and arguments may be secrets and are omitted. */
+    /** Returns the name and the environment variable names. Values and arguments may be secret, so they are omitted. */
     @Override
     public final String toString() {
         return "Application[name=" + name + ", environment=" + new TreeSet<>(environment.keySet()) + "]";

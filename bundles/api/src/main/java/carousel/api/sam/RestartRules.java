@@ -14,7 +14,7 @@ import java.util.Set;
  */
 public record RestartRules(
         long delayMillis, long maxDelayMillis, long settlingMillis, int limit, Set<Integer> finalStatuses) {
-    /** Unlimited restarts, with a delay that grows from 500 ms to 30 s and a settling time of 60 s. */
+    /** Unlimited restarts, with a delay that grows from 500 ms to 30 s and is reset once an instance has run 60 s. */
     public static final RestartRules DEFAULT = new RestartRules(500, 30_000, 60_000, 0, Set.of());
 
     /**

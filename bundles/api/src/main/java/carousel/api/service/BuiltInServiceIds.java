@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The ids in the users' range (8 to 63) that built-in services are known by. Since version 0.3.0 these services are
- * {@link LocalService}s and leave the ids free. Nodes of version 0.2.0 occupy them.
+ * Detects user services whose id (8 to 63) is also that of a built-in service. Version 0.2.0 cannot run both. Since
+ * 0.3.0 the built-in services are {@link LocalService}s, which do not reserve their ids.
  */
 public final class BuiltInServiceIds {
     private record BuiltIn(String name, String section) {}

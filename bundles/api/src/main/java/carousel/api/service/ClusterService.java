@@ -92,9 +92,9 @@ public interface ClusterService {
     default void syncInit(List<Integer> transitional, List<Integer> members, RingId ring) {}
 
     /**
-     * Sends the state that other members need, or the next part of it. Called at a visit of the token.
+     * Sends the state that other members need, or the next part of it. Called when this node gets the token.
      *
-     * @return true if everything has been sent; false to be called again at the next visit
+     * @return true if everything has been sent; false to be called again at the next token visit
      */
     default boolean syncProcess() {
         return true;

@@ -6,8 +6,8 @@ import org.osgi.annotation.versioning.ConsumerType;
 @ConsumerType
 public interface NodeFailureListener {
     /**
-     * Reports that the node stops because of a fatal error, or because another node killed it. Called once, on the
-     * node's loop. {@link ClusterService#detach} may follow, but a node that is killed does not call it.
+     * Reports that the node is stopping because of a fatal error, or because another node killed it. Called once, on
+     * the event loop. {@link ClusterService#detach} may follow, but a node that is killed does not call it.
      */
     void nodeFailed();
 }

@@ -11,7 +11,7 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface NodeStatistics {
-    /** The maximum number of scheduling misses that are kept. */
+    /** The maximum number of scheduling misses (periods in which the event loop could not run) that are kept. */
     int MAX_MISSES = 10;
 
     /** Returns the ring's counters and gauges. */

@@ -19,7 +19,7 @@ public interface PendingReload {
      */
     CompletableFuture<ReloadPlan> apply();
 
-    /** Discards a new key that was prepared but is not in use. Call this after {@link #apply} has failed. */
+    /** Discards a new cluster key that {@link #apply} prepared but that is not in use. Call this if apply fails. */
     default void forgetKey() {
         // by default, no key is prepared in advance
     }

@@ -17,7 +17,7 @@ public interface ServiceContext {
     /** Returns the node's event loop. */
     EventLoop loop();
 
-    /** Returns whether the synchronisation is complete, so that messages may be sent. */
+    /** Returns whether the services have synchronised after the last ring change, so that messages may be sent. */
     boolean isSynchronised();
 
     /**
@@ -45,8 +45,8 @@ public interface ServiceContext {
     }
 
     /**
-     * Returns the ids of the services that a ring member listed in the current or last synchronisation. The set is
-     * empty for other nodes.
+     * Returns the ids of the services that a ring member runs, as it announced them in the current or last
+     * synchronisation. The set is empty for a node that is not a member.
      */
     default Set<Integer> servicesOf(int nodeId) {
         return Set.of();

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 public enum MessageGroup {
     /** The messages of all cluster services, which Corosync calls executive messages. */
     EXECUTIVE("a"),
-    /** The messages of the synchronisation engine. */
+    /** The messages that coordinate the synchronisation of services after a ring change. */
     SYNC("sync"),
     /** The messages of the quorum provider {@code corosync_ykd}. */
     YKD("ykd");

@@ -27,9 +27,9 @@ public enum RingCounter {
     MEMB_COMMIT_TOKEN_TX(Group.SRP, true),
     /** Commit tokens received. */
     MEMB_COMMIT_TOKEN_RX(Group.SRP, true),
-    /** Requests sent to release a held token. */
+    /** Requests sent to make the representative release the token that it holds while the ring is idle. */
     TOKEN_HOLD_CANCEL_TX(Group.SRP, true),
-    /** Requests received to release a held token. */
+    /** Requests received to release the token that the representative holds while the ring is idle. */
     TOKEN_HOLD_CANCEL_RX(Group.SRP, true),
     /** Transitions to the operational state, each of which installs a ring. */
     OPERATIONAL_ENTERED(Group.SRP, true),

@@ -14,8 +14,8 @@ public interface RingStore {
     long load() throws IOException;
 
     /**
-     * Stores the sequence so that it survives a crash of the machine. Returns when it, or a higher one, is on the disk.
-     * An implementation may return earlier if the disk is so slow that waiting would endanger the ring.
+     * Stores the ring sequence number so that it survives a machine crash. Blocks until this or a higher number is on
+     * disk. An implementation may return earlier if the disk is so slow that waiting would endanger the ring.
      */
     void store(long ringSequence) throws IOException;
 }

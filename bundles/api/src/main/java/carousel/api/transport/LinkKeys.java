@@ -11,15 +11,15 @@ import java.util.List;
  * @param other a second key that peers may use during a change; the same as {@code own} at other times
  */
 public record LinkKeys(ClusterSecret own, ClusterSecret other) {
-    /** No key is known. */
+    /** The value for a node that has no cluster key. */
     public static final LinkKeys NONE = of(ClusterSecret.NONE);
 
-    /** Returns the state outside of a change. */
+    /** Returns the keys for a node that uses and accepts only this key, as when no key change is in progress. */
     public static LinkKeys of(ClusterSecret key) {
         return new LinkKeys(key, key);
     }
 
-    /** Returns the keys with which a peer may authenticate itself, without missing keys and duplicates. */
+    /** Returns the distinct keys with which a peer may authenticate itself. Keys that are not present are omitted. */
     public List<ClusterSecret> accepted() {
         return List.of(own, other).stream()
                 .filter(ClusterSecret::isPresent)

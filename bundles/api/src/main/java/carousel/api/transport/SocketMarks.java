@@ -5,8 +5,8 @@ import java.net.InetSocketAddress;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Sets the type of service and the priority of sockets for which the JDK has no such options. The service is absent
- * where the C library cannot be called. Thread-safe.
+ * Sets the IP type of service and SO_PRIORITY on sockets where the JDK offers no such options. This service is not
+ * registered if the C library cannot be called. Thread-safe.
  */
 @ProviderType
 public interface SocketMarks {

@@ -53,6 +53,6 @@ public interface TransportListener {
         unreachable(link, reason);
     }
 
-    /** Counts a connection that was rejected because the two ends have different keys. The transport logs it. */
+    /** Reports a connection that was rejected because the peer has a different key. The transport itself logs it. */
     default void authenticationFailed(InetSocketAddress peer) {}
 }

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class BrokenJarReport implements ArtifactInstaller {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
-    /** The launcher's signature check. It returns why a jar must not be run, or an empty string if it may. */
+    /** The launcher's signature check. It maps a jar's path to the reason for rejecting it, or to an empty string. */
     private final @Nullable UnaryOperator<String> check;
 
     @Activate

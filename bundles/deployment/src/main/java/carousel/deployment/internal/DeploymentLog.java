@@ -21,14 +21,12 @@ public final class DeploymentLog implements BundleListener {
 
     private final BundleContext context;
 
-    /** Starts listening for bundle events. */
     @Activate
     public DeploymentLog(BundleContext context) {
         this.context = context;
         context.addBundleListener(this);
     }
 
-    /** Stops listening for bundle events. */
     @Deactivate
     public void close() {
         context.removeBundleListener(this);

@@ -34,7 +34,7 @@ public final class SettingsInstaller implements ArtifactInstaller {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
     private static final String EXTENSION = ".cfg";
 
-    /** The property in which FileInstall, too, records where a configuration came from. */
+    /** The property that records which file a configuration came from. FileInstall uses the same name. */
     private static final String FILE_NAME = "felix.fileinstall.filename";
 
     private static final String ANY_BUNDLE = "?";
@@ -82,7 +82,7 @@ public final class SettingsInstaller implements ArtifactInstaller {
     public void uninstall(File file) throws IOException {
         Configuration configuration = configuration(file);
         Dictionary<String, Object> properties = configuration.getProperties();
-        // Another file or the cluster-wide administration may have written this PID since.
+        // Keep the configuration if another file or the cluster-wide administration has overwritten it.
         if (properties == null || location(file).equals(properties.get(FILE_NAME))) {
             configuration.delete();
         }

@@ -41,7 +41,7 @@ public final class StartWatch implements SynchronousBundleListener {
     private record Start(Bundle bundle, Thread starter, long beginNanos) {}
 
     private final Map<Long, Start> watched = new ConcurrentHashMap<>();
-    /** Created when the first deployed bundle starts, because most nodes have none. Guarded by this. */
+    /** Checks for timeouts. Created lazily, because most nodes have no deployed bundles. Guarded by this. */
     private @Nullable ScheduledExecutorService timer;
 
     private final BundleContext context;
@@ -62,7 +62,6 @@ public final class StartWatch implements SynchronousBundleListener {
         context.addBundleListener(this);
     }
 
-    /** Stops listening for bundle events. */
     @Deactivate
     public synchronized void close() {
         context.removeBundleListener(this);
@@ -83,7 +82,7 @@ public final class StartWatch implements SynchronousBundleListener {
         }
     }
 
-    /** Interrupts every start that has timed out. */
+    /** Interrupts each thread whose bundle has not started within the timeout. */
     synchronized void interruptTimedOutStarts() {
         if (watched.isEmpty()) {
             return;

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class UnreadSettings {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
-    /** Leaves time for a bundle that was copied together with its settings to start. */
+    /** The delay before a file is checked, so that a bundle deployed together with its settings can start first. */
     private static final long DELAY_MILLIS = 3000;
 
     private static final String MANAGED_SERVICES = "(objectClass=org.osgi.service.cm.ManagedService*)";
@@ -62,7 +62,7 @@ public final class UnreadSettings {
     }
 
     private void check(File file, String pid) {
-        // FileInstall starts the bundles that it finds in deploy before its own start is complete.
+        // While FileInstall is starting, it may still start bundles from the deploy directory, so check again later.
         if (FrameworkUtil.getBundle(ArtifactInstaller.class).getState() == Bundle.STARTING) {
             watch(file, pid);
         } else if (file.exists() && !isReadByComponent(pid) && !isReadByManagedService(pid)) {

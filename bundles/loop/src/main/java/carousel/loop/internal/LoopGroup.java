@@ -11,7 +11,7 @@ import java.util.concurrent.ThreadFactory;
 
 /**
  * A single Netty thread whose task queue never makes the consumer wait for a producer. In Netty's default queue, the
- * consumer spins while a producer has claimed a slot but not yet filled it. A real-time loop that preempts that
+ * consumer spins while a producer has claimed a slot but not yet filled it. A real-time event loop that preempts that
  * producer would spin for most of a second, until the kernel throttles it.
  */
 final class LoopGroup extends MultiThreadIoEventLoopGroup {

@@ -5,9 +5,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Checks whether the loop still runs tasks by submitting a probe task. Used by threads that wait for the loop. */
+/** Checks whether the event loop still runs tasks, by submitting a probe task. Used by threads that wait for it. */
 final class LoopLivenessProbe {
-    /** Much longer than any iteration of a healthy loop. */
+    /** How long a probe may wait before the event loop counts as stuck; far longer than any normal iteration. */
     static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     private final Executor loop;

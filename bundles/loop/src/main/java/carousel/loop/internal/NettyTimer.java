@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * flag. The task stays in Netty's queue, runs at the old time, and reschedules itself if the deadline has moved.
  */
 final class NettyTimer implements LoopTimer, Runnable {
-    /** Long enough for any timer, and small enough not to overflow when added to the clock. */
+    /** Longer delays are capped at this value, so that adding them to the clock cannot overflow. */
     private static final long MAX_DELAY_NANOS = Long.MAX_VALUE / 4;
 
     private final NodeEventLoop loop;

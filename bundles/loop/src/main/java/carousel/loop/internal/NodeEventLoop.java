@@ -55,13 +55,13 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
     private static final int FATAL_STATUS = 15;
 
     private static final int PAGE_BYTES = 8192;
-    /** Gives chunks of 1 MiB: enough for the receive buffers and one loop iteration's packets, yet small when idle. */
+    /** Makes the allocator's chunks 1 MiB: enough for the receive buffers and one iteration's packets, yet small. */
     private static final int CHUNK_ORDER = 7;
 
     private static final int SMALL_CACHE_ENTRIES = 64;
     private static final int NORMAL_CACHE_ENTRIES = 32;
 
-    /** One arena is enough for one thread. The loop owns the allocator, so a replaced transport leaks no pool. */
+    /** Has one arena, for the one thread. The event loop owns it, so replacing a transport leaks no buffer pool. */
     private final ByteBufAllocator allocator = new PooledByteBufAllocator(
             true, 0, 1, PAGE_BYTES, CHUNK_ORDER, SMALL_CACHE_ENTRIES, NORMAL_CACHE_ENTRIES, false);
 
@@ -72,7 +72,7 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
     private final LoopLivenessProbe livenessProbe;
     private volatile boolean closing;
 
-    /** Creates a loop on epoll, or on NIO if epoll is unavailable. If the loop dies, this is only logged. */
+    /** Creates an event loop on epoll, or else on NIO. If its thread dies, that is logged but the JVM keeps running. */
     public NodeEventLoop() {
         this(null, null);
     }
@@ -202,7 +202,7 @@ public final class NodeEventLoop implements NettyEventLoop, AutoCloseable {
     }
 
     /** Runs a task and logs its failure instead of passing it to the loop. */
-    @SuppressWarnings("CatchingUnchecked") // The loop must survive a failing task.
+    @SuppressWarnings("CatchingUnchecked") // The event loop must survive a failing task.
     static void runLogged(Runnable task) {
         try {
             task.run();

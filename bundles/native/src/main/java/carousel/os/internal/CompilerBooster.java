@@ -9,16 +9,16 @@ import java.util.Map;
  * short because it delays all processes that are not real-time.
  */
 final class CompilerBooster {
-    /** The polling interval while a compiler has work. */
+    /** The polling interval while a JIT compiler thread has work. */
     static final long BUSY_MILLIS = 200;
 
-    /** The polling interval while all compilers are idle. It is longer because each poll preempts another thread. */
+    /** The polling interval while all JIT compiler threads are idle. Longer, as each poll preempts another thread. */
     static final long IDLE_MILLIS = 1000;
 
     /** Number of polls between scans for compiler threads, which the JVM starts and stops on demand. */
     private static final int POLLS_PER_SCAN = 25;
 
-    /** Number of polls that a boost lasts. */
+    /** The number of polls for which a starved compiler thread keeps its real-time priority. */
     private static final int POLLS_PER_BOOST = 3;
 
     /** A runnable compiler thread that gets less than this share of a CPU is considered starved. */
@@ -99,7 +99,7 @@ final class CompilerBooster {
         compiler.wasRunnable = isRunnable;
     }
 
-    /** Ends all boosts. */
+    /** Restores normal scheduling for all compiler threads that have real-time priority. */
     void endBoosts() {
         compilers.forEach((threadId, compiler) -> {
             if (compiler.boostPollsLeft > 0) {

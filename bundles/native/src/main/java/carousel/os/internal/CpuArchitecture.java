@@ -14,19 +14,17 @@ final class CpuArchitecture {
 
     private CpuArchitecture() {}
 
-    /** Returns this machine's architecture. */
     static String name() {
         return System.getProperty("os.arch", "");
     }
 
-    /** Returns whether the architecture is supported. */
     static boolean isSupported(String name) {
         return name.equals(ARM) || COMMON.contains(name);
     }
 
     /**
-     * Returns {@code O_NOFOLLOW} of open(2). On Arm, the generic value is a different flag with no effect, so symbolic
-     * links would be followed.
+     * Returns the value of {@code O_NOFOLLOW} for open(2). Arm has its own value; it reads the generic one as another
+     * flag and would follow symbolic links.
      */
     static int noFollow(String name) {
         return name.equals(ARM) ? 0x8000 : 0x20000;

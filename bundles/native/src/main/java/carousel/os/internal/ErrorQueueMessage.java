@@ -15,19 +15,14 @@ import org.jspecify.annotations.Nullable;
  * that the structure points to: the packet's destination and the control messages. The packet's content is not read.
  */
 final class ErrorQueueMessage {
-    /**
-     * The memory holds the structure, the address (up to {@code sockaddr_storage}) and the control messages, in this
-     * order.
-     */
+    /** The offset of the socket address. The buffer holds the msghdr, this address and then the control messages. */
     private static final int NAME_OFFSET = 64;
 
     private static final int NAME_BYTES = 128;
     private static final int CONTROL_OFFSET = NAME_OFFSET + NAME_BYTES;
     private static final int CONTROL_BYTES = 512;
 
-    /**
-     * One iovec of length zero. Without any iovec, no entry is received when QEMU emulates another CPU architecture.
-     */
+    /** The offset of one empty iovec. Without an iovec, recvmsg returns no entry under QEMU's CPU emulation. */
     private static final int IOVEC_OFFSET = CONTROL_OFFSET + CONTROL_BYTES;
 
     private static final int IOVEC_BYTES = 16;
@@ -158,7 +153,7 @@ final class ErrorQueueMessage {
                 default -> null;
             };
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("addresses of 4 and 16 bytes exist", e);
+            throw new IllegalStateException("The JDK rejected an IP address of 4 or 16 bytes.", e);
         }
     }
 

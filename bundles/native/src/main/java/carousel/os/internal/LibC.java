@@ -43,22 +43,16 @@ final class LibC {
     /** See recvmsg(2); returns -1 on failure. */
     static native long recvmsg(int fileDescriptor, Pointer message, int flags);
 
-    /** See socket(2). */
     static native int socket(int domain, int type, int protocol);
 
-    /** See connect(2). */
     static native int connect(int fileDescriptor, byte[] address, int addressLength);
 
-    /** See send(2). */
     static native long send(int fileDescriptor, byte[] bytes, long length, int flags);
 
-    /** See close(2). */
     static native int close(int fileDescriptor);
 
-    /** See bind(2). */
     static native int bind(int fileDescriptor, byte[] address, int addressLength);
 
-    /** See listen(2). */
     static native int listen(int fileDescriptor, int backlog);
 
     /** See setsockopt(2); the value is one int. */
@@ -67,43 +61,31 @@ final class LibC {
     /** See getsockopt(2); the value is one int. */
     static native int getsockopt(int fileDescriptor, int level, int option, int[] value, int[] valueLength);
 
-    /** See open(2). */
     static native int open(String path, int flags, int mode);
 
-    /** See ioctl(2). */
     static native int ioctl(int fileDescriptor, long request, long argument);
 
     /** See ioctl(2); the argument is one int, used for input and output. */
     static native int ioctl(int fileDescriptor, long request, int[] value);
 
-    /** See read(2). */
     static native long read(int fileDescriptor, long address, long length);
 
-    /** See write(2). */
     static native long write(int fileDescriptor, long address, long length);
 
-    /** See write(2). */
     static native long write(int fileDescriptor, byte[] bytes, long length);
 
-    /** See poll(2). */
     static native int poll(long descriptors, long count, int timeoutMillis);
 
-    /** See eventfd(2). */
     static native int eventfd(int value, int flags);
 
-    /** See reboot(2). */
     static native int reboot(int how);
 
-    /** See lseek(2). */
     static native long lseek(int fileDescriptor, long offset, int whence);
 
-    /** See unlink(2). */
     static native int unlink(String path);
 
-    /** See chmod(2). */
     static native int chmod(String path, int mode);
 
-    /** See fchown(2). */
     static native int fchown(int fileDescriptor, int userId, int groupId);
 
     /** See posix_fallocate(3); returns the error number instead of setting errno. */
@@ -112,43 +94,33 @@ final class LibC {
     /** See mmap(2); returns the address, or -1 on failure. */
     static native long mmap(long address, long length, int protection, int flags, int fileDescriptor, long offset);
 
-    /** See getpagesize(2). */
     static native int getpagesize();
 
-    /** See munmap(2). */
     static native int munmap(long address, long length);
 
-    /** See sem_init(3). */
     static native int sem_init(long semaphore, int shared, int value);
 
-    /** See sem_post(3). */
     static native int sem_post(long semaphore);
 
-    /** See mlockall(2). */
     static native int mlockall(int flags);
 
     /** See setrlimit(2); the array holds the soft and the hard limit. */
     static native int setrlimit(int resource, long[] limits);
 
-    /** See getrlimit(2). */
     static native int getrlimit(int resource, long[] limits);
 
     /** See sched_setscheduler(2); the array holds only the priority. */
     static native int sched_setscheduler(int threadId, int policy, int[] parameters);
 
-    /** See sched_get_priority_max(2). */
     static native int sched_get_priority_max(int policy);
 
-    /** See sched_get_priority_min(2). */
     static native int sched_get_priority_min(int policy);
 
-    /** See setpriority(2). */
     static native int setpriority(int which, int who, int nice);
 
     /** See getaddrinfo(3); returns the error code instead of setting errno. */
     static native int getaddrinfo(String node, Pointer service, Pointer hints, Pointer result);
 
-    /** See getaddrinfo(3). */
     static native void freeaddrinfo(Pointer first);
 
     /** See getnameinfo(3); returns the error code instead of setting errno. */
@@ -161,10 +133,8 @@ final class LibC {
             int serviceLength,
             int flags);
 
-    /** See gai_strerror(3). */
     static native String gai_strerror(int failure);
 
-    /** See strerror(3). */
     static native String strerror(int errno);
 
     /** Returns an exception for the errno of this thread's last call. */
@@ -172,7 +142,6 @@ final class LibC {
         return failure(Native.getLastError());
     }
 
-    /** Returns an exception for the given errno. */
     static SystemCallException failure(int errno) {
         return new SystemCallException(strerror(errno), errno);
     }

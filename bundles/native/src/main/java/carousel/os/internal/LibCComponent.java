@@ -56,7 +56,6 @@ public final class LibCComponent {
     private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
     private @Nullable LibCProcessControl processControl;
 
-    /** Registers the services. */
     @Activate
     public LibCComponent(BundleContext context) {
         try {
@@ -83,7 +82,6 @@ public final class LibCComponent {
         }
     }
 
-    /** Unregisters the services. */
     @Deactivate
     void deactivate() {
         registrations.forEach(ServiceRegistration::unregister);

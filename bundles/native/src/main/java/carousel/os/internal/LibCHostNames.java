@@ -42,7 +42,7 @@ final class LibCHostNames implements HostNames {
     private static final int SCOPE_OFFSET = 24;
     private static final int SOCKADDR_IN6_BYTES = 28;
 
-    /** The JDK's value for "no scope". With 0 it would print a scope. */
+    /** The JDK's scope id for an IPv6 address without a scope. With 0, the address would print with "%0". */
     private static final int NO_SCOPE = -1;
 
     private static final int NAME_BYTES = 1025;

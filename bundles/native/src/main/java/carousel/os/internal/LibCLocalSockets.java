@@ -20,13 +20,13 @@ public final class LibCLocalSockets implements LocalSockets {
     private static final int SO_RCVBUF = 8;
 
     /**
-     * The family and the whole {@code sun_path}. The trailing zeros are part of an abstract name, so a shorter address
-     * would name a different socket (ipc-wire 1).
+     * The size of {@code sockaddr_un}: the family and the whole {@code sun_path}. Trailing zeros are part of an
+     * abstract name, so a shorter address would name a different socket (ipc-wire 1).
      */
     private static final int ADDRESS_BYTES = 2 + 108;
 
     private static final int MAX_PATH_BYTES = 107;
-    /** Like libqb's servers, allow all users to connect and check their credentials afterwards. */
+    /** The socket file's mode. As with libqb, any user may connect, and the server then checks the credentials. */
     private static final int ALL_USERS_MODE = 0777;
 
     private static final int EAGAIN = 11;
@@ -86,7 +86,7 @@ public final class LibCLocalSockets implements LocalSockets {
         return descriptor;
     }
 
-    /** Increases a socket buffer. A failure is ignored, because it only prevents long messages. */
+    /** Enlarges a socket buffer. A failure is ignored, because a small buffer only prevents long messages. */
     private static void growBuffer(int descriptor, int option, int bytes) {
         int[] now = new int[1];
         if (LibC.getsockopt(descriptor, SOL_SOCKET, option, now, new int[] {Integer.BYTES}) != 0 || now[0] <= bytes) {

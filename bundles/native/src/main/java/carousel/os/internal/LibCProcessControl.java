@@ -16,7 +16,7 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
 
     private static final int MCL_CURRENT = 1;
     private static final int MCL_FUTURE = 2;
-    /** Since Linux 4.4. */
+    /** Makes mlockall lock each page only when it is first touched. Requires Linux 4.4. */
     private static final int MCL_ONFAULT = 4;
 
     private static final int RLIMIT_MEMLOCK = 8;
@@ -107,7 +107,7 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
         }
     }
 
-    /** Starts the {@link CompilerBooster} thread. It is real-time too, or it would starve along with the compilers. */
+    /** Starts the {@link CompilerBooster} thread. It runs in real time, or it would starve like the JIT compilers. */
     private synchronized void watchCompilers(int priority) {
         if (boosterThread != null) {
             return;
@@ -145,7 +145,7 @@ final class LibCProcessControl implements ProcessControl, AutoCloseable {
         }
     }
 
-    /** Stops watching the compilers. Other threads keep their scheduling. */
+    /** Stops boosting starved JIT compiler threads. Other threads keep their scheduling. */
     @Override
     public synchronized void close() {
         Thread watch = boosterThread;

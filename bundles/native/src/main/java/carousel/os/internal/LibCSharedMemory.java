@@ -61,7 +61,7 @@ public final class LibCSharedMemory implements SharedMemory {
             if (errno != 0) {
                 throw LibC.failure(errno);
             }
-            // A process without CAP_CHOWN keeps the file, as libqb does. Root can open it regardless.
+            // Without CAP_CHOWN, this process remains the owner, as in libqb. A root client can still open the file.
             if (LibC.fchown(descriptor, userId, groupId) != 0 && Native.getLastError() != EPERM) {
                 throw LibC.failure();
             }
@@ -70,7 +70,7 @@ public final class LibCSharedMemory implements SharedMemory {
             LibC.unlink(path);
             throw e;
         } finally {
-            LibC.close(descriptor); // the mapping stays
+            LibC.close(descriptor); // the mapping outlives the descriptor
         }
     }
 
@@ -86,7 +86,7 @@ public final class LibCSharedMemory implements SharedMemory {
             }
             return new MappedRegion(map(descriptor, sizeBytes, false), sizeBytes);
         } finally {
-            LibC.close(descriptor); // the mapping stays
+            LibC.close(descriptor); // the mapping outlives the descriptor
         }
     }
 
@@ -127,7 +127,7 @@ public final class LibCSharedMemory implements SharedMemory {
         private static final VarHandle LONGS =
                 MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
-        /** Always 0. It is volatile so that the JIT compiler cannot remove the allocation that uses it. */
+        /** Always 0. It is volatile so that the JIT compiler cannot remove the allocation in raisePendingFault. */
         private static volatile int zero;
 
         private final long address;
@@ -191,7 +191,7 @@ public final class LibCSharedMemory implements SharedMemory {
 
         private long read(int offset) {
             long value = (long) LONGS.getVolatile(bytes, offset);
-            raisePendingFault(); // After a fault, the value is undefined.
+            raisePendingFault(); // The value is garbage if the file was truncated.
             return value;
         }
 

@@ -10,7 +10,7 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Finds sockets by their local address, because the JDK does not reveal their file descriptors. */
+/** Sets the type of service and priority of sockets. It finds them by address, as the JDK hides their descriptors. */
 public final class LibCSocketMarks implements SocketMarks {
     private static final int EBADF = 9;
     private static final int AF_INET6 = 10;
@@ -28,7 +28,7 @@ public final class LibCSocketMarks implements SocketMarks {
     private static final int SOCKADDR_IN6_BYTES = 28;
     private static final int PORT_OFFSET = 2;
 
-    /** A new socket gets the lowest free descriptor, so the search can end after this many free ones in a row. */
+    /** The search for a socket stops after this many unused descriptors in a row; new sockets get the lowest one. */
     private static final int MAX_GAP = 256;
 
     /**
@@ -60,7 +60,7 @@ public final class LibCSocketMarks implements SocketMarks {
     }
 
     private static void mark(int descriptor, int typeOfService) throws IOException {
-        // An IPv6 socket may carry IPv4 as well. The priority comes last, because IP_TOS sets one of its own.
+        // An IPv6 socket may carry IPv4 as well. Set the priority last, because setting IP_TOS overwrites it.
         if (option(descriptor, SO_DOMAIN) == AF_INET6) {
             set(descriptor, IPPROTO_IPV6, IPV6_TCLASS, typeOfService);
         }
@@ -80,7 +80,7 @@ public final class LibCSocketMarks implements SocketMarks {
         return InetAddress.getByAddress(address).equals(local.getAddress());
     }
 
-    /** Returns -1 if the descriptor is not a socket. */
+    /** Returns the value of a socket-level option, or -1 if the descriptor is not a socket. */
     private static int option(int descriptor, int option) {
         int[] value = {0};
         return LibC.getsockopt(descriptor, SOL_SOCKET, option, value, new int[] {Integer.BYTES}) < 0 ? -1 : value[0];

@@ -18,7 +18,7 @@ final class LibCWatchdogs implements Watchdogs {
     private static final int RB_AUTOBOOT = 0x0123_4567;
     private static final int RB_POWER_OFF = 0x4321_fedc;
 
-    /** Writing any byte other than the magic character is a keepalive. */
+    /** Writing any byte except 'V' is a keepalive. 'V' makes the next close disarm the watchdog ("magic close"). */
     private static final byte[] KEEPALIVE = {0};
 
     private static final byte[] MAGIC = {'V'};

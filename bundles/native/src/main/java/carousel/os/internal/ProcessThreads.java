@@ -122,7 +122,7 @@ final class ProcessThreads implements CompilerBooster.Threads, AutoCloseable {
                 file.close();
             }
         } catch (IOException e) {
-            throw new AssertionError("closing a file that nothing was written to", e);
+            throw new AssertionError("Cannot close a read-only file in /proc.", e);
         }
     }
 

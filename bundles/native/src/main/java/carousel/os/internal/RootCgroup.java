@@ -16,7 +16,7 @@ final class RootCgroup {
 
     private final Path files;
 
-    /** @param files usually {@code /sys/fs/cgroup} */
+    /** @param files the mount point of the cgroup file system, usually {@code /sys/fs/cgroup} */
     RootCgroup(Path files) {
         this.files = files;
     }

@@ -141,9 +141,7 @@ public final class FileSink implements LogSink, AutoCloseable {
         channel = open(path);
     }
 
-    /**
-     * Writes the buffer. Text that a full disk rejects is lost; after a partial line, the next write starts a new line.
-     */
+    /** Writes the buffer. Text that a full disk rejects is lost; if a line was cut, the next write ends it first. */
     private void writeBuffer() throws IOException {
         String text = endsWithPartialLine ? "\n" + buffer : buffer.toString();
         buffer.setLength(0);

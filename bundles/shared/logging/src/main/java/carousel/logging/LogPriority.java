@@ -24,7 +24,7 @@ public enum LogPriority {
     INFO(6),
     /** A debug message. */
     DEBUG(7),
-    /** More detailed than debug. Syslog has no such severity, so debug's number is used. */
+    /** More detailed than debug. Syslog has no such severity, so these lines are sent with the debug severity. */
     TRACE(7);
 
     private static final int WORD_WIDTH = 7;
@@ -60,7 +60,7 @@ public enum LogPriority {
         return compareTo(lowest) <= 0;
     }
 
-    /** Maps an SLF4J level to a priority. A marker named after a priority selects one of those that SLF4J lacks. */
+    /** Maps an SLF4J level to a priority. The markers emerg, alert, crit and notice override the level. */
     static LogPriority of(Level level, @Nullable Marker marker) {
         LogPriority marked = marker == null ? null : MARKED.get(marker.getName());
         if (marked != null) {

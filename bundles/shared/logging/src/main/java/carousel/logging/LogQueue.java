@@ -16,10 +16,10 @@ final class LogQueue {
     /** Limits the queued lines to about 2 MiB of memory. */
     static final int DEFAULT_LIMIT_CHARACTERS = 1 << 20;
 
-    /** The delay after a failure, which gives other threads time to free memory. */
+    /** How long the log thread pauses after an error, so that other threads can free memory. */
     private static final long RECOVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** The fixed cost of a line, counted in addition to its text. */
+    /** The overhead, in characters, that each line adds to the queue's size in addition to its text. */
     private static final int LINE_CHARACTERS = 64;
 
     private final ConcurrentLinkedQueue<Object> entries = new ConcurrentLinkedQueue<>();
@@ -31,7 +31,7 @@ final class LogQueue {
     private final Thread thread;
     private volatile boolean idle;
 
-    /** The number of failures not reported yet. Only the log thread uses this field and the next. */
+    /** The log thread's errors that are not reported yet. Only that thread uses this field and lastFailure. */
     private long failures;
 
     private @Nullable Throwable lastFailure;
@@ -78,7 +78,7 @@ final class LogQueue {
         return line.text().length() + LINE_CHARACTERS;
     }
 
-    /** Runs until the process exits. If one memory shortage stopped the log, its cause would never be reported. */
+    /** Runs until the process exits. It survives errors, or an OutOfMemoryError would silently stop all logging. */
     private void run() {
         while (true) {
             try {

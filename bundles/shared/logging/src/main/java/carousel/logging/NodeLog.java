@@ -31,7 +31,7 @@ public final class NodeLog {
     /** The routes for lines that are logged from now on. Written while holding this object's monitor. */
     private volatile Snapshot latest = new Snapshot(defaultRouting(), List.of(), null);
 
-    /** The routes for lines that leave the queue. Used only by the log thread. */
+    /** The routes for the lines being written now; they lag behind {@link #latest}. Used only by the log thread. */
     private Snapshot current = latest;
 
     /** Creates a separate log with its own thread and loggers. */
@@ -139,7 +139,7 @@ public final class NodeLog {
             runAfterQueuedLines(this::flush).get(timeoutMillis, TimeUnit.MILLISECONDS);
             return true;
         } catch (ExecutionException e) {
-            throw new AssertionError("a flush reports failures as lines", e);
+            throw new AssertionError("Flushing the log failed unexpectedly.", e);
         } catch (TimeoutException e) {
             return false;
         }
@@ -191,7 +191,6 @@ public final class NodeLog {
         }
     }
 
-    /** An active route. */
     private record ActiveRoute(SinkOutlet outlet, LogPriority lowest) {}
 
     /** One configuration of routes, with the failure state of each sink since it took effect. */

@@ -53,7 +53,7 @@ final class SinkOutlet {
         }
     }
 
-    /** The message of a file system exception is often only the name of the file. */
+    /** Returns the reason for a failure. A file system exception's own message is often only the file name. */
     private static String describe(Throwable failure) {
         if (failure instanceof NoSuchFileException) {
             return "No such file or directory";

@@ -1,7 +1,7 @@
 /** The node's SLF4J provider, which writes lines in Corosync's format on a dedicated thread. */
 @Export
 @NullMarked
-// framework.properties exports this version, and users may have copied that line. A higher one would not resolve there.
+// Do not raise: users' copies of framework.properties export version 1.0.0, so a higher one would not resolve.
 @Version("1.0.0")
 package carousel.logging;
 

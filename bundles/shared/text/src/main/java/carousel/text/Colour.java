@@ -2,13 +2,13 @@ package carousel.text;
 
 /** The terminal colours, by meaning. */
 public enum Colour {
-    /** Green: healthy. */
+    /** Green marks a healthy state. */
     GOOD("32"),
-    /** Yellow: in transition. */
+    /** Yellow marks a state that is changing. */
     BUSY("33"),
-    /** Red: faulty. */
+    /** Red marks a fault. */
     BAD("31"),
-    /** Bold: a title. */
+    /** Bold marks a title. */
     BOLD("1");
 
     private static final String ESCAPE = "\u001b[";

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 final class SettingsEncoding {
     private static final String BYTE_ORDER_MARK = "\ufeff";
 
-    /** The mark of UTF-32LE begins with that of UTF-16LE, so it is tried first. */
+    /** The charsets detected by byte-order mark. UTF-32LE precedes UTF-16LE, whose mark is a prefix of its own. */
     private static final List<Charset> WITH_MARK = List.of(
             StandardCharsets.UTF_8,
             Charset.forName("UTF-32LE"),

@@ -36,9 +36,7 @@ public record SettingsFile(Map<String, Object> values, List<String> errors, List
     /** Matches the properties that the framework and the cluster-wide administration add to a file's keys. */
     private static final String FRAMEWORK_KEYS = "(service|component|felix|osgi)\\..*|.*\\.target|carousel\\.shared";
 
-    /**
-     * A byte-order mark, decoded as UTF-8 or ISO 8859-1. Karaf reads the files itself and leaves it in the first key.
-     */
+    /** Matches a byte-order mark decoded as UTF-8 or ISO 8859-1. Karaf's own reader leaves it in the first key. */
     private static final String BYTE_ORDER_MARK = "^(\ufeff|\u00ef\u00bb\u00bf)";
 
     private static final String PLAIN_WORDS = "[A-Za-z][a-z]{0,15}([._-][A-Za-z][a-z]{0,15}){0,3}";
@@ -81,12 +79,12 @@ public record SettingsFile(Map<String, Object> values, List<String> errors, List
         return text.replace("\\", "\\\\").replace("\"", "\\\"");
     }
 
-    /** Returns the settings among the properties of a component, without blanks around the values. */
+    /** Returns a component's properties as trimmed strings, without those that the OSGi framework adds. */
     public static SortedMap<String, String> texts(Map<String, ?> properties) {
         SortedMap<String, String> texts = new TreeMap<>();
         properties.forEach((name, value) -> {
             String key = name.replaceFirst(BYTE_ORDER_MARK, "");
-            // After a mark, Karaf takes an empty line or a comment for a key.
+            // If the file starts with a byte-order mark, Karaf reads an empty or comment first line as a key.
             if (!key.isEmpty() && !key.startsWith("#") && !key.matches(FRAMEWORK_KEYS)) {
                 texts.put(key, String.valueOf(value).strip());
             }
@@ -114,8 +112,8 @@ public record SettingsFile(Map<String, Object> values, List<String> errors, List
     }
 
     /**
-     * Returns the message for a key that a component does not know. A secret that slipped onto a line of its own is read as a key, so the message
-     * quotes the key only if it consists of plain words or begins like a known key.
+     * Returns the message for a key that a component does not know. A secret that was wrapped onto its own line is read
+     * as a key, so the message quotes the key only if it consists of plain words or begins like a known key.
      */
     public static String unknownKey(String key, Collection<String> knownKeys) {
         boolean isSafeToQuote = key.matches(PLAIN_WORDS)

@@ -12,12 +12,12 @@ import java.util.regex.Pattern;
  * @param swallowsSetting whether a continuation line looks like a setting of its own
  */
 record SettingsLine(int number, String key, String value, boolean swallowsSetting) {
-    /** A byte-order mark inside a file comes from concatenating two files. */
+    /** Matches leading whitespace, and the byte-order mark that concatenating two files leaves inside a file. */
     private static final Pattern INDENT = Pattern.compile("^[\\h\\f\ufeff]+");
 
     private static final Pattern SETTING = Pattern.compile("[\\w.-]+\\h*=.*");
 
-    /** Blanks at the end are not part of the value, unless they are escaped. */
+    /** Splits a line into key and value. Trailing spaces are not part of the value unless they are escaped. */
     private static final Pattern KEY_AND_VALUE = Pattern.compile(
             "((?:[^=:\\h\\\\]|\\\\.?)*+)\\h*+[=:]?\\h*+((?:\\h*+(?:[^\\h\\\\]|\\\\.?))*+)\\h*", Pattern.DOTALL);
 
@@ -49,7 +49,10 @@ record SettingsLine(int number, String key, String value, boolean swallowsSettin
         return settings;
     }
 
-    /** After empty lines or comments, a line that looks like a setting is not taken for a continuation. */
+    /**
+     * Returns whether line {@code next} continues line {@code index}. It does not if empty lines or comments lie
+     * between them and it looks like a setting.
+     */
     private static boolean continues(List<String> lines, int index, int next) {
         return next < lines.size()
                 && (next == index + 1 || !SETTING.matcher(lines.get(next)).matches());

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Computes the values of the settings of one file, which may refer to each other. */
 final class SettingsParser {
-    /** Limits the stack that a chain of references between keys can take. */
+    /** The longest chain of keys that refer to each other. The limit prevents a stack overflow. */
     private static final int MAX_CHAIN = 64;
 
     private static final Pattern TRAILING_COMMENT = Pattern.compile("(^|\\h)#");
@@ -31,7 +31,7 @@ final class SettingsParser {
     private final List<String> errors = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
 
-    /** As in Apache Felix, type codes and arrays count only in a file that has no plain value. */
+    /** Whether values like {@code I"5"} or {@code ["a"]} are typed. As in Apache Felix, all must be typed or quoted. */
     private final boolean isTyped;
 
     SettingsParser(String file, List<SettingsLine> settings, Function<String, @Nullable String> properties) {
@@ -100,7 +100,7 @@ final class SettingsParser {
     }
 
     private void report(String key, SettingsLine line, SettingsMistake mistake) {
-        // A secret that slipped onto a line of its own is read as a key without a value.
+        // Do not print a key without a value: it may be a secret that was wrapped onto its own line.
         String subject = line.value().isEmpty() ? "the value" : "the value of " + key;
         (mistake.isError() ? errors : warnings).add(file + ":" + line.number() + ": " + subject + " " + mistake.text());
     }

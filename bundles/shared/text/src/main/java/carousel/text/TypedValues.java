@@ -7,9 +7,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The typed notation of Apache Felix, such as {@code I"5"} and {@code ["a", "b"]}, which bundles of users may rely on. */
+/** Parses Apache Felix's typed values, such as {@code I"5"} and {@code ["a", "b"]}, which users' bundles may need. */
 final class TypedValues {
-    /** One string in double quotes; the group is its content. */
+    /** Matches one string in double quotes and captures its content. */
     static final Pattern QUOTED = Pattern.compile("\"((?:[^\"\\\\]|\\\\.)*+)\"", Pattern.DOTALL);
 
     private static final Pattern TYPED = Pattern.compile(
@@ -63,7 +63,7 @@ final class TypedValues {
         };
     }
 
-    /** A lower-case code asks for an array of primitives. */
+    /** Returns the array element type for a Felix type code. A lower-case code selects the primitive type. */
     private static Class<?> elementType(char code) {
         boolean isPrimitive = Character.isLowerCase(code);
         return switch (Character.toUpperCase(code)) {

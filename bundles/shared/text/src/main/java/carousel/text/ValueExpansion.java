@@ -8,19 +8,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Replaces the escapes and references in one value. Whatever cannot be replaced is reported. */
 final class ValueExpansion {
-    /** Limits the memory that values can take which refer to each other repeatedly. */
+    /** The maximum length of an expanded value. Values that refer to each other could otherwise grow exponentially. */
     static final int MAX_VALUE_CHARS = 1 << 20;
 
     private static final int MAX_NESTING = 16;
 
-    /** The characters that stand for themselves after a backslash. */
+    /** The characters that a backslash escapes without a warning; the result is the character itself. */
     private static final String ESCAPED = "\\\"'=:#!,${} ";
 
     private static final String CONTROL_LETTERS = "tnrfb";
     private static final String CONTROL_CHARACTERS = "\t\n\r\f\b";
     private static final Pattern UNICODE = Pattern.compile("\\\\u([0-9a-fA-F]{4})");
 
-    /** The notation of Apache Felix and Karaf for a literal reference: a doubled backslash before each brace. */
+    /** Matches a reference that is not to be expanded, as Felix and Karaf write it: two backslashes before a brace. */
     private static final Pattern FELIX_LITERAL = Pattern.compile("\\$\\\\\\\\\\{([^}\\\\]*)(?:\\\\\\\\)?}");
 
     private static final Pattern WITH_ALTERNATIVE = Pattern.compile("(.*?):([-+])(.*)", Pattern.DOTALL);
@@ -91,7 +91,7 @@ final class ValueExpansion {
         } else if (ESCAPED.indexOf(next) >= 0) {
             value.append(next);
         } else if (!Character.isLetterOrDigit(next)) {
-            // Files of earlier versions may escape any punctuation, as java.util.Properties allows.
+            // Settings files from earlier releases may escape any punctuation, as java.util.Properties allows.
             mistakes.accept(SettingsMistake.NEEDLESS_ESCAPE);
             value.append(next);
         } else {

@@ -1,4 +1,4 @@
-/** JSON output and the reader of settings files, which several bundles share. */
+/** Text helpers that several bundles share: JSON, tables, colours, shell frames and the settings file reader. */
 @NullMarked
 package carousel.text;
 

@@ -21,8 +21,8 @@ public final class ClusterTls {
     private static final String VERSION = "TLSv1.3";
 
     /**
-     * The JDK issues no session tickets if sessions outlive the seven days that TLS 1.3 allows. A resumed session skips
-     * the check of the certificate, so a ticket would stay valid after a key change.
+     * A session timeout above TLS 1.3's limit of seven days, which stops the JDK from issuing session tickets. A
+     * resumed session skips the certificate check, so a ticket would stay valid after a key change.
      */
     private static final int NO_TICKETS_SECONDS = 8 * 24 * 60 * 60;
 
@@ -70,8 +70,8 @@ public final class ClusterTls {
     }
 
     /**
-     * Returns whether the peer completed its handshake with an accepted key. Another instance may have created the
-     * handler.
+     * Returns whether the peer authenticated with a key that this instance accepts. The handler may come from an
+     * instance with other keys.
      */
     public boolean trustsPeer(SslHandler handler) {
         try {
@@ -134,7 +134,7 @@ public final class ClusterTls {
         return hasMoved;
     }
 
-    /** Checks only the HMAC in the certificate. The issuer and the validity period are ignored. */
+    /** Trusts a certificate if it contains a valid HMAC made with a cluster key. Issuer and dates are ignored. */
     private static final class ClusterKeyTrustManager implements X509TrustManager {
         private final List<byte[]> keys;
         private final String expected;

@@ -30,7 +30,6 @@ final class Der {
         return value(SET, parts);
     }
 
-    /** Encodes the INTEGER 1. */
     static byte[] one() {
         return value(INTEGER, new byte[] {1});
     }

@@ -26,7 +26,7 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
         this.purpose = purpose;
     }
 
-    /** Creates the credentials at their first use, which is in a delegated task of a handshake. */
+    /** Creates the credentials on first use, which happens in a TLS handshake task outside the event loop. */
     private synchronized Credentials credentials() {
         if (credentials == null) {
             try {

@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends the ring's datagrams without framing or heartbeats. Only the ring detects a failed peer. */
+/** Sends the ring's datagrams without knet framing or heartbeats, so only Totem's timeouts detect a failed peer. */
 final class UdpLinks implements Links {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * The offsets of the sender and the target in the Totem header. Without knet, a daemon leaves the target
+     * The offsets of the sender and target node ids in the Totem header. Without knet, Corosync leaves the target
      * uninitialised.
      */
     private static final int NODE_OFFSET = 5;
@@ -41,10 +41,9 @@ final class UdpLinks implements Links {
     private static final int HEADER_BYTES = 13;
     private static final byte MAGIC_LOW = 0x70;
 
-    /** A daemon reports {@code totem.netmtu} less two multicast headers as the MTU. */
+    /** Corosync reports {@code totem.netmtu} minus two 45-byte multicast headers as the MTU, and so does this class. */
     private static final int MTU_OVERHEAD_BYTES = 2 * 45;
 
-    /** A peer and its traffic counters. */
     private static final class Peer {
         final int nodeId;
         final String name;

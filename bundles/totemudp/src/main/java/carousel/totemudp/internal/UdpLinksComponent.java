@@ -26,7 +26,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 public final class UdpLinksComponent implements DirectLinksFactory {
     private static final int DSCP_SHIFT = 2;
 
-    /** Absent where the C library cannot be called. */
+    /** Sets the priority of sockets. Null if the C library cannot be called. */
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
@@ -75,7 +75,7 @@ public final class UdpLinksComponent implements DirectLinksFactory {
         }
     }
 
-    /** Opens the sockets. Tests replace it. */
+    /** Opens the sockets of a link. Tests substitute their own implementation. */
     @FunctionalInterface
     interface Opener {
         /**

@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The socket for the node's address, and one for the group address if there is one. A dedicated thread reads them. */
+/** The node's unicast socket and, if configured, its multicast or broadcast socket. A dedicated thread reads them. */
 final class UdpSockets implements Sockets {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final int MAX_DATAGRAM_BYTES = 65_536;
 
-    /** Buffers the ring's traffic while the event loop is busy. The kernel may grant less. */
+    /** The socket buffer size, which absorbs traffic while the event loop is busy. The kernel may grant less. */
     private static final int BUFFER_BYTES = 1 << 22;
 
     private final Selector selector;
@@ -129,7 +129,7 @@ final class UdpSockets implements Sockets {
         }
     }
 
-    /** All of 127.0.0.0/8 can be bound, although the loopback interface lists only one address. */
+    /** Returns the interface of an address. All of 127.0.0.0/8 maps to loopback, which lists only one address. */
     private static NetworkInterface interfaceOf(InetAddress local) throws IOException {
         NetworkInterface network = NetworkInterface.getByInetAddress(local);
         if (network == null && local.isLoopbackAddress()) {
@@ -141,7 +141,10 @@ final class UdpSockets implements Sockets {
         return network;
     }
 
-    /** The JDK refuses to bind an IPv4 socket to 255.255.255.255, but it binds an IPv6 socket to the mapped address. */
+    /**
+     * Opens the socket that receives broadcasts. The JDK cannot bind an IPv4 socket to 255.255.255.255, so this binds
+     * an IPv6 socket to the IPv4-mapped address.
+     */
     private static DatagramChannel openBroadcast(
             DatagramChannel sender, InetSocketAddress target, LinkAddresses addresses) throws IOException {
         if (addresses.local().getAddress() instanceof Inet6Address) {
@@ -151,8 +154,8 @@ final class UdpSockets implements Sockets {
         try {
             return openShared(StandardProtocolFamily.INET6, target);
         } catch (UnsupportedOperationException e) {
-            // Without IPv6, the wildcard address remains. The sender shares its port only while that is bound, so that
-            // a second node with the same address still fails.
+            // Without IPv6, bind the wildcard address instead. The sending socket allows port sharing only during this
+            // bind, so that a second node with the same address still fails to bind.
             sender.setOption(StandardSocketOptions.SO_REUSEADDR, true);
             DatagramChannel channel = openShared(StandardProtocolFamily.INET, new InetSocketAddress(target.getPort()));
             sender.setOption(StandardSocketOptions.SO_REUSEADDR, false);
@@ -176,7 +179,7 @@ final class UdpSockets implements Sockets {
         try {
             own.send(datagram.duplicate(), target);
         } catch (IOException e) {
-            LOG.debug("transport: Cannot send to {}: {}", target, e.getMessage()); // the ring sends it again
+            LOG.debug("transport: Cannot send to {}: {}", target, e.getMessage()); // Totem retransmits it
         }
     }
 
@@ -204,11 +207,11 @@ final class UdpSockets implements Sockets {
                 }
                 incoming.add(source);
             }
-            isClosed = true; // the loop has ended
+            isClosed = true; // the event loop has stopped
         } catch (IOException e) {
             LOG.debug(
                     "transport: An earlier datagram was not delivered: {}",
-                    e.getMessage()); // an ICMP error for an earlier datagram
+                    e.getMessage()); // caused by an ICMP error
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             isClosed = true;

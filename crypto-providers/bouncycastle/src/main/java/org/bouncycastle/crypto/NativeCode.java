@@ -60,7 +60,7 @@ record NativeCode(Set<String> services, String status) {
     }
 
     private static void load(String name) throws IOException {
-        // The launcher may have changed the property, and newer JDKs remember only its initial value.
+        // Pass java.io.tmpdir explicitly: the launcher may have changed it, and newer JDKs cache its initial value.
         Path file =
                 Files.createTempFile(Path.of(System.getProperty("java.io.tmpdir")), "carousel-bouncycastle-", ".so");
         try {

@@ -36,7 +36,7 @@ public record CryptoSuite(int aesKeyBytes, HashAlgorithm hash) {
         if (hash.equals("none")) {
             throw new IllegalArgumentException(
                     "Crypto cipher " + cipher + " has no hash, expected one of md5, sha1, sha256,"
-                            + " sha384, sha512: a packet cannot be opened without one.");
+                            + " sha384, sha512: encrypted packets must also be authenticated.");
         }
         HashAlgorithm algorithm = HASHES.get(hash);
         if (algorithm == null) {

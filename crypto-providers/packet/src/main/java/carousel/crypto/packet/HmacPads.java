@@ -34,7 +34,7 @@ public final class HmacPads {
         return outer;
     }
 
-    /** Erases the pads. */
+    /** Overwrites both pads with zeros, because the key can be derived from them. */
     public void wipe() {
         Arrays.fill(inner, (byte) 0);
         Arrays.fill(outer, (byte) 0);

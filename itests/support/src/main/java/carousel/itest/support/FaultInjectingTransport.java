@@ -57,7 +57,7 @@ final class FaultInjectingTransport implements TransportProvider {
         return endpoint;
     }
 
-    /** Addresses outside the cluster stay reachable until the node is killed. */
+    /** Returns whether to drop a packet. An address outside the cluster (null) is cut only if the node is killed. */
     private boolean isCut(LoopbackNetwork.@Nullable Place localPlace, LoopbackNetwork.@Nullable Place remotePlace) {
         return killed.getAsBoolean()
                 || (localPlace != null && remotePlace != null && faults.isCut(localPlace, remotePlace));
@@ -131,7 +131,7 @@ final class FaultInjectingTransport implements TransportProvider {
             }
         }
 
-        /** Receives the report from a transport that was compiled against 0.2.0. */
+        /** Handles the deprecated form of {@link #portClosed}, which a transport built for 0.2.0 calls. */
         @Override
         @SuppressWarnings("deprecation")
         public void refused(TransportLink link, String reason) {

@@ -43,14 +43,12 @@ final class NetworkFaults {
         }
     }
 
-    /** Cuts one link of a node. */
     synchronized void cutLink(int node, int link) {
         Set<LoopbackNetwork.Place> links = new HashSet<>(cut.links);
         links.add(new LoopbackNetwork.Place(node, link));
         cut = new Snapshot(cut.sides, Set.copyOf(links));
     }
 
-    /** Restores one link of a node. */
     synchronized void restoreLink(int node, int link) {
         Set<LoopbackNetwork.Place> links = new HashSet<>(cut.links);
         links.remove(new LoopbackNetwork.Place(node, link));

@@ -123,12 +123,11 @@ final class NodeBundles {
     NodeBundles with(Collection<Path> files) {
         List<NodeBundle> all = new ArrayList<>(bundles);
         Properties levels = new Properties();
-        levels.setProperty("default", "26"); // After the engine.
+        levels.setProperty("default", "26"); // The engine has level 25.
         files.forEach(file -> all.add(read(file, levels)));
         return new NodeBundles(List.copyOf(all));
     }
 
-    /** Returns a copy without the named bundle. */
     NodeBundles without(String symbolicName) {
         return new NodeBundles(bundles.stream()
                 .filter(bundle -> !bundle.symbolicName().equals(symbolicName))

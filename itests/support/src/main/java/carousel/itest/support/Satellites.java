@@ -12,7 +12,7 @@ import java.util.ServiceLoader;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The satellites of one cluster, and the key that they share with their parents. */
+/** The satellites (nodes outside the ring) of a test cluster, and the key that they share with the ring nodes. */
 final class Satellites {
     private static final int KEY_BYTES = 256;
 
@@ -70,7 +70,7 @@ final class Satellites {
         }
     }
 
-    /** Returns whether every running satellite has a parent. */
+    /** Returns whether every running satellite is attached to a ring node, its parent. */
     boolean areAttached() {
         return all.stream().allMatch(satellite -> !satellite.isRunning() || satellite.parent() != 0);
     }

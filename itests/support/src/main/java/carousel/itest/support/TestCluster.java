@@ -381,8 +381,8 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until exactly these nodes form one ring and their services have synchronised. External nodes are queried
-     * only if they have been attached.
+     * Waits until exactly these nodes form one ring and their services have synchronised. A node that the cluster did
+     * not start itself is queried only after {@link CarouselOptions#cluster} has attached it.
      *
      * @param members node ids, in any order
      */
@@ -468,7 +468,7 @@ public final class TestCluster implements AutoCloseable {
         return queried.stream().map(TestNode::describe).collect(Collectors.joining("; ")) + "; " + faults;
     }
 
-    /** Waits until every running satellite has a parent. */
+    /** Waits until every running satellite is attached to a ring node, its parent. */
     public void awaitSatellites() {
         Await.until(
                 "every satellite to have a parent",
@@ -516,7 +516,7 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** An external node may still be running and writing, so its directory is deleted when the JVM exits. */
+    /** Deletes the nodes' directories. An external node may still be writing, so its directory stays until JVM exit. */
     private void deleteDirectories() throws IOException {
         for (TestNode node : nodes) {
             if (!plan.external().contains(node.id())) {

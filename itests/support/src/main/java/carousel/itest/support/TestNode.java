@@ -136,7 +136,7 @@ public final class TestNode {
         }
     }
 
-    /** Attaches an external node, which is queried through this context from now on. */
+    /** Connects this object to a node that runs in another OSGi container, and queries it through this context. */
     void attach(BundleContext context) {
         attached = context;
     }

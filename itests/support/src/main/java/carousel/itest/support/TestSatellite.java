@@ -12,7 +12,7 @@ public interface TestSatellite {
     /** Returns the node id, starting at {@link ClusterPlan#FIRST_SATELLITE}. */
     int id();
 
-    /** Returns the node id of the parent, or 0 if there is none. */
+    /** Returns the id of the ring node that this satellite is attached to, or 0 if there is none. */
     int parent();
 
     /** Returns whether the satellite has been started and not stopped since. */

@@ -156,7 +156,7 @@ public abstract class TransportContract {
         assertEquals(one.localAddress().getAddress(), packet.source().getAddress());
     }
 
-    /** A frame is split into packets of equal size, except that the last may be shorter. */
+    /** One send can carry several packets of equal size, the last possibly shorter. Each must arrive separately. */
     @Test
     void preservesPacketBoundariesInBatch() throws Exception {
         TransportLink link = connect(open(1, here), open(2, there));
@@ -197,7 +197,7 @@ public abstract class TransportContract {
         }
     }
 
-    /** The same address is reopened when a bundle is replaced at run time. */
+    /** A closed address must be reusable, because the node reopens it when a transport bundle is replaced. */
     @Test
     void reopensClosedAddress() throws Exception {
         TransportEndpoint one = open(1, here);

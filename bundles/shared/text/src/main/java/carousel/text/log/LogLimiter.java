@@ -18,7 +18,7 @@ public final class LogLimiter {
     private final long minIntervalNanos;
     private final long maxIntervalNanos;
 
-    /** Zero until the first line. */
+    /** The current minimum time between two log lines, or 0 before the first line. */
     private long intervalNanos;
 
     private long lastLineNanos;
@@ -66,7 +66,7 @@ public final class LogLimiter {
         return count;
     }
 
-    /** Returns {@link #takeSuppressed} as the end of a log line, or an empty string if nothing was suppressed. */
+    /** Returns a log line suffix with the number of suppressed events, or "" if there are none. Resets that number. */
     public String takeSuffix() {
         long count = takeSuppressed();
         return count == 0 ? "" : " (" + count + " more since the last report)";

@@ -1,4 +1,4 @@
-/** Logging helpers that the build copies into the bundles that use them: rate limits, and failures of futures. */
+/** Helpers that limit the rate of log lines and log failed futures. The build copies them into each bundle. */
 @NullMarked
 package carousel.text.log;
 

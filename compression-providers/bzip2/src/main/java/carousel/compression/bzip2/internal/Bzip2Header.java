@@ -13,7 +13,7 @@ final class Bzip2Header {
 
     private Bzip2Header() {}
 
-    /** Returns the lowest digit for a message size. The initial run-length encoding adds at most a quarter. */
+    /** Returns the lowest block size digit that fits a message. bzip2's run-length step can enlarge it by 25%. */
     static int digitFor(int messageBytes) {
         long blockBytes = messageBytes * 5L / 4 + 100;
         return (int) Math.min(MAX_BLOCK_DIGIT, 1 + blockBytes / BLOCK_UNIT_BYTES);

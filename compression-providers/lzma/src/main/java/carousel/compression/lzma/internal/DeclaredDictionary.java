@@ -19,7 +19,7 @@ final class DeclaredDictionary {
     private int position;
     private int end;
 
-    /** Reduces the declared size to what an output of {@code resultBytes} needs. Leaves a corrupt header unchanged. */
+    /** Reduces the header's dictionary size to what {@code resultBytes} of output need. Ignores a corrupt header. */
     void limit(byte[] stream, int streamBytes, int resultBytes) {
         if (streamBytes <= STREAM_HEADER_BYTES || stream[STREAM_HEADER_BYTES] == 0) {
             return; // The stream has no block.

@@ -9,7 +9,7 @@ final class Lzo1xDecoder {
 
     private static final byte[] EMPTY = {};
 
-    /** The state after a run of four or more literals. Lower states are the number of literals after the last match. */
+    /** The decoder state after four or more literals. States 0 to 3 count the literals after the last match. */
     private static final int AFTER_RUN = 4;
 
     private static final int END_DISTANCE = 16_384;

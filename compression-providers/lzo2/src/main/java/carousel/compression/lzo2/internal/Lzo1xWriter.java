@@ -73,7 +73,7 @@ final class Lzo1xWriter {
         if (position == 0 && count <= SHORT_FIRST_RUN) {
             put(count + 17);
         } else if (position > 0 && count <= LITERALS_IN_MATCH) {
-            // Both kinds of match have these two bits in their second-to-last byte.
+            // The literal count goes into the low two bits of the preceding match's second-to-last byte.
             out[position - 2] |= (byte) count;
         } else {
             putLength(0, count - 3, 15);

@@ -16,7 +16,7 @@ final class MatchFinder {
 
     private final int maxTableBits;
     private final int attempts;
-    /** Holds positions plus one, so that 0 means empty. */
+    /** Maps the hash of four bytes to their latest position plus one, so that 0 means empty. */
     private final int[] table;
 
     private int[] chain = {};

@@ -39,9 +39,7 @@ final class BouncyCastleCbcCipher implements CbcCipher {
         decryption.processBlocks(ciphertext, 0, lengthBytes / BLOCK_BYTES, plaintext, 0);
     }
 
-    /**
-     * Does nothing. Native code wipes its key schedules when it frees them, and the library's Java code cannot wipe.
-     */
+    /** Does nothing: Bouncy Castle's native code erases keys when it frees them, and its Java code cannot erase. */
     @Override
     public void wipe() {}
 }

@@ -18,7 +18,7 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The model {@code nss}. All models have the same wire format. */
+/** Implements {@code crypto_model: nss} with Bouncy Castle. All crypto models have the same wire format. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
 @Capability(namespace = CryptoProvider.NAMESPACE, attribute = "model=nss")
 public final class BouncyCastleCryptoProvider implements CryptoProvider {
@@ -29,7 +29,7 @@ public final class BouncyCastleCryptoProvider implements CryptoProvider {
     /** Logs whether native code is available, because the Java implementation is several times slower. */
     @Activate
     void activate() {
-        random.nextLong(); // the first use opens a device, which the event loop must not do
+        random.nextLong(); // opens the random device now, so that the event loop need not
         if (CryptoServicesRegistrar.hasEnabledService(NativeServices.AES_CBC)) {
             LOG.debug("crypto model nss uses Bouncy Castle's native code: {}", CryptoServicesRegistrar.nativeStatus());
         } else {

@@ -15,7 +15,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 
-/** The model {@code openssl}. All models have the same wire format. */
+/** Implements {@code crypto_model: openssl} with the JDK. All crypto models have the same wire format. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
 @Capability(namespace = CryptoProvider.NAMESPACE, attribute = "model=openssl")
 public final class JceProvider implements CryptoProvider {
@@ -29,7 +29,7 @@ public final class JceProvider implements CryptoProvider {
             newPacketCrypto(new CryptoSettings(model(), "aes256", "sha256", new byte[CryptoSettings.MIN_KEY_BYTES]))
                     .close();
         } catch (IllegalArgumentException e) {
-            // The link manager reports this if the configuration asks for the missing algorithm.
+            // The JDK lacks this algorithm. The link manager reports that if the configuration selects it.
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param value the new value, or empty if the key was removed
  */
 record Change(long number, int writer, Optional<String> value) implements Comparable<Change> {
-    /** The value is the last tiebreaker, because a restarted node can give the same number to two changes. */
+    /** Orders by number, writer and then value, because a restarted node can give two changes the same number. */
     private static final Comparator<Change> ORDER = Comparator.comparingLong(Change::number)
             .thenComparing(Change::writer, Integer::compareUnsigned)
             .thenComparing(change -> change.value().isPresent())

@@ -36,7 +36,7 @@ import java.util.TreeMap;
  * </pre>
  */
 final class MapMessages {
-    /** Corosync's own service ids are below 8. Its daemons ignore unknown ids below 64. */
+    /** Corosync's own services have ids below 8, and Corosync ignores messages for unknown ids below 64. */
     static final int SERVICE_ID = 32;
 
     static final int CHANGE = 0;
@@ -46,7 +46,7 @@ final class MapMessages {
     private static final int STATE_HEADER_BYTES = 64;
     private static final int REMOVED = -1;
 
-    /** The approximate size of a part: a few packets on Ethernet. */
+    /** The approximate size of one state transfer message: a few packets on Ethernet. */
     private static final int PART_BYTES = 16_384;
 
     private static final int MAX_PARTS = 4096;

@@ -53,7 +53,7 @@ public final class MapService implements ClusterService, ReplicatedMap {
     /** Null unless a synchronisation is in progress. */
     private StateExchange exchange;
 
-    /** Starts at a random value, because requests sent before a restart may still be delivered. */
+    /** The last request number. It starts at random, because requests from before a restart may still arrive. */
     private long lastRequest = ThreadLocalRandom.current().nextLong();
 
     @Override
@@ -224,8 +224,8 @@ public final class MapService implements ClusterService, ReplicatedMap {
     }
 
     /**
-     * Applies the deferred requests, as do all nodes that came from the same ring. The result is their state in the
-     * next exchange.
+     * Ends the state exchange and applies the requests deferred during it. All nodes from the same previous ring do the
+     * same, so they enter the next exchange with equal states.
      */
     @Override
     public void syncAbort() {

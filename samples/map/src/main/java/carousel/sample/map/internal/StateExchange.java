@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 
 /**
  * One synchronisation round, in which each distinct state in the new ring is sent once. Usually most members have the
- * same state; only the first of them to get its turn sends it.
+ * same state; only the first of them to get the token sends it.
  */
 final class StateExchange {
     private final RingId ring;
@@ -31,7 +31,7 @@ final class StateExchange {
     /** The complete states, by digest. */
     private final Map<ByteBuffer, MapState> completeStates = new HashMap<>();
 
-    /** Null until this member's first turn. */
+    /** The parts of this member's state that are still to be sent. Null until the first call of {@link #send}. */
     private Deque<ByteBuffer> unsent;
 
     StateExchange(RingId ring, MapState own) {

@@ -11,10 +11,10 @@ import java.util.stream.Collectors;
 /**
  * The state of the account on one node. The same operations in the same order produce the same ledger on every node.
  *
- * <p>The ledger keeps one share per origin. An origin is in only one partition at a time, and its operations are
- * applied there without gaps. The later of two shares of an origin therefore includes the earlier one, and a merge
- * keeps the later share. Every deposit and every accepted withdrawal counts exactly once. If two partitions have both
- * paid out the same money, the merged balance can be negative, like an overdraft.
+ * <p>The ledger keeps running totals (a share) for each run of a member (an origin). An origin is in only one partition
+ * at a time, and its operations are applied there without gaps. The later of two shares of an origin therefore includes
+ * the earlier one, and a merge keeps the later share. Every deposit and every accepted withdrawal counts exactly once.
+ * If two partitions have both paid out the same money, the merged balance can be negative.
  */
 final class Ledger {
     private static final int CHECKPOINT_EVERY = 10;
@@ -27,7 +27,7 @@ final class Ledger {
         APPLIED,
         /** The withdrawal exceeds the balance. It leaves the balance unchanged but counts as processed. */
         REJECTED,
-        /** The operation is not the origin's next one: it is a duplicate, or an earlier one is missing. */
+        /** The operation is not its sender's next one: it is a duplicate, or an earlier one is missing. */
         OUT_OF_SEQUENCE
     }
 
@@ -97,7 +97,7 @@ final class Ledger {
         return balance;
     }
 
-    /** Returns the sequence number of an origin's last operation. */
+    /** Returns the sequence number of the last operation from an origin (one run of a member). */
     long sequenceOf(long origin) {
         return shares.getOrDefault(origin, Share.NONE).sequence();
     }

@@ -70,7 +70,7 @@ final class SavingsMember implements GroupListener {
     private synchronized CompletableFuture<Boolean> order(long pennies) {
         Pending order = new Pending(new Operation(origin, ++sequence, pennies), new CompletableFuture<>());
         pending.addLast(order);
-        if (synchronised) { // Otherwise it is sent after the merge.
+        if (synchronised) { // Otherwise it is sent once the ledgers are merged.
             send(order);
         }
         return order.done();

@@ -21,7 +21,6 @@ sealed interface SavingsMessage {
      */
     record State(long view, Ledger.Snapshot snapshot) implements SavingsMessage {}
 
-    /** Encodes the message. */
     default ByteBuffer encode() {
         if (this instanceof Order order) {
             Operation operation = order.operation();

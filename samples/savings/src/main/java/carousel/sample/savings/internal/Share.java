@@ -1,7 +1,7 @@
 package carousel.sample.savings.internal;
 
 /**
- * The totals of one origin's operations.
+ * The totals of the operations from one origin (one run of a member).
  *
  * @param sequence the number of its last operation
  * @param deposited the sum of its deposits, in pennies

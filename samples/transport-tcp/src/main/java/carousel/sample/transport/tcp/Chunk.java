@@ -18,7 +18,7 @@ final class Chunk implements Runnable {
     private final ByteBuffer bytes = ByteBuffer.allocateDirect(BYTES);
     private final ByteBuffer packet = bytes.duplicate();
 
-    /** The offset at which the complete packets and probes end. */
+    /** The offset at which the complete packets and probes (empty keepalive frames) end. */
     private int completeBytes;
 
     private boolean packets;
@@ -97,7 +97,7 @@ final class Chunk implements Runnable {
             }
         } finally {
             if (next < completeBytes && !endpoint.isClosed()) {
-                // The listener threw, which the loop logs. Reschedule to deliver the other packets.
+                // The listener threw, which the event loop logs. Reschedule to deliver the other packets.
                 endpoint.onLoop(this);
             } else {
                 pool.release(this);

@@ -4,9 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
-/**
- * The chunks of one connection. Their number limits how far the event loop can fall behind before the peer must wait.
- */
+/** The receive buffers of one connection. When the event loop holds all of them, the peer has to wait. */
 final class ChunkPool {
     private static final int MAX_CHUNKS = 8;
 

@@ -8,7 +8,7 @@ import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A connection accepted from a peer. It receives packets and responds to probes. */
+/** A connection accepted from a peer. It receives packets and responds to keepalive probes. */
 final class IncomingConnection implements NetworkThread.Connection {
     /** The idle timeout. A live peer sends a probe several times per second. */
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -19,10 +19,10 @@ final class IncomingConnection implements NetworkThread.Connection {
     private final ByteBuffer responses = ByteBuffer.allocate(16);
     private SelectionKey key;
 
-    /** Null while the event loop holds all chunks. */
+    /** The receive buffer being filled, or null while the event loop holds all buffers. */
     private Chunk chunk;
 
-    /** Null until the greeting has arrived. */
+    /** The peer's listening address, or null until its greeting (the first bytes it sends) has arrived. */
     private InetSocketAddress source;
 
     private long lastReceivedNanos = System.nanoTime();
@@ -108,7 +108,7 @@ final class IncomingConnection implements NetworkThread.Connection {
         }
     }
 
-    /** Responds to probes. Responses that do not fit into the socket are dropped, because a real peer reads them. */
+    /** Responds to keepalive probes. Responses that the socket rejects are dropped; a healthy peer reads them all. */
     private void respond(int probes) throws IOException {
         if (probes > 0) {
             channel.write(responses.clear().limit(Math.min(probes, responses.capacity())));

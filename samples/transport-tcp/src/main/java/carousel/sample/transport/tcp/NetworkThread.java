@@ -20,7 +20,7 @@ final class NetworkThread {
     /** The interval at which connections check their timeouts. */
     static final long TICK_MILLIS = 50;
 
-    /** More than a ring has peers. Other clients can connect too, but are closed when they stay idle. */
+    /** The connection limit, well above the size of a ring. Any client can connect, but idle ones are closed. */
     private static final int MAX_CONNECTIONS = 512;
 
     /** Handles the socket events and timer ticks of one connection. */
@@ -30,7 +30,7 @@ final class NetworkThread {
         /** Handles a failure of this connection. Other connections are not affected. */
         void failed(IOException reason);
 
-        /** Continues any work that a queue or buffer may now allow. */
+        /** Resumes sending or receiving if packets have been queued or a buffer has become free. */
         void flush() throws IOException;
 
         void tick(long nowNanos) throws IOException;
@@ -188,7 +188,7 @@ final class NetworkThread {
         return connections;
     }
 
-    /** Closes the server socket now. A registered channel is only really closed by the next select. */
+    /** Closes the server socket immediately. A registered channel releases its port only at the next select. */
     private void end(ServerSocketChannel channel) {
         try {
             channel.close();

@@ -33,7 +33,7 @@ final class OutgoingConnection implements NetworkThread.Connection {
     private final TcpLink link;
     private final PacketQueue queue;
 
-    /** The greeting or a probe. It is sent before the queue, and is filled only between packets. */
+    /** Holds the greeting or a keepalive probe. It is sent ahead of queued packets, but never inside a packet. */
     private final ByteBuffer control = ByteBuffer.allocate(Wire.GREETING_BYTES).limit(0);
 
     private final ByteBuffer responses = ByteBuffer.allocate(64);
@@ -51,10 +51,10 @@ final class OutgoingConnection implements NetworkThread.Connection {
     /** Whether the socket's send buffer is full. A packet may be partly sent. */
     private boolean blocked;
 
-    /** The last time at which the peer made progress or no response was outstanding. */
+    /** The last time at which the peer was known to be alive: it accepted data, or no probe was unanswered. */
     private long aliveNanos;
 
-    /** Read by the event loop. Stays true while a broken connection is reopened. */
+    /** Whether the link is up. It stays true while a broken connection is reopened. Read by the event loop. */
     private volatile boolean up;
 
     OutgoingConnection(TcpEndpoint endpoint, TcpLink link, PacketQueue queue) {
@@ -186,7 +186,7 @@ final class OutgoingConnection implements NetworkThread.Connection {
             return;
         }
         long now = System.nanoTime();
-        // If an established connection breaks, only the next attempt shows whether the peer itself is gone.
+        // Do not report a broken connection yet: only the next attempt shows whether the peer is down.
         boolean deferReport = state == State.CONNECTED && !isSilent(now);
         boolean wasStable = now - stateNanos > STABLE_NANOS;
         close();

@@ -9,7 +9,7 @@ import java.nio.channels.GatheringByteChannel;
  * packet that does not fit is dropped, because a retransmission by Totem is better than a late packet.
  */
 final class PacketQueue {
-    /** Enough for several of Totem's send windows. Must be a power of two. */
+    /** Holds the messages of several token rotations. Must be a power of two. */
     static final int CAPACITY_BYTES = 1 << 21;
 
     private final ByteBuffer toFill;

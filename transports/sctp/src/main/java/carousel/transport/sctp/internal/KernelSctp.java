@@ -43,7 +43,7 @@ final class KernelSctp implements Sctp {
     private final SctpServerChannel server;
     private final IgnoreNotifications ignoreNotifications = new IgnoreNotifications();
 
-    /** While the event loop holds all batches, the socket thread stops reading, and flow control slows the peers. */
+    /** Passes received packets to the event loop. If it falls behind, reading stops and flow control slows peers. */
     private final PacketBatches<KernelAssociation> incoming;
 
     private final InetSocketAddress localAddress;
@@ -213,7 +213,7 @@ final class KernelSctp implements Sctp {
             SctpChannel channel = server.accept();
             if (channel != null) {
                 prepare(channel);
-                marker.apply(localAddress); // not all kernels copy the marks of the listening socket
+                marker.apply(localAddress); // an accepted socket may not inherit the DSCP and priority
                 InetSocketAddress source = (InetSocketAddress)
                         channel.getRemoteAddresses().iterator().next();
                 KernelAssociation association = new KernelAssociation(this, channel, null);

@@ -7,7 +7,7 @@ import java.util.List;
 
 /** The outgoing links to one peer address and the associations accepted from it. */
 final class Peer {
-    /** Two are allowed because a peer that has lost its association opens a new one before this node notices. */
+    /** The limit on accepted associations per link. A peer may open a new one before this node sees the old fail. */
     private static final int ACCEPTED_PER_LINK = 2;
 
     final List<SctpLink> links = new ArrayList<>();

@@ -26,8 +26,8 @@ final class SctpLink implements TransportLink {
     static final long RETRY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * A live peer answers pings. So a new association is replaced if nothing arrives from the peer for this long, even
-     * if the kernel still considers it connected.
+     * A new association is replaced if nothing arrives from the peer for this long, even if the kernel still considers
+     * it connected. A live peer would have answered knet's heartbeats.
      */
     static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 

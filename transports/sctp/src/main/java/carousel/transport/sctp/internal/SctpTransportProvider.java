@@ -33,7 +33,7 @@ public final class SctpTransportProvider implements TransportProvider {
 
     private final Set<SctpEndpoint> endpoints = ConcurrentHashMap.newKeySet();
 
-    /** Null if the native bundle is not running. */
+    /** Sets the DSCP and priority of sockets. Null if the bundle carousel.native is not running. */
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,

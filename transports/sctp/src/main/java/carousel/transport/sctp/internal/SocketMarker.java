@@ -25,7 +25,7 @@ final class SocketMarker {
         ipDscp = settings.ipDscp();
     }
 
-    /** Marks the sockets that are bound to an address. A failure leaves them usable and is logged once. */
+    /** Sets the DSCP and priority of the sockets bound to an address. A failure is harmless and is logged once. */
     void apply(InetSocketAddress local) {
         SocketMarks marks = service.get();
         try {

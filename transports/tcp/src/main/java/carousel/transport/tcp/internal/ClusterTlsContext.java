@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** TLS with the cluster key, for the connections of one endpoint. Used on the loop only, and never blocks. */
+/** TLS with the cluster key, for the connections of one endpoint. Used only on the event loop; never blocks. */
 final class ClusterTlsContext implements ConnectionSecurity {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
 
@@ -24,7 +24,7 @@ final class ClusterTlsContext implements ConnectionSecurity {
     /** The TLS instance for the current keys, or null until a connection needs it. */
     private @Nullable ClusterTls tls;
 
-    /** @param template completes when the JDK's TLS is initialized; its key is never used */
+    /** @param template a warmed-up TLS instance with a dummy key, from which those with real keys are derived */
     ClusterTlsContext(CompletableFuture<ClusterTls> template) {
         this.template = template;
     }

@@ -19,6 +19,6 @@ interface Connection {
     /** Resets the connection and discards unsent data. The listener gets no further calls. */
     void abort();
 
-    /** Closes the connection and notifies the listener, if a key change has outdated it. */
+    /** Closes the connection and notifies the listener if it was authenticated with a key that has been replaced. */
     default void closeIfOutdated() {}
 }

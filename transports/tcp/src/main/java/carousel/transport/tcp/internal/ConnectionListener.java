@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 /** Receives the events of a connection on the event loop. */
 interface ConnectionListener {
-    /** Signals that the peer's greeting has arrived, so packets can be sent. */
+    /** Signals that the peer's greeting (the first bytes that it sends) has arrived, so packets can be sent. */
     void opened();
 
     /** Delivers a packet. The buffer is valid only during the call. */
@@ -17,7 +17,7 @@ interface ConnectionListener {
      */
     void ended(String reason, boolean isRefused);
 
-    /** Reports that a key change has outdated the open connection. It still carries packets, but ends soon. */
+    /** Reports that the connection's cluster key has been replaced. It still carries packets, but closes soon. */
     default void outdated() {}
 
     /** Reports that the handshake failed because the peer has another key. {@link #ended} follows. */

@@ -20,7 +20,7 @@ interface ConnectionSecurity {
     @Nullable
     SslHandler newHandler(boolean isClient) throws IOException;
 
-    /** Sets the keys for the calls that follow. */
+    /** Sets the cluster keys that later calls of {@link #newHandler} and {@link #trustsPeer} use. */
     default void useKeys(LinkKeys keys) {}
 
     /** Returns the key with which new connections authenticate this node. */

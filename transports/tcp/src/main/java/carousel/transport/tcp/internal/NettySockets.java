@@ -35,7 +35,7 @@ final class NettySockets implements Sockets {
     /** The limit on queued bytes per connection, in addition to the kernel's buffer. Further packets are dropped. */
     static final int QUEUE_BYTES = 4 << 20;
 
-    /** The limit per source address. A healthy peer needs one, or two if it has just lost a connection. */
+    /** The limit on pending handshakes per source address. A healthy peer needs one, or two while it reconnects. */
     static final int MAX_PENDING_HANDSHAKES = 4;
 
     private static final int CONNECT_TIMEOUT_MILLIS = 1500;
@@ -110,13 +110,16 @@ final class NettySockets implements Sockets {
         localAddress = server.localAddress();
     }
 
-    /** Marks the listening socket, which sends the SYN-ACK. Netty offers IP_TOS there only as a raw option. */
+    /**
+     * Sets the type of service and priority of the listening socket, which sends the SYN-ACK. Netty offers IP_TOS there
+     * only as a raw option.
+     */
     private void markHandshakes(ChannelConfig config) {
         config.setOption(family == SocketProtocolFamily.INET6 ? IPV6_TCLASS : IP_TOS, typeOfService);
         config.setOption(SO_PRIORITY, PRIORITY_INTERACTIVE);
     }
 
-    /** Checks the result of an operation. On the event loop, Netty completes it synchronously. */
+    /** Throws if a register or bind operation failed. On the event loop, Netty completes them synchronously. */
     private static void complete(ChannelFuture operation) throws IOException {
         if (!operation.isSuccess()) {
             Throwable cause = operation.cause();
@@ -143,7 +146,7 @@ final class NettySockets implements Sockets {
             }
         }
 
-        /** Pauses accepting after an error such as running out of file descriptors. Otherwise the loop would spin. */
+        /** Pauses accepting after an error such as a lack of file descriptors, or the event loop would spin. */
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             rejections.log(Cause.ACCEPT_FAILED, null);
@@ -211,7 +214,7 @@ final class NettySockets implements Sockets {
         }
         attempt.addListener(done -> {
             if (!done.isSuccess()) {
-                loop.execute(() -> connection.connectFailed(done.cause())); // Never report during this call.
+                loop.execute(() -> connection.connectFailed(done.cause())); // Deferred until connect() returns.
             }
         });
         return connection;
@@ -227,7 +230,7 @@ final class NettySockets implements Sockets {
                             new AdaptiveRecvByteBufAllocator(INITIAL_READ_BYTES, INITIAL_READ_BYTES, MAX_READ_BYTES)
                                     .maxMessagesPerRead(MAX_READS_PER_WAKE_UP));
             config.setOption(ChannelOption.IP_TOS, typeOfService);
-            config.setOption(SO_PRIORITY, PRIORITY_INTERACTIVE); // after IP_TOS, which sets a priority of its own
+            config.setOption(SO_PRIORITY, PRIORITY_INTERACTIVE); // after IP_TOS, which overwrites the priority
             config.setOption(EpollChannelOption.IP_FREEBIND, true);
         } catch (ChannelException e) {
             channel.unsafe().closeForcibly();

@@ -17,7 +17,6 @@ final class OpenEndpoints {
     private final Set<TcpEndpoint> endpoints = ConcurrentHashMap.newKeySet();
     private final Supplier<ConnectionSecurity> securityFactory;
 
-    /** @param securityFactory creates the connection security of each endpoint */
     OpenEndpoints(Supplier<ConnectionSecurity> securityFactory) {
         this.securityFactory = securityFactory;
     }

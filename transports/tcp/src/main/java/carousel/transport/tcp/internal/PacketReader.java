@@ -36,7 +36,7 @@ final class PacketReader {
             }
             int start = in.readerIndex() + Wire.LENGTH_BYTES;
             in.readerIndex(start + length);
-            // A previous user of this shared view may have set it to little endian.
+            // Reset the byte order: Netty reuses this buffer view, and a receiver may have made it little-endian.
             deliver(in.internalNioBuffer(start, length).order(ByteOrder.BIG_ENDIAN));
         }
         if (in.isReadable()) {

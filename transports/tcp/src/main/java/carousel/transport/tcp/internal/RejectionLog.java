@@ -37,7 +37,7 @@ final class RejectionLog {
 
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
 
-    /** More than the causes plus the nodes of a ring. Only addresses in the nodelist reach the key check. */
+    /** The number of rate limiters: one per cause, plus one per nodelist address that presents a wrong key. */
     private static final int MAX_KEYS = 1024;
 
     private final EventLoop loop;
@@ -52,7 +52,7 @@ final class RejectionLog {
     }
 
     /**
-     * Logs a rejection unless it is rate-limited. A wrong key is limited per peer, so that the log names each one.
+     * Logs a rejection unless it is rate-limited. Wrong-key lines are rate-limited per peer, so each peer is named.
      *
      * @param peer the peer's address, or null if it is unknown
      */

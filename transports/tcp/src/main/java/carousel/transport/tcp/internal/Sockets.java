@@ -21,7 +21,7 @@ interface Sockets {
         @Nullable
         ConnectionListener accepted(Connection connection, InetSocketAddress peer);
 
-        /** Notes that a handshake failed because the peer has another key. */
+        /** Reports that a TLS handshake failed because the peer has a different cluster key. */
         void authenticationFailed(InetSocketAddress peer);
     }
 

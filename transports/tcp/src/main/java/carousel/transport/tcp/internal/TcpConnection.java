@@ -112,7 +112,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
             return;
         }
         if (!isPeerTrusted()) {
-            retire(); // the peer's key was dropped during the handshake
+            retire(); // a key change during the handshake invalidated the peer's key
             return;
         }
         int port = Wire.port(greeting);
@@ -150,9 +150,9 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
     // ---- Key changes
 
     /**
-     * Retires the connection if either end uses a key that is no longer valid. A pending handshake is aborted
-     * immediately. An open connection may last as long as the handshake of its replacement, so that a key change does
-     * not interrupt the ring.
+     * Closes the connection if either end uses a cluster key that is no longer valid. A pending handshake is aborted
+     * immediately. An open connection stays until its replacement is open or the handshake timeout has passed, so that
+     * a key change does not interrupt the ring.
      */
     void checkKeys() {
         boolean isValid = ownKey.equals(owner.security().ownKey()) && (!isOpen || isPeerTrusted());
@@ -279,7 +279,7 @@ final class TcpConnection extends ChannelInboundHandlerAdapter implements Connec
         while (cause.getCause() != null && !(cause instanceof SSLException)) {
             cause = cause.getCause();
         }
-        // Netty also reports a connection that was reset during the handshake as an SSLException, but as a plain one.
+        // A reset during the handshake is a plain SSLException in Netty; only its subclasses mean a TLS mismatch.
         if (isOpen || !(cause instanceof SSLHandshakeException || cause instanceof NotSslRecordException)) {
             closeAndNotify(String.valueOf(cause.getMessage()), false);
         } else if (cause instanceof NotSslRecordException) {

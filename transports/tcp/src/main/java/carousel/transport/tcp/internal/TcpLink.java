@@ -29,12 +29,12 @@ final class TcpLink implements TransportLink {
     static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * A live peer answers pings. So a new connection is replaced if nothing arrives from the peer for this long, even
-     * if the kernel still considers it connected.
+     * A new connection is replaced if nothing arrives from the peer for this long, even if the kernel still considers
+     * it connected. A live peer would have answered knet's heartbeats.
      */
     static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** Both ends replace their connections at a key change, and the link stays up for this long without one. */
+    /** How long the link counts as up without a connection after a key change, while both ends reconnect. */
     static final long KEY_CHANGE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final Sockets sockets;
@@ -43,16 +43,16 @@ final class TcpLink implements TransportLink {
     private final InetSocketAddress remoteAddress;
     private final Consumer<TcpLink> whenClosed;
 
-    /** Times either the backoff or the response timeout of the outgoing connection. */
+    /** Restarts the outgoing connection when the retry delay or the response timeout expires. */
     private final LoopTimer timer;
 
     /** The connection that this end has opened or is opening. */
     private @Nullable Connection outgoing;
 
-    /** Replaces an outdated outgoing connection as soon as it is open. */
+    /** The connection being opened after a key change. Once it is open, it replaces the outgoing connection. */
     private @Nullable Connection replacement;
 
-    /** Delays the next attempt to open the replacement. */
+    /** Delays the next attempt to open the replacement connection after a key change. */
     private final LoopTimer replacementDelay;
 
     private boolean isOutgoingOpen;
@@ -68,7 +68,7 @@ final class TcpLink implements TransportLink {
     /** The connection that the peer has opened. */
     private @Nullable Connection incoming;
 
-    /** Whether the last attempt was refused because the peer's port is closed. */
+    /** Whether the last connection attempt was refused because the peer's port is closed. */
     private boolean isRefused;
 
     /** Whether a packet has arrived from the peer since the outgoing connection was started. */
@@ -116,11 +116,11 @@ final class TcpLink implements TransportLink {
         try {
             replacement = attempt.connection = sockets.connect(remoteAddress, attempt);
         } catch (IOException e) {
-            replacementDelay.start(MIN_BACKOFF_NANOS); // until the outdated connection ends
+            replacementDelay.start(MIN_BACKOFF_NANOS); // retry while the old connection lasts
         }
     }
 
-    /** Makes the replacement the outgoing connection, whether or not it is open yet. */
+    /** Makes the connection with the new key the outgoing connection, whether or not it is open yet. */
     private void useReplacement() {
         outgoing = replacement;
         replacement = null;
@@ -194,7 +194,7 @@ final class TcpLink implements TransportLink {
             }
         }
 
-        /** No replacement can succeed, so there is no reason to keep connections with the old key. */
+        /** Closes the connections that use the old key, because the peer has rejected the new one. */
         @Override
         public void keyRejected() {
             if (incoming != null) {
@@ -318,7 +318,7 @@ final class TcpLink implements TransportLink {
         return isOutgoingOpen || incoming != null || isReconnecting || isChangingKey();
     }
 
-    /** Notes a key change, which may end the connections although the peer is healthy. */
+    /** Records a key change, so that the link stays up briefly while its connections are replaced. */
     void expectReconnect() {
         hasKeyChanged = isConnected();
         keyChangeNanos = loop.nanoTime();

@@ -12,7 +12,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 
-/** The transport {@code tcp}. It adds no encryption to that of knet. */
+/** The transport {@code tcp}. It does not encrypt; knet's own encryption applies if it is configured. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE, immediate = true)
 @Capability(namespace = TransportProvider.NAMESPACE, attribute = "name=tcp")
 public final class TcpTransportProvider implements TransportProvider {

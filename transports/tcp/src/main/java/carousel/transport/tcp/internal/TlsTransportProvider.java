@@ -35,7 +35,7 @@ public final class TlsTransportProvider implements TransportProvider {
     private final OpenEndpoints endpoints = new OpenEndpoints(this::newSecurity);
     private final @Nullable LinkKeys initialKeys;
 
-    /** Null until a link needs TLS. */
+    /** A warmed-up TLS instance from which endpoints derive their own. Null until a link needs TLS. */
     private @Nullable CompletableFuture<ClusterTls> template;
 
     /** Creates the transport. Its endpoints get their keys from the link manager. */

@@ -60,7 +60,6 @@ final class Backlog {
         sender.flush();
     }
 
-    /** Drops all queued packets. */
     void close() {
         stopTimer();
         for (Waiting waiting : queue) {

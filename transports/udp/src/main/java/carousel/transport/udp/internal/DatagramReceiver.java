@@ -42,7 +42,7 @@ final class DatagramReceiver extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Runs at the end of every wake-up, even if no packet was read. */
+    /** Lets the error queue check for entries. Netty calls this after every socket wake-up, even without packets. */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         if (errorQueue != null) {

@@ -21,28 +21,28 @@ import org.slf4j.LoggerFactory;
  * <p>A send that fails with the error of another packet ({@link PendingErrors}) is retried immediately.
  */
 final class DatagramSender {
-    /** Maximum number of packets per group in the oldest kernels that support segmentation. */
+    /** The maximum number of packets in one UDP_SEGMENT send (a group), as in the oldest kernels that support it. */
     static final int MAX_SEGMENTS = 64;
 
-    /** The longest UDP payload over IPv6; over IPv4 it could be 20 bytes more. */
+    /** The maximum payload of one UDP_SEGMENT send: 65,535 bytes minus the IPv6 and UDP headers. */
     static final int MAX_GROUP_BYTES = 65_535 - 40 - 8;
 
     /**
      * Packets are flushed early once this many bytes are pending, so that receivers can work while the rest is
-     * produced. The limit is well below the chunk size of the loop's allocator, which would otherwise allocate and free
-     * an extra chunk in every iteration.
+     * produced. The limit is well below the chunk size of the event loop's allocator, which would otherwise allocate
+     * and free an extra chunk in every iteration.
      */
     private static final int FLUSH_BYTES = 256 << 10;
 
     /**
-     * Maximum number of promises kept for reuse. It is enough for one iteration, but limits the memory that stays
-     * allocated after a burst.
+     * The maximum number of {@link PendingSend} objects kept for reuse. It is enough for one event loop iteration, but
+     * limits the memory that stays allocated after a burst.
      */
     private static final int MAX_FREE = 1024;
 
     /**
-     * Maximum number of immediate retries while other packets' errors keep failing a send. After that the packet goes
-     * to the backlog.
+     * The maximum number of immediate retries of a send that fails with ICMP errors caused by other packets. After that
+     * the packet is queued for a delayed retry.
      */
     private static final int MAX_FAILURES = 8;
 
@@ -55,7 +55,7 @@ final class DatagramSender {
     private final Backlog backlog;
     private final LogLimiter lossLog = LogLimiter.every(Duration.ofSeconds(10));
     private final ArrayDeque<PendingSend> free = new ArrayDeque<>();
-    /** Links with an open group, the oldest first. */
+    /** The links that have collected packets not yet passed to the kernel, oldest first. */
     private final ArrayDeque<UdpLink> open = new ArrayDeque<>();
 
     private final Runnable flushTask = this::flush;
@@ -107,7 +107,7 @@ final class DatagramSender {
         scheduleFlush();
     }
 
-    /** Appends packets to the link's open group if they fit. Otherwise writes that group and starts a new one. */
+    /** Adds packets to the link's group for one UDP_SEGMENT send. If they do not fit, writes it and starts another. */
     private void collect(UdpLink link, ByteBuffer packets, int packetSizeBytes) {
         OpenGroup group = link.openGroup();
         if (!group.isEmpty()) {
@@ -143,13 +143,13 @@ final class DatagramSender {
         }
     }
 
-    /** Retries content from the backlog. */
+    /** Resends packets that were queued because the kernel had rejected them. */
     void retry(UdpLink link, ByteBuf content, int packetSizeBytes) {
         link.retried(packetCount(content.readableBytes(), packetSizeBytes));
         write(link, content, packetSizeBytes, false, 0);
     }
 
-    /** Writes all open groups and flushes the channel. */
+    /** Writes the packets collected for all links and flushes the channel. */
     void flush() {
         flushScheduled = false;
         unflushedBytes = 0;
@@ -174,7 +174,7 @@ final class DatagramSender {
         return droppedPackets;
     }
 
-    /** Returns the maximum size in bytes of a group of packets of this size. */
+    /** Returns how many bytes one send can carry if it consists of packets of this size. */
     private int groupBytes(int packetSizeBytes) {
         if (!segmentation) {
             return packetSizeBytes;
@@ -191,7 +191,7 @@ final class DatagramSender {
     }
 
     /** Passes the content to Netty, which releases it. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the pending send is the future
+    @SuppressWarnings("FutureReturnValueIgnored") // the PendingSend promise reports the outcome
     private void write(UdpLink link, ByteBuf content, int packetSizeBytes, boolean fromRejectedGroup, int failures) {
         PendingSend pending = free.poll();
         if (pending == null) {
@@ -300,7 +300,7 @@ final class DatagramSender {
         }
     }
 
-    /** Adds the content to the backlog, or drops it if the backlog is full. */
+    /** Queues packets for a delayed retry, or drops them if that queue is full. */
     private void addToBacklog(UdpLink link, ByteBuf content, int packetSizeBytes) {
         if (!backlog.add(link, content, packetSizeBytes)) {
             drop(link, packetCount(content.readableBytes(), packetSizeBytes));
@@ -309,8 +309,8 @@ final class DatagramSender {
     }
 
     /**
-     * Sends the packets of a rejected group individually. Segmentation was the cause only if the kernel then accepts a
-     * full-size packet; a route that does not accept our source address rejects both.
+     * Sends packets individually after the kernel rejected them as one UDP_SEGMENT send. Segmentation was the cause
+     * only if the kernel then accepts a full-size packet; an invalid source address fails both ways.
      */
     private void resend(UdpLink link, ByteBuf group, int packetSizeBytes) {
         try {

@@ -53,7 +53,7 @@ final class InterfaceMtu {
         if (owner != null || !local.isLoopbackAddress()) {
             return owner;
         }
-        // All of 127.0.0.0/8 is local, but only 127.0.0.1 is listed.
+        // All of 127.0.0.0/8 is local, but the loopback interface lists only 127.0.0.1.
         return NetworkInterface.networkInterfaces()
                 .filter(InterfaceMtu::isLoopback)
                 .findFirst()

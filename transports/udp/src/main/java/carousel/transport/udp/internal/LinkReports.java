@@ -57,7 +57,7 @@ final class LinkReports {
         }
     }
 
-    /** Marks all links to a host as unreachable, regardless of port (knet-wire 6.2: IP only). */
+    /** Marks all links to a host as unreachable. Like libknet, it ignores the port (knet-wire 6.2). */
     void unreachable(InetAddress host, String reason) {
         for (UdpLink link : links) {
             if (link.isTo(host)) {
@@ -66,7 +66,6 @@ final class LinkReports {
         }
     }
 
-    /** Marks one link as unreachable. */
     void unreachable(UdpLink link, String reason) {
         link.errors().unreachable = reason;
         schedule();
@@ -87,7 +86,7 @@ final class LinkReports {
         }
     }
 
-    /** Records the MTU of the local interface towards the host. It is reported together with the rejected packet. */
+    /** Records the local interface's MTU towards a host, for the next report of a packet that was too long. */
     void localMtu(InetAddress host, int mtuBytes) {
         for (UdpLink link : links) {
             if (link.isTo(host)) {
@@ -104,9 +103,7 @@ final class LinkReports {
         loop.execute(() -> reportTooLong(link, packetSizeBytes, mtuBytes));
     }
 
-    /**
-     * Reports a packet that a packet filter rejected. It counts as too long, because some filters reject long packets.
-     */
+    /** Reports a packet that the local firewall dropped. It counts as too long, as some rules drop long packets. */
     void filtered(UdpLink link, int packetSizeBytes) {
         loop.execute(() -> reportTooLong(link, packetSizeBytes, 0));
     }

@@ -14,7 +14,7 @@ final class OpenGroup {
     private int packetSizeBytes;
     private boolean listed;
 
-    /** Returns whether the group is in the sender's list of open groups. A listed group may be empty. */
+    /** Returns whether the sender's list of groups to flush contains this group. A listed group may be empty. */
     boolean isListed() {
         return listed;
     }

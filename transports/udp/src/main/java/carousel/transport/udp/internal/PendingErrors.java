@@ -2,7 +2,7 @@ package carousel.transport.udp.internal;
 
 /** Errors caused by earlier packets that are pending on a socket. They fail its next send, whatever the destination. */
 interface PendingErrors {
-    /** For a socket on which error reporting is not enabled. */
+    /** The instance for a socket without error reporting, which never has pending errors. */
     PendingErrors NONE = new PendingErrors() {
         @Override
         public boolean isInUse() {

@@ -56,7 +56,10 @@ final class PendingSend extends DefaultChannelPromise {
         return packetSizeBytes;
     }
 
-    /** Returns whether this is a full-size packet from a rejected group. If it succeeds, segmentation was the cause. */
+    /**
+     * Returns whether this full-size packet is resent alone after a UDP_SEGMENT send failed. If it succeeds, the kernel
+     * cannot segment.
+     */
     boolean isFromRejectedGroup() {
         return split;
     }

@@ -19,7 +19,7 @@ final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
     /** Maximum number of packets read per wake-up before other channels and timers run. */
     private static final int EPOLL_PACKETS_PER_READ = 256;
 
-    /** Lower for NIO, which reads each datagram of a wake-up into a separate buffer before it delivers them. */
+    /** The packets read per wake-up with NIO. It is low because NIO needs a separate buffer for each of them. */
     private static final int NIO_PACKETS_PER_READ = 8;
 
     private final ByteBufAllocator allocator;

@@ -6,9 +6,9 @@ import java.net.PortUnreachableException;
 
 /** The reasons why the kernel rejects a packet (knet-wire 6.2). */
 enum SendFailure {
-    /** Longer than the interface allows. */
+    /** The packet is longer than the interface allows. */
     TOO_LONG,
-    /** Rejected by a packet filter. It is handled like a packet that is too long, including in path MTU discovery. */
+    /** The local firewall rejected the packet. This is handled like TOO_LONG, including in path MTU discovery. */
     FILTERED,
     /** The peer is unreachable. */
     UNREACHABLE,
@@ -16,7 +16,7 @@ enum SendFailure {
     NO_BUFFER_SPACE,
     /** The request is invalid: segmentation is not supported, or the source address is no longer local. */
     INVALID,
-    /** Anything else; the packet is lost. */
+    /** Any other error. The packet is lost. */
     OTHER;
 
     static final int EMSGSIZE = 90;

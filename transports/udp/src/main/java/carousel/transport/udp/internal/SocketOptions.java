@@ -14,14 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sets the socket options of knet-wire 6.1, except those for error reporting, which {@link ErrorQueue} manages.
+ * Sets libknet's socket options (knet-wire 6.1), except those for error reporting, which {@link ErrorQueue} manages.
  *
  * <p>NIO has no raw socket options, so with NIO an address must exist before it can be bound. On JDK 19 and later, NIO
  * sets the "don't fragment" flag, and the kernel then enforces the path MTU that it knows. On older JDKs the kernel's
  * default path MTU discovery applies.
  */
 final class SocketOptions {
-    /** SO_RCVBUF and SO_SNDBUF. */
+    /** The requested size of the socket's receive and send buffers. */
     static final int BUFFER_BYTES = 8_388_608;
 
     /** Maximum bytes queued in Netty while the socket's send buffer is full. Further packets are dropped. */

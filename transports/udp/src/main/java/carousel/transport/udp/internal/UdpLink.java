@@ -98,7 +98,7 @@ final class UdpLink implements TransportLink {
         return openGroup;
     }
 
-    /** Returns whether the link has packets in the backlog. Later packets must not overtake them. */
+    /** Returns whether the link has packets queued for a retry. Later packets must not overtake them. */
     boolean isWaiting() {
         return waitingPackets > 0;
     }

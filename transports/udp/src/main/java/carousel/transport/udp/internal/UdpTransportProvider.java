@@ -108,8 +108,8 @@ public final class UdpTransportProvider implements TransportProvider {
     }
 
     /**
-     * Applies the current service on the endpoint's loop. The task reads the field when it runs, so the order of the
-     * tasks does not matter.
+     * Passes the current {@link SocketErrors} service to an endpoint, on its event loop. The task reads the field when
+     * it runs, so the order of the tasks does not matter.
      */
     private void applySocketErrors(UdpEndpoint endpoint) {
         if (endpoint.loop().inEventLoop()) {
