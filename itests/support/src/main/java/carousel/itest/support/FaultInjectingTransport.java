@@ -1,6 +1,7 @@
 package carousel.itest.support;
 
 import carousel.api.loop.EventLoop;
+import carousel.api.transport.LinkKeys;
 import carousel.api.transport.TransportEndpoint;
 import carousel.api.transport.TransportLink;
 import carousel.api.transport.TransportListener;
@@ -95,6 +96,11 @@ final class FaultInjectingTransport implements TransportProvider {
         }
 
         @Override
+        public void useKeys(LinkKeys keys) {
+            real().useKeys(keys);
+        }
+
+        @Override
         public void close() {
             links.clear();
             real().close();
@@ -104,6 +110,13 @@ final class FaultInjectingTransport implements TransportProvider {
         public void received(ByteBuffer packet, InetSocketAddress source) {
             if (!isCut(localPlace, network.place(source.getAddress()))) {
                 listener.received(packet, source);
+            }
+        }
+
+        @Override
+        public void authenticationFailed(InetSocketAddress peer) {
+            if (!isCut(localPlace, network.place(peer.getAddress()))) {
+                listener.authenticationFailed(peer);
             }
         }
 
@@ -186,6 +199,11 @@ final class FaultInjectingTransport implements TransportProvider {
         @Override
         public long retriedPackets() {
             return real.retriedPackets();
+        }
+
+        @Override
+        public void reconnect() {
+            real.reconnect();
         }
 
         @Override

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import carousel.api.loop.EventLoop;
+import carousel.api.transport.LinkKeys;
 import carousel.api.transport.TransportEndpoint;
 import carousel.api.transport.TransportLink;
 import carousel.api.transport.TransportListener;
@@ -28,14 +29,14 @@ class FaultInjectingTransportTest {
     private final RecordingTransport real = new RecordingTransport();
     private boolean killed;
     private LoopbackNetwork network;
+    private TransportEndpoint endpoint;
     private TransportLink link;
 
     @BeforeEach
     void open() throws Exception {
         network = LoopbackNetwork.reserve(2, 1);
         FaultInjectingTransport transport = new FaultInjectingTransport(real, network, faults, () -> killed);
-        TransportEndpoint endpoint =
-                transport.open(new DirectLoop(), address(1), TransportSettings.DEFAULT, new RecordingListener());
+        endpoint = transport.open(new DirectLoop(), address(1), TransportSettings.DEFAULT, new RecordingListener());
         link = endpoint.connect(address(2));
     }
 
@@ -106,6 +107,14 @@ class FaultInjectingTransportTest {
         assertEquals(List.of("refused"), events);
     }
 
+    @Test
+    void forwardsKeysReconnectsAndAuthenticationFailures() {
+        endpoint.useKeys(LinkKeys.NONE);
+        link.reconnect();
+        real.listener.authenticationFailed(address(2));
+        assertEquals(List.of("keys", "reconnect", "authentication failed"), events);
+    }
+
     /** Acts as the provider, its endpoint and its link. */
     private final class RecordingTransport implements TransportProvider, TransportEndpoint, TransportLink {
         private TransportListener listener = new RecordingListener();
@@ -153,6 +162,16 @@ class FaultInjectingTransportTest {
         }
 
         @Override
+        public void useKeys(LinkKeys keys) {
+            events.add("keys");
+        }
+
+        @Override
+        public void reconnect() {
+            events.add("reconnect");
+        }
+
+        @Override
         public void close() {
             events.add("closed");
         }
@@ -162,6 +181,11 @@ class FaultInjectingTransportTest {
         @Override
         public void received(ByteBuffer packet, InetSocketAddress source) {
             events.add("received " + packet.remaining());
+        }
+
+        @Override
+        public void authenticationFailed(InetSocketAddress peer) {
+            events.add("authentication failed");
         }
 
         @Override
