@@ -10,8 +10,8 @@ import org.codehaus.plexus.compiler.javac.JavacCompiler;
 import org.codehaus.plexus.compiler.javac.JavaxToolsCompiler;
 
 /**
- * javac with Error Prone and NullAway, loaded once for a whole build. As plugins of javac they would be loaded and warmed up anew for each folder of sources;
- * Plexus' own {@code javac-with-errorprone} cannot load NullAway.
+ * Runs javac with Error Prone and NullAway, loaded once per build. As javac plugins they would be reloaded and warmed
+ * up for each source directory, and Plexus' {@code javac-with-errorprone} cannot load NullAway.
  */
 public final class CheckingCompiler extends JavacCompiler {
     @Override

@@ -39,7 +39,6 @@ final class DebianArchive {
 
     private final Map<String, Item> control = new TreeMap<>();
 
-    /** A file, symbolic link or directory. */
     private sealed interface Item {}
 
     private static final class File implements Item {

@@ -96,7 +96,7 @@ final class DebianPackage {
     private void addScripts() throws IOException {
         for (Path script : list(distribution.resolve("bin"))) {
             String file = fileName(script);
-            boolean isSourced = file.endsWith(".sh"); // Sourced by the other scripts.
+            boolean isSourced = file.endsWith(".sh"); // The other scripts source the .sh files.
             archive.file(
                     HOME + "/bin/" + file,
                     Files.readAllBytes(script),

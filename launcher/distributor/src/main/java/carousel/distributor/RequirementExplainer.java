@@ -30,7 +30,7 @@ final class RequirementExplainer {
     private final Set<String> jdkPackages = new HashSet<>();
     private final Map<Resource, String> unusableReasons = new HashMap<>();
 
-    /** Takes the repository's bundles and the capabilities that are available without any bundle. */
+    /** Creates an explainer. {@code given} are the capabilities that are available without any bundle. */
     RequirementExplainer(List<Resource> bundles, List<Capability> given) {
         this.bundles = bundles;
         this.given = given;

@@ -38,7 +38,7 @@ final class Sbom {
     private final Path distribution;
     private final Map<String, Artifact> artifacts = new TreeMap<>();
 
-    /** Takes the known Maven artifacts. Only those present in the distribution are listed. */
+    /** Creates the SBOM. Of the given Maven artifacts, it lists only those present in the distribution. */
     Sbom(Path distribution, List<Artifact> artifacts) {
         this.distribution = distribution;
         for (Artifact artifact : artifacts) {

@@ -68,7 +68,7 @@ final class LocalMember {
             InetAddress resolved = InetAddress.getByName(address);
             return resolved.isLoopbackAddress() || NetworkInterface.getByInetAddress(resolved) != null;
         } catch (UnknownHostException | SocketException e) {
-            return false; // For example, the name of a machine that does not exist yet.
+            return false; // For example, the host name does not resolve yet.
         }
     }
 
@@ -77,7 +77,7 @@ final class LocalMember {
         try {
             claim.setReuseAddress(false);
             claim.bind(new InetSocketAddress(address, port));
-            // Detects a daemon, or a node that uses the address without a claim.
+            // This bind fails if a Corosync daemon or another node already uses the UDP port.
             new DatagramSocket(new InetSocketAddress(address, port)).close();
             return claim;
         } catch (IOException e) {
@@ -98,7 +98,7 @@ final class LocalMember {
         return member;
     }
 
-    /** Releases the claim so that another node can use the address. */
+    /** Closes the TCP socket that reserves the address, so that another node can use the address. */
     void release() {
         if (claim != null) {
             close(claim);

@@ -35,7 +35,7 @@ final class NettyPreload implements SynchronousBundleListener {
             try {
                 Class.forName(name);
             } catch (ClassNotFoundException | LinkageError e) {
-                // A different Netty version. If the class is really needed, its user reports the error.
+                // Another Netty version may lack this class. If it is needed, its first use reports the error.
                 LoggerFactory.getLogger(Carousel.class).debug("Cannot preload {}", name, e);
             }
         }

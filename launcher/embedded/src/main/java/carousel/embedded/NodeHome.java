@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The resources that a node holds while it runs: its state directory and any claim on its address. */
+/** The resources that a node holds while it runs: its state directory and the socket that reserves its address. */
 final class NodeHome implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Carousel.class);
 
@@ -42,7 +42,7 @@ final class NodeHome implements AutoCloseable {
         return directory;
     }
 
-    /** Holds the claim on the node's address until this object is closed. */
+    /** Keeps the reservation of the node's address until this object is closed. */
     void holdClaim(Closeable claim) {
         address = claim;
     }
@@ -67,7 +67,7 @@ final class NodeHome implements AutoCloseable {
                 Files.deleteIfExists(file);
             }
         } catch (UncheckedIOException e) {
-            throw e.getCause(); // The directory changed during the walk.
+            throw e.getCause(); // The directory changed while it was being deleted.
         }
     }
 }

@@ -32,7 +32,7 @@ public final class BundleIndex {
     private static final String MARKER = "Carousel-Sign";
     private static final String SERVICE_COMPONENT = "Service-Component";
 
-    /** Matches {@code uses} directives. They make up most of a header and only constrain imports, which are omitted. */
+    /** Matches {@code uses} directives. They are long and only affect imports, so the index omits them. */
     private static final String USES = ";uses:=\"[^\"]*\"";
 
     /**
@@ -49,7 +49,7 @@ public final class BundleIndex {
             "Provide-Capability",
             SERVICE_COMPONENT);
 
-    /** The framework itself, and the jars that are used directly from the class path. */
+    /** The jars that are not installed as bundles: the framework, and those used directly from the class path. */
     private static final Set<String> EXCLUDED =
             Set.of("org.apache.felix.framework", "slf4j.api", "carousel.framework", "carousel.logging");
 
@@ -153,16 +153,13 @@ public final class BundleIndex {
         index.getEntries().put(symbolicName, kept);
     }
 
-    /**
-     * Returns the bundle's first class as its marker. Skips descriptors such as module-info, which other jars also
-     * have.
-     */
+    /** Returns a class whose presence identifies the bundle. Skips module-info and the like, which other jars have. */
     private static String marker(JarFile jar) throws IOException {
         return jar.stream()
                 .map(JarEntry::getName)
                 .filter(name ->
                         name.endsWith(".class") && !name.startsWith("META-INF/") && !name.endsWith("-info.class"))
-                .filter(name -> !name.startsWith("carousel/text/")) // Many bundles have a copy of these.
+                .filter(name -> !name.startsWith("carousel/text/")) // Many bundles embed this package.
                 .sorted()
                 .findFirst()
                 .orElseThrow(() -> new IOException(jar.getName() + " is a bundle without a class"));

@@ -28,11 +28,11 @@ public final class LoopbackNetwork implements AutoCloseable {
     public static final Map<String, String> LINK_KEYS =
             Map.of("mcastport", Integer.toString(PORT), "knet_ping_interval", "100", "knet_ping_timeout", "400");
 
-    /** Lower blocks are left free for manually chosen addresses. */
+    /** The lowest second octet that a cluster may reserve. Lower ones are left for manually chosen addresses. */
     private static final int FIRST_BLOCK = 64;
 
     private static final int BLOCKS = 190;
-    /** The offset of the first satellite address in a block, after the addresses of links. */
+    /** The offset of the first satellite node's address in the cluster's /16 block, after the link addresses. */
     private static final int FIRST_SATELLITE = 16 * 256 + 1;
 
     private static final int LOOPBACK = 127;
@@ -50,7 +50,7 @@ public final class LoopbackNetwork implements AutoCloseable {
     }
 
     /**
-     * Reserves a block whose addresses are all free.
+     * Reserves a {@code 127.BLOCK.0.0/16} range in which all of the cluster's addresses are free.
      *
      * @param nodes the highest node id
      * @throws IOException if no block is free
@@ -122,7 +122,7 @@ public final class LoopbackNetwork implements AutoCloseable {
         return link < MAX_LINKS && node >= 1 && node <= MAX_NODE_ID ? new Place(node, link) : null;
     }
 
-    /** Releases the block. */
+    /** Releases the cluster's address range, so that another cluster can reserve it. */
     @Override
     public void close() {
         reservation.close();

@@ -126,7 +126,6 @@ public final class NodeFramework {
         return node;
     }
 
-    /** Finds the framework implementation on the class path. */
     private static ConnectFrameworkFactory factory() {
         return ServiceLoader.load(ConnectFrameworkFactory.class, NodeFramework.class.getClassLoader())
                 .findFirst()
@@ -192,13 +191,13 @@ public final class NodeFramework {
         }
         exitStatus.compareAndSet(NO_STATUS, status);
         try {
-            framework.stop(); // Does not block.
+            framework.stop(); // This call does not block.
         } catch (BundleException e) {
             errors.add("The framework failed to stop: " + e.getMessage());
         }
     }
 
-    /** Rereads the configuration to get the error for the caller's exception. The node itself has only logged it. */
+    /** Finds out why the node exited by rereading its configuration, because the node only logs such errors. */
     private void findFailureReason() {
         ConfigurationReader reader = new NodeServices(this::context).find(ConfigurationReader.class);
         if (reader == null) {

@@ -176,7 +176,7 @@ final class BundleInstaller {
         List<Bundle> bundles = new ArrayList<>();
         for (Path jar : jars) {
             try {
-                // Returns the existing bundle if the prepared cache has it.
+                // If the bundle is already in the prebuilt framework cache, this returns it.
                 Bundle bundle = context.installBundle(location(jar));
                 if (bundle.getSymbolicName() == null) {
                     bundle.uninstall();
@@ -202,7 +202,7 @@ final class BundleInstaller {
         return "reference:" + jar.toUri();
     }
 
-    /** Uninstalls bundles that are in the prepared cache but no longer in the directory. */
+    /** Uninstalls bundles that are in the prebuilt framework cache but no longer in the distribution. */
     private void uninstallOthers(List<Path> jars) {
         Set<String> wanted = jars.stream().map(BundleInstaller::location).collect(Collectors.toSet());
         for (Bundle bundle : context.getBundles()) {

@@ -60,7 +60,7 @@ final class LoadAwareClock implements LongSupplier {
      */
     static boolean hasWork(String line) {
         char state = line.charAt(line.lastIndexOf(')') + 2);
-        // Thread names are truncated to 15 bytes.
+        // Linux truncates the name "C2 CompilerThread" to 15 bytes.
         return (state == 'R' || state == 'D') && !line.contains(" CompilerThre)");
     }
 
@@ -93,7 +93,7 @@ final class LoadAwareClock implements LongSupplier {
                     busy++;
                 }
             }
-            return busy > 1; // The calling thread is always one of them.
+            return busy > 1; // The calling thread always counts as busy.
         }
 
         private static boolean isBusy(Path file) {

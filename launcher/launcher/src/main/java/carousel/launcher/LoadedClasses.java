@@ -22,7 +22,6 @@ final class LoadedClasses {
 
     private LoadedClasses() {}
 
-    /** Links every bundle class that the log lists. */
     static void link(BundleContext context, Path log) {
         Map<String, Bundle> bundles = new HashMap<>();
         for (Bundle bundle : context.getBundles()) {

@@ -61,7 +61,6 @@ record NodeArguments(
               255  another node killed this one
             """;
 
-    /** The action that the command line requests. */
     enum Request {
         RUN,
         HELP,

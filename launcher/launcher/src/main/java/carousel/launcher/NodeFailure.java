@@ -22,7 +22,7 @@ final class NodeFailure extends Exception {
     /** Another node uses the state directory. This is Corosync's status for a daemon that is already running. */
     static final int BUSY = 18;
 
-    /** The state directory or the distribution's directory is unusable. Corosync uses this status for the former. */
+    /** The status for an unusable state directory, as in Corosync. Also used for an unusable distribution. */
     static final int STATE_DIRECTORY = 16;
 
     private final int exitStatus;

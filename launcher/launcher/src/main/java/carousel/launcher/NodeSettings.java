@@ -63,7 +63,7 @@ record NodeSettings(
         }
         all.put(Constants.FRAMEWORK_STORAGE, cache(work).toString());
         all.replace("felix.fileinstall.tmpdir", state + "/tmp", work + "/tmp");
-        // The component runtime keeps the descriptors that it has read in the cache, and finds them in a prepared one.
+        // Let Declarative Services cache parsed component descriptors, so that a prebuilt bundle cache includes them.
         all.put("ds.cache.metadata", "true");
         return all;
     }
@@ -73,7 +73,7 @@ record NodeSettings(
         return work.resolve("cache");
     }
 
-    /** Returns the cache that {@code carousel-archive} has prepared, or null if it is missing or out of date. */
+    /** Returns the bundle cache that {@code carousel-archive} has prebuilt, or null if it is missing or outdated. */
     @Nullable
     Path preparedCache() {
         String directory = System.getProperty("carousel.bundle-cache");

@@ -26,7 +26,7 @@ final class OverflowDirectory {
     private final List<Path> parents;
     private @Nullable Path directory;
 
-    /** Uses the first of the parent directories that has free space. */
+    /** Creates an instance that will put the directory into the first of {@code parents} that has free space. */
     OverflowDirectory(Path state, List<Path> parents) {
         this.link = state.resolve("overflow");
         this.parents = parents;
@@ -66,7 +66,7 @@ final class OverflowDirectory {
         throw new IOException("No space left on device, and none of " + parents + " is writable and has free space");
     }
 
-    /** Removes the directory of this process, or that of an earlier process. */
+    /** Deletes the overflow directory and its link, even if an earlier process created them. */
     synchronized void remove() throws IOException {
         Path known = directory;
         directory = null;
@@ -79,7 +79,7 @@ final class OverflowDirectory {
         }
     }
 
-    /** After a reboot, another user may have created something of the same name. */
+    /** Returns whether this user created the directory. After a reboot, another user may have taken its name. */
     private boolean isOwn(Path candidate) throws IOException {
         return String.valueOf(candidate.getFileName()).startsWith(PREFIX)
                 && Files.isDirectory(candidate, LinkOption.NOFOLLOW_LINKS)

@@ -46,7 +46,7 @@ final class Readiness {
                 stateDirectory.delete("ready");
             }
         } catch (IOException e) {
-            LOGGER.error("Cannot update the file ready in {}: {}", stateDirectory.path(), NodeFailure.reason(e));
+            LOGGER.error("Cannot update the file {}/ready: {}", stateDirectory.path(), NodeFailure.reason(e));
         }
     }
 }

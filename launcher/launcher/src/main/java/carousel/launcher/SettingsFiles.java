@@ -73,7 +73,7 @@ final class SettingsFiles {
         }
     }
 
-    /** The node's own properties are filled in later, so that values can be compared with those of an earlier version. */
+    /** Resolves a {@code ${name}} reference. The node's own stay unexpanded, to compare with earlier defaults. */
     private static @Nullable String property(String name) {
         return name.matches("carousel\\.(home|etc|deploy|state|conf|node)")
                 ? "${" + name + "}"

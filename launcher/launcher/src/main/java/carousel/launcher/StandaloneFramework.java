@@ -81,7 +81,7 @@ final class StandaloneFramework {
             ServiceReference<IntConsumer> exit = node.registerExit(context);
             context.registerService(
                     LongSupplier.class, loadAwareNanos, FrameworkUtil.asDictionary(Map.of("carousel.time", "own")));
-            // The watchdog stays armed if the status is not 0.
+            // Publish the exit status, because the watchdog service leaves the device armed if it is not 0.
             context.registerService(
                     IntSupplier.class,
                     node.exitStatus::get,
@@ -203,7 +203,7 @@ final class StandaloneFramework {
         exit(failure.exitStatus());
     }
 
-    /** Returns whether the engine is active. It acquires the exit service once all its dependencies are present. */
+    /** Returns whether the engine is active, which it shows by using the exit service. */
     private static boolean isUsedByEngine(ServiceReference<IntConsumer> exit) {
         Bundle[] users = exit.getUsingBundles();
         return users != null
@@ -226,7 +226,7 @@ final class StandaloneFramework {
     private void exit(int status) {
         exitStatus.compareAndSet(0, status);
         try {
-            framework.stop(); // Does not block.
+            framework.stop(); // This call does not block.
         } catch (BundleException e) {
             LOGGER.error("the OSGi framework failed to stop: {}", BundleInstaller.reason(e));
         }

@@ -20,10 +20,10 @@ import org.slf4j.LoggerFactory;
 final class StateDirectory implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
 
-    /** The framework's cache needs a few MiB, including deployed bundles, and competes with the log and flight data. */
+    /** With less free space, the bundle cache (a few MiB) goes elsewhere, to leave space for logs and crash dumps. */
     private static final long MIN_FREE_BYTES = 16 << 20;
 
-    /** More than a bundle takes in the framework's cache. */
+    /** The size of the test file that detects a full disk. It exceeds what one bundle takes in the bundle cache. */
     private static final int PROBE_BYTES = 64 * 1024;
 
     private final Path path;
@@ -38,7 +38,6 @@ final class StateDirectory implements AutoCloseable {
         this.overflow = new OverflowDirectory(path, OverflowDirectory.defaultParents());
     }
 
-    /** Acquires the directory without an additional PID file. */
     static StateDirectory acquire(Path path) throws NodeFailure {
         return acquire(path, null);
     }
@@ -103,16 +102,16 @@ final class StateDirectory implements AutoCloseable {
         return path;
     }
 
-    /** The lock is what excludes a second node, so the node can run without this file. */
+    /** Writes the file {@code pid}. A failure is only logged, because the lock file is what excludes a second node. */
     private void writePid() {
         try {
             write("pid", ProcessHandle.current().pid() + "\n");
         } catch (IOException e) {
-            LOGGER.warn("The file pid in {} cannot be written: {}", path, NodeFailure.reason(e));
+            LOGGER.warn("The file {}/pid cannot be written: {}", path, NodeFailure.reason(e));
         }
     }
 
-    /** Writes a small file atomically. On a full disk, the file becomes a symbolic link into the overflow directory. */
+    /** Writes a small file atomically. On a full disk, writes it to the {@link OverflowDirectory} and links to it. */
     void write(String name, String content) throws IOException {
         Path next = path.resolve("." + name);
         Files.deleteIfExists(next);

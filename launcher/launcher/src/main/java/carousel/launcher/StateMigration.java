@@ -33,7 +33,7 @@ final class StateMigration {
 
     private StateMigration() {}
 
-    /** Migrates the old state if this is the unit's state directory. A failure is logged, and the next start retries. */
+    /** Migrates the old state if the node uses {@code /var/lib/corosync}. Logs a failure; the next start retries. */
     static void runFor(Path stateDirectory) {
         try {
             if (Files.isDirectory(OLD_DIRECTORY)
@@ -73,8 +73,7 @@ final class StateMigration {
         }
         Path target = to.resolve(name);
         long current = number(read(target, lengthBytes));
-        // The administrator may have lowered the expected votes under a later version. A daemon creates the file with
-        // 0.
+        // Keep newer expected votes, which the administrator may have lowered. Corosync's initial 0 does not count.
         boolean isSuperseded = name.equals(EXPECTED_VOTES)
                 && current > 0
                 && Files.getLastModifiedTime(target).compareTo(Files.getLastModifiedTime(source)) > 0;
@@ -86,7 +85,7 @@ final class StateMigration {
         write(record, old);
     }
 
-    /** A missing or short file counts as zero, as it does for the node. */
+    /** Reads a state file. A missing or short file yields zeros, which is how the node interprets it too. */
     private static byte[] read(Path file, int lengthBytes) throws IOException {
         if (!Files.isRegularFile(file) || Files.size(file) < lengthBytes) {
             return new byte[lengthBytes];

@@ -24,7 +24,7 @@ final class TemporaryDirectory {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
     private static final String PROPERTY = "java.io.tmpdir";
 
-    /** Newer JDKs ignore a change of {@link #PROPERTY}, and JNA prefers the user's home directory to it. */
+    /** Set for each library, because newer JDKs ignore changes of java.io.tmpdir and JNA prefers the home directory. */
     private static final List<String> LIBRARY_PROPERTIES =
             List.of("jna.tmpdir", "io.netty.native.workdir", "ZstdTempFolder");
 
@@ -35,7 +35,7 @@ final class TemporaryDirectory {
 
     private TemporaryDirectory() {}
 
-    /** Sets the system properties. Call this before any library is loaded. */
+    /** Points the temporary-directory properties to a usable directory. Call before any native library is loaded. */
     static void choose(Path state, Path home) {
         List<Path> candidates = new ArrayList<>(
                 List.of(Path.of(System.getProperty(PROPERTY)), state, Path.of("/dev/shm"), Path.of("/run")));
@@ -74,7 +74,7 @@ final class TemporaryDirectory {
 
     /** Returns why native code cannot be unpacked to a directory and run there, or null if it can. */
     static @Nullable String problem(Path directory) {
-        // Files.createTempFile would make the JDK cache the old value of the property.
+        // Avoid Files.createTempFile, which would make the JDK cache the old value of java.io.tmpdir.
         Path probe = directory.resolve(".carousel-" + ProcessHandle.current().pid() + "-" + System.nanoTime());
         try (FileChannel file = FileChannel.open(
                 probe,

@@ -10,7 +10,7 @@ import picocli.CommandLine.IVersionProvider;
 
 /** The version of the distribution, which the build writes into the file {@code VERSION} next to the launcher's jar. */
 public final class Version implements IVersionProvider {
-    /** See {@code cnf/build-version} for the format. */
+    /** Extracts the git commit from a version string. {@code cnf/build-version} defines the format. */
     private static final Pattern COMMIT = Pattern.compile("\\+git\\d+\\.\\d+\\.\\d+\\.([0-9a-f]+)(\\.dirty)?");
 
     /** Returns the version and its commit. Outside a distribution, returns the jar's version, or {@code unknown}. */

@@ -133,7 +133,7 @@ public final class CheckCommand {
         CorosyncConfigurationReader.requireProviders(options.file(), missing.errors());
     }
 
-    /** Reports what a start rejects although {@code corosync -t} accepts it. */
+    /** Warns about problems that would prevent the node from starting although {@code corosync -t} accepts them. */
     private void checkStart(CheckOptions options, ClusterConfiguration accepted) {
         try {
             reader.read(options.file(), options.node());

@@ -56,7 +56,7 @@ record CheckOptions(
                 case "--etc" -> etc = directory(argument, rest);
                 case "--deploy" -> deploy = directory(argument, rest);
                 case "--state" -> state = path(value(argument, rest)).toAbsolutePath();
-                // "carousel-node -t" passes on its whole command line.
+                // Accepted and ignored, because "carousel-node -t" passes its whole command line to this program.
                 case "--process-name" -> value(argument, rest);
                 default -> {
                     if (argument.startsWith("-")) {

@@ -57,7 +57,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
     private final Path authkey;
     private final NameLookup lookup = new NameLookup(this::hostNames, NameLookup.TIMEOUT_MILLIS);
 
-    /** The C library's resolver. The JVM's is used while this is null. */
+    /** The C library's host name resolver. While this is null, the JVM's resolver is used. */
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
@@ -70,13 +70,10 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
     private final List<String> cryptoModels = new CopyOnWriteArrayList<>();
     private final List<String> compressionModels = new CopyOnWriteArrayList<>();
 
-    /**
-     * Whether the node runs knet, which uses the crypto and compression models. A satellite has the same {@code totem}
-     * section as the ring but needs no models.
-     */
+    /** Whether crypto and compression models are required: true with knet links, false on a satellite node. */
     private volatile boolean needsModels;
 
-    /** Null in {@code carousel check}, which runs without a framework. */
+    /** Null in {@code carousel check}, which runs without an OSGi framework. */
     private volatile @Nullable BundleContext context;
 
     /** Creates a reader for the local machine. */
@@ -154,7 +151,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
     }
 
     void unbindLinkManager(ServiceReference<KnetFactory> factory) {
-        // The node still needs the models while the knet bundle is being replaced.
+        // Keep requiring the crypto and compression models while the knet bundle is being replaced.
     }
 
     /** Rejects a configuration from now on if no bundle offers its crypto or compression model. */
@@ -184,7 +181,7 @@ public final class CorosyncConfigurationReader implements ConfigurationReader {
         }
     }
 
-    /** Throws if there are messages about missing providers. A starting node then waits for the bundles in deploy and tries once more. */
+    /** Throws if a provider is missing. A starting node then waits for hot-deployed bundles and retries once. */
     static void requireProviders(Path file, List<String> missing) throws ConfigurationException {
         Problems problems = new Problems(file.toString());
         missing.forEach(problems::awaitingProvider);

@@ -8,13 +8,13 @@ import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.wiring.BundleRevision;
 
 /**
- * Finds the models of bundles that are about to start. A refresh restarts bundles in any order, so the node may start again before a provider has
- * registered its service.
+ * Finds the crypto and compression models of bundles that are about to start. An OSGi refresh restarts bundles in any
+ * order, so the node may restart before a provider has registered its service.
  */
 final class InstalledModels {
     private InstalledModels() {}
 
-    /** Returns the models that the bundles which are marked as started declare in a namespace. */
+    /** Returns the model names that bundles marked as started declare in an OSGi capability namespace. */
     static List<String> in(BundleContext context, String namespace) {
         List<String> models = new ArrayList<>();
         for (Bundle bundle : context.getBundles()) {
@@ -34,7 +34,7 @@ final class InstalledModels {
         try {
             return level.isPersistentlyStarted();
         } catch (IllegalArgumentException | IllegalStateException e) {
-            return false; // It has been uninstalled in the meantime.
+            return false; // The bundle has been uninstalled in the meantime.
         }
     }
 }

@@ -37,7 +37,7 @@ final class ParsedFile {
         key = crypto == null ? CryptoConfiguration.optionalKey(keys, authkey) : ClusterSecret.of(crypto.key());
     }
 
-    /** Returns the cluster key, which is also read for an unencrypted ring. */
+    /** Returns the cluster key. It is read even if the ring is unencrypted, for TLS links and satellites. */
     ClusterSecret key() {
         return key;
     }

@@ -124,7 +124,7 @@ public final class ClusterConsole {
         feed.closeStreams();
     }
 
-    /** Streams views to a page. The first view is sent without waiting for the next tick. */
+    /** Streams cluster views to an open browser page. The first view is sent without waiting for the next poll. */
     void stream(OutputStream page, BooleanSupplier wanted) throws IOException, InterruptedException {
         feed.stream(page, wanted, poller::publishSoon);
     }

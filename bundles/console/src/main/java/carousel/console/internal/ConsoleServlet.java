@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Serves the page's static files and the endpoints under {@code /api}. */
-@SuppressWarnings("serial") // a whiteboard servlet is never serialized
+@SuppressWarnings("serial") // this servlet is never serialized
 final class ConsoleServlet extends HttpServlet {
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
     private static final int MAX_BODY_BYTES = 8192;

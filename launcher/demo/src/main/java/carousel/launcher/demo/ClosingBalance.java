@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The demo's final check after the customers have stopped: whether all running nodes have applied every operation that
- * was submitted on one of them.
+ * The demo's final check, after the simulated bank customers have stopped: whether all running nodes have applied every
+ * operation that was submitted on any of them.
  *
  * @param settled whether there is nothing left to wait for
  * @param text the result to display

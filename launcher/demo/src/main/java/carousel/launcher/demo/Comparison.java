@@ -12,7 +12,6 @@ import java.util.stream.Collectors;
  * @param text the result to display
  */
 record Comparison(Verdict verdict, String text) {
-    /** The result of a comparison. */
     enum Verdict {
         EQUAL,
         DIFFERENT,

@@ -30,10 +30,10 @@ public final class DemoCommand implements Callable<Integer> {
     private static final long POLL_MILLIS = 500;
     private static final int FAILED = 1;
 
-    /** On a busy machine, the nodes need several seconds after forming a ring to synchronise the account. */
+    /** How long to wait for the first account balance. On a busy machine, synchronising it takes several seconds. */
     private static final long FIRST_BALANCE_MILLIS = 60_000;
 
-    /** Operations that wait for the token or for a new ring complete within a few token timeouts. */
+    /** How long to wait at exit for pending account operations, which complete within a few token timeouts. */
     private static final long CLOSING_MILLIS = 10_000;
 
     @Option(
@@ -71,7 +71,7 @@ public final class DemoCommand implements Callable<Integer> {
             ring.start(home);
             show(ring);
         } catch (IOException e) {
-            if (end.getCount() > 0) { // Otherwise the shutdown caused the failure.
+            if (end.getCount() > 0) { // Failures caused by the shutdown are not reported.
                 status = FAILED;
                 terminal.restore(); // Leave the alternate screen first, or the message would vanish with it.
                 System.err.println("carousel-demo: " + e.getMessage());
@@ -141,7 +141,7 @@ public final class DemoCommand implements Callable<Integer> {
             ended |= seconds != null && System.nanoTime() - endNanos >= 0;
         }
         ClosingBalance closing = close(watches);
-        boolean waited = end.getCount() > 0; // After Ctrl-C, pending operations were not awaited.
+        boolean waited = end.getCount() > 0; // False if Ctrl-C cut the wait for pending operations short.
         end.countDown();
         terminal.restore();
         if (waited || closing.settled()) {
@@ -154,7 +154,7 @@ public final class DemoCommand implements Callable<Integer> {
         return type == null || type.isEmpty() || type.startsWith("dumb");
     }
 
-    /** Stops the customers and waits for the account to settle. Returns its current state on timeout or Ctrl-C. */
+    /** Stops the simulated customers and waits for pending operations. Returns early on timeout or Ctrl-C. */
     private ClosingBalance close(List<NodePoller> watches) throws InterruptedException {
         watches.forEach(NodePoller::stopCustomers);
         long beginNanos = System.nanoTime();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class DemoKeys {
     static final String HELP = "k kill a node  c cut a link  p isolate a node  h heal all  q quit";
 
-    /** Ctrl-C on a {@link DemoTerminal}. */
+    /** The character that Ctrl-C produces, because {@link DemoTerminal} disables the signal. */
     private static final char INTERRUPT = 3;
 
     private final BlockingQueue<Character> keys = new LinkedBlockingQueue<>();

@@ -105,7 +105,7 @@ final class DemoTerminal implements DemoView {
             }
             opened.close();
         } catch (IOException | IOError e) {
-            return; // The terminal has closed, or Ctrl-C was already a signal again and interrupted stty.
+            return; // The terminal has closed, or a Ctrl-C killed the stty process that was restoring it.
         }
     }
 }

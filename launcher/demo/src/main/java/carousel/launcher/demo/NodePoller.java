@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Polls the state of one node across restarts. After each start, it first installs the savings sample. */
+/** Polls the state of one node across restarts. After each start, installs the savings account sample bundle. */
 final class NodePoller {
     private static final long POLL_MILLIS = 500;
     private static final int CUSTOMERS_PER_SECOND = 20;
@@ -35,7 +35,6 @@ final class NodePoller {
         thread.start();
     }
 
-    /** Returns the latest report. */
     NodeReport report() {
         return report;
     }

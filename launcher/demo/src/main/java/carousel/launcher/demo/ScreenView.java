@@ -42,7 +42,7 @@ final class ScreenView implements DemoView {
 
     @Override
     public void show(List<NodeReport> reports, Comparison comparison) {
-        Size size = terminal.getSize(); // Call this once, because each call runs stty.
+        Size size = terminal.getSize(); // Query the size only once, because each call runs stty.
         int width = size.getColumns() > 0 ? size.getColumns() : DEFAULT_WIDTH;
         int height = size.getRows() > 0 ? size.getRows() : DEFAULT_HEIGHT;
         List<AttributedString> lines = new ArrayList<>();

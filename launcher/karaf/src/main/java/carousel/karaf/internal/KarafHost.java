@@ -33,7 +33,7 @@ public final class KarafHost implements BundleActivator {
         context.registerService(IntConsumer.class, exit, FrameworkUtil.asDictionary(Map.of("carousel.exit", true)));
     }
 
-    /** Sets a default as a system property. A running framework's properties are fixed, but it falls back on these. */
+    /** Sets a framework property default as a system property, which a running framework falls back on. */
     private static void setDefault(BundleContext context, String property, String value) {
         if (context.getProperty(property) == null) {
             System.setProperty(property, value);

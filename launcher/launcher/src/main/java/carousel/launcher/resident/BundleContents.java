@@ -45,7 +45,7 @@ final class BundleContents {
         }
     }
 
-    @SuppressWarnings("unchecked") // the method's declared type
+    @SuppressWarnings("unchecked") // getContentPath() is declared to return List<Content>
     private static List<Content> contentPath(BundleRevision revision) throws ReflectiveOperationException {
         Method method = BundleRevisionImpl.class.getDeclaredMethod("getContentPath");
         method.setAccessible(true);

@@ -16,7 +16,7 @@ final class ClassPath {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
     private static final String SUFFIX = ".class";
 
-    /** These packages hold other programs or nothing that a node runs. */
+    /** Jar entries with these prefixes are not preloaded, because a running node never uses them. */
     private static final List<String> UNUSED =
             List.of("META-INF/", "carousel/launcher/shell/", "carousel/launcher/jar/");
 
@@ -38,7 +38,7 @@ final class ClassPath {
 
     private static void loadJarOf(Class<?> member) throws IOException, URISyntaxException {
         ClassLoader loader = member.getClassLoader();
-        // The loader opens its jars one at a time, when a search reaches them. This search reaches all of them.
+        // Make the class loader open all its jars now. It opens them lazily, and this search visits every one.
         var unusedManifests = Collections.list(loader.getResources(JarFile.MANIFEST_NAME));
         File file = new File(
                 member.getProtectionDomain().getCodeSource().getLocation().toURI());

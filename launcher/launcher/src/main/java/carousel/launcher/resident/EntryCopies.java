@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  * takes less than half the memory and most of them are never used. Immutable and thread-safe.
  */
 final class EntryCopies {
-    /** One bundle must not take the direct memory that the node needs for messages. */
+    /** The limit per bundle, so that no bundle takes the direct memory that the node needs for messages. */
     private static final int MAX_BYTES = 32 << 20;
 
     private static final int MAX_RESOURCE_BYTES = 256 << 10;
 
-    /** Native libraries are unpacked once, while their bundle starts, and most are for other platforms. */
+    /** Native libraries are not copied: they are read only once, at startup, and most are for other platforms. */
     private static final List<String> NATIVE_SUFFIXES = List.of(".so", ".dll", ".dylib", ".jnilib", ".a");
 
     // Sizes and offsets of the ZIP format (APPNOTE 4.3.7, 4.3.12 and 4.3.16).
@@ -51,7 +51,7 @@ final class EntryCopies {
 
     private record Entry(int offset, int storedBytes, int sizeBytes, boolean deflated) {}
 
-    /** An entry in the file; its offset is that of the local header. */
+    /** A jar entry as listed in the ZIP central directory. Its offset is that of its local header. */
     private record Listed(String name, Entry entry) {}
 
     private final ByteBuffer data;
@@ -106,7 +106,7 @@ final class EntryCopies {
         return listed;
     }
 
-    /** Reads each run of wanted entries, with their local headers, in one call. */
+    /** Copies the wanted entries into memory. Adjacent entries are read in one call, with their local headers. */
     private static EntryCopies copy(FileChannel channel, List<Listed> listed, int endOffset) throws IOException {
         int count = listed.size();
         int[] offsets = new int[count + 1];
@@ -141,7 +141,7 @@ final class EntryCopies {
         return new EntryCopies(data, entries);
     }
 
-    /** Copies from any content, uncompressed. */
+    /** Copies the entries of any bundle content into memory, uncompressed. */
     static EntryCopies of(Content content) throws IOException {
         List<byte[]> parts = new ArrayList<>();
         Map<String, Entry> entries = new HashMap<>();

@@ -38,7 +38,7 @@ final class JdkClasses {
             "jdk/internal/ref",
             "sun/security/jca");
 
-    /** The beginnings of class names in other packages. */
+    /** By package, the name prefixes of the classes to preload from packages that are not loaded completely. */
     private static final Map<String, List<String>> PARTS_OF_PACKAGES = Map.ofEntries(
             Map.entry(
                     "com/sun/crypto/provider",
@@ -81,15 +81,15 @@ final class JdkClasses {
         NATIVE_CLASSES.forEach(name -> load(name, true));
     }
 
-    /** Loads the classes, and makes the JDK read the settings that it would otherwise read at a reload. */
+    /** Preloads the JDK classes, and makes the JDK read the files that it would otherwise read at a config reload. */
     static void load() {
         try {
             Path file = Path.of(System.getProperty("java.home"), "lib", "modules");
             for (String name : ModuleImage.read(file).classes("java.base", JdkClasses::isUsed)) {
                 load(name, false);
             }
-            var unusedRules = ZoneId.systemDefault().getRules(); // tzdb.dat and /etc/localtime
-            var unusedCipher = Cipher.getInstance("AES/CBC/NoPadding"); // java.security, the policy and the providers
+            var unusedRules = ZoneId.systemDefault().getRules(); // reads tzdb.dat and /etc/localtime
+            var unusedCipher = Cipher.getInstance("AES/CBC/NoPadding"); // reads the security settings and providers
         } catch (IOException | GeneralSecurityException | RuntimeException | LinkageError e) {
             LOGGER.warn("The JDK is not loaded in advance, so a stalled disk may stop the node: {}", e.toString());
         }
@@ -107,7 +107,7 @@ final class JdkClasses {
         return false;
     }
 
-    /** The verifier loads every exception that a method catches. */
+    /** Returns whether this is an exception class. The bytecode verifier loads every one that a method catches. */
     private static boolean isThrowable(String name) {
         return name.endsWith("Exception") || name.endsWith("Error");
     }

@@ -29,12 +29,12 @@ final class MappedFiles {
     private static final int HEXADECIMAL = 16;
     private static final int CHUNK_BYTES = 64 << 10;
 
-    /** A larger mapping holds data, for example all locales of the system. */
+    /** Larger mappings are skipped, because they hold data such as the system's locale archive, not code. */
     private static final long MAX_MAPPING_BYTES = 96 << 20;
 
     /**
-     * The modules that a running node uses. This includes those of other threads than the event loop: a thread that
-     * waits for a page of the JDK cannot reach a safepoint, so the next garbage collection would stop all threads.
+     * The JDK modules that any thread of a running node uses, not only the event loop: a thread that waits for a page
+     * of the JDK cannot reach a safepoint, so the next garbage collection would stop all threads.
      */
     private static final Set<String> MODULES = Set.of(
             "java.base",

@@ -32,7 +32,7 @@ final class MemoryContent implements Content {
         return new MemoryContent(original, copies == null ? EntryCopies.of(original) : copies);
     }
 
-    /** Returns null if the file cannot be copied as it is, or an upgrade has replaced it since Felix opened it. */
+    /** Copies a jar's entries still compressed. Returns null if that fails or an upgrade has replaced the file. */
     private static @Nullable EntryCopies compressedCopies(JarContent jar) {
         try {
             EntryCopies copies = EntryCopies.ofJar(jar.getFile().toPath());
@@ -50,7 +50,7 @@ final class MemoryContent implements Content {
         return bytes != null || isAbsentClass(name) ? bytes : original.getEntryAsBytes(name);
     }
 
-    /** All classes are copied, so a search for any other class need not ask a directory on the disk. */
+    /** Returns whether an entry that is not in memory cannot be on disk either. That holds for all class files. */
     private static boolean isAbsentClass(String name) {
         return name.endsWith(".class");
     }

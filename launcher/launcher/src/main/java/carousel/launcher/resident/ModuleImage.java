@@ -117,7 +117,7 @@ final class ModuleImage {
         return names;
     }
 
-    /** For the few strings that many resources share. */
+    /** Returns a string from the string table and caches it. Use only for strings that many resources share. */
     private String knownString(long offset) {
         return knownStrings.computeIfAbsent(offset, absent -> string(strings, absent.intValue()));
     }

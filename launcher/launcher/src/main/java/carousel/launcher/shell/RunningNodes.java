@@ -27,7 +27,7 @@ final class RunningNodes {
         return startAdvice(System.getProperty("carousel.home"), COPIED_UNIT);
     }
 
-    /** Recommends the service if the distribution is the package's, or if the given unit starts it. */
+    /** Recommends systemctl if the distribution is the Debian package or {@code unit} starts it; else the scripts. */
     static String startAdvice(@Nullable String home, Path unit) {
         boolean isService = home != null && (home.equals(PACKAGE_HOME) || starts(unit, home));
         return "start one with " + (isService ? "systemctl start corosync" : "carousel-node or ./carousel start");

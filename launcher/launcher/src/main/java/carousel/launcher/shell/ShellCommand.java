@@ -42,9 +42,7 @@ public final class ShellCommand implements Callable<Integer> {
     private static final int FAILED = 1;
     private static final int NODE_ABSENT = 3;
 
-    /**
-     * The status that shells report for a process killed by SIGPIPE, which is how Corosync's tools end in this case.
-     */
+    /** The exit status for a closed output pipe: 128 + SIGPIPE, as shells report it for Corosync's tools. */
     private static final int OUTPUT_FAILED = 141;
 
     /** The commands that adapt to a terminal. Commands that replace Corosync's tools always print the same output. */
@@ -133,7 +131,7 @@ public final class ShellCommand implements Callable<Integer> {
             }
             variables = TerminalRunner.variables(terminal);
         }
-        // The terminal has been restored, so Ctrl-C terminates this client.
+        // The terminal is back in its normal mode here, so Ctrl-C terminates this client.
         return connection.execute(variables + line, output, System.err);
     }
 

@@ -42,7 +42,7 @@ public final class ShellConnection implements AutoCloseable {
         try {
             socket = Path.of(Files.readString(state.resolve("shell.address")).strip());
         } catch (NoSuchFileException e) {
-            socket = state.resolve("shell.sock"); // A node on a full disk cannot write the address.
+            socket = state.resolve("shell.sock"); // A full disk may have prevented writing shell.address.
             if (!Files.exists(socket)) {
                 throw new NodeAbsentException(
                         "no node with a shell is running in " + state + "; " + RunningNodes.startAdvice());

@@ -9,12 +9,12 @@ import org.jline.terminal.Attributes;
 import org.jline.terminal.Terminal;
 import org.jline.utils.NonBlockingReader;
 
-/** Runs commands on a terminal. Passes its size and colour support to them, and lets any key stop a live view. */
+/** Runs commands on a terminal. Passes them its size and colour support, and lets any key stop {@code watch}. */
 final class TerminalRunner {
     private static final int INTERRUPTED = 130;
     private static final long KEY_POLL_MILLIS = 100;
 
-    /** Matches a live view whose output is not piped to another command. */
+    /** Matches a {@code watch} command whose output is not piped to another command. */
     private static final Pattern ENDED_BY_KEY = Pattern.compile("(?s)\\s*(carousel:)?watch(\\s[^|;&\n]*)?");
 
     private final ShellConnection connection;
@@ -33,12 +33,11 @@ final class TerminalRunner {
                 + "; terminal_colours=" + colours + "; ";
     }
 
-    /** Returns whether the line is a live view. */
     static boolean isEndedByKey(String line) {
         return ENDED_BY_KEY.matcher(line).matches();
     }
 
-    /** Runs a command line and returns its exit status, which is 0 if a key stopped a live view. */
+    /** Runs a command line and returns its exit status, which is 0 if a key press stopped {@code watch}. */
     int run(String line, OutputStream output, OutputStream errors) throws IOException {
         String withVariables = variables(terminal) + line;
         return isEndedByKey(line)

@@ -53,13 +53,11 @@ final class ToolRunner {
                 + command(tool, arguments);
     }
 
-    /** Builds the command with its quoted arguments. */
     static String command(String tool, List<String> arguments) {
         return "carousel:" + tool + " "
                 + arguments.stream().map(ToolRunner::quoted).collect(Collectors.joining(" "));
     }
 
-    /** Quotes an argument for the node's shell. */
     private static String quoted(String argument) {
         return "'" + argument.replace("'", "'\\''") + "'";
     }

@@ -96,10 +96,7 @@ final class AddressLiteral {
         return DECIMAL.matcher(scope).matches() ? plain : null;
     }
 
-    /**
-     * Parses eight groups. {@code ::} stands for one or more zero groups, and a dotted quad for the last two
-     * (inet_pton(3)).
-     */
+    /** Parses the eight groups of an IPv6 address like inet_pton(3), including {@code ::} and a final dotted quad. */
     private static byte @Nullable [] groups(String text) {
         int gap = text.indexOf("::");
         byte[] address = new byte[2 * IPV6_GROUPS];
@@ -116,10 +113,7 @@ final class AddressLiteral {
         return address;
     }
 
-    /**
-     * Returns whether there is a dot before {@code end}. A dotted quad is only valid at the end, never before {@code
-     * ::}.
-     */
+    /** Returns whether there is a dot before {@code end}. An IPv6 address may have a dotted quad only at its end. */
     private static boolean hasQuad(String text, int end) {
         return text.lastIndexOf('.', end) >= 0;
     }

@@ -41,7 +41,6 @@ public final class ConfigurationMap {
         return this;
     }
 
-    /** Adds the group address and port of each multicast link. */
     ConfigurationMap withMulticastAddresses(
             SortedMap<Integer, String> addresses, SortedMap<Integer, InterfaceConfiguration> links) {
         addresses.forEach((link, text) -> {

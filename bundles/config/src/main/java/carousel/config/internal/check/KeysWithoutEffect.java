@@ -9,7 +9,7 @@ import java.util.List;
  * When you implement a key, remove it here and in docs/configuration-keys.md.
  */
 enum KeysWithoutEffect {
-    /** The load generator. */
+    /** Corosync's built-in load generator, pload. */
     PLOAD("pload.count", "there is no load generator");
 
     private final String key;

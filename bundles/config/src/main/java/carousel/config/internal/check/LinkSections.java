@@ -25,7 +25,6 @@ public final class LinkSections {
     /** The end of the error message for an unknown transport. */
     public static final String NO_PROVIDER = "which no bundle of this node offers";
 
-    /** Highest link number. */
     static final int MAX_LINK_NUMBER = 7;
 
     private static final int BASE_PORT = 5405;
@@ -55,7 +54,7 @@ public final class LinkSections {
         return numbers;
     }
 
-    /** Runs the checks that Corosync makes while it reads the sections. */
+    /** Checks each link's multicast address and transport, as Corosync does while it reads the sections. */
     void validateStrings(
             TotemTransport transport, Set<Integer> addressed, AddressResolver resolver, Problems problems) {
         for (int link : configured()) {
@@ -83,7 +82,7 @@ public final class LinkSections {
         return String.join(", ", names.subList(0, names.size() - 1)) + " or " + names.get(names.size() - 1);
     }
 
-    /** Runs the checks that Corosync makes after it has read the whole file. */
+    /** Checks the links' numeric settings, as Corosync does after it has read the whole file. */
     void validateNumbers(TotemTransport transport, SortedSet<Integer> addressed, Problems problems) {
         SortedSet<Integer> all = new TreeSet<>(addressed);
         if (transport != TotemTransport.UDP) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param explanation the hint to show if the file has no such node
  */
 public record LocalName(String text, String explanation) {
-    /** Returns an explicitly specified name. */
+    /** Returns the node name that the user specified explicitly. */
     public static LocalName of(String given) {
         return new LocalName(given, "the nodelist has no node named " + given);
     }

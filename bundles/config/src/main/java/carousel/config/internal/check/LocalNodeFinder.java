@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the local node in the nodelist. The rule numbers are those of config reference 6. */
+/** Finds the local node in the nodelist by applying Corosync's matching rules in order (config reference 6). */
 final class LocalNodeFinder {
     private final List<NodeEntry> nodes;
     private final HostSystem host;
@@ -27,7 +27,7 @@ final class LocalNodeFinder {
         this.names = names;
     }
 
-    /** Returns the local node, or null if no rule matches. */
+    /** Returns the nodelist entry that matches this machine by name or address, or null if there is none. */
     @Nullable
     NodeEntry find(String hostName) {
         NodeEntry found = byNameAndItsDomains(hostName);

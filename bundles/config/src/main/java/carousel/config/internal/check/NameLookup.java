@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * cancelled, so a call that times out is abandoned with its thread and does not delay later lookups.
  */
 public final class NameLookup {
-    /** The default timeout. If the first name server is silent, the second one answers within 10 s. */
+    /** Long enough for a fallback: if the first name server is silent, the second one answers within 10 s. */
     public static final long TIMEOUT_MILLIS = 20_000;
 
     private static final long IDLE_SECONDS = 1;
@@ -80,7 +80,7 @@ public final class NameLookup {
             return table -> table.setAddresses(name, List.of());
         } catch (IOException | RuntimeException e) {
             LOG.debug("No answer for {}", name, e);
-            return table -> {}; // the entry stays missing
+            return table -> {}; // the name stays unresolved and is later marked as unanswered
         }
     }
 

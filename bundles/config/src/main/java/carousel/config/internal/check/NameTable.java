@@ -76,7 +76,7 @@ public final class NameTable {
         return unanswered.contains(name);
     }
 
-    /** Returns whether no requested entry is missing. */
+    /** Returns whether every name and address requested so far has been looked up. */
     public boolean isComplete() {
         return missingAddresses.isEmpty() && missingNames.isEmpty();
     }
@@ -97,7 +97,6 @@ public final class NameTable {
         missingAddresses.remove(name);
     }
 
-    /** Stores the result of a reverse lookup. */
     void setName(InetAddress address, Optional<String> found) {
         names.put(address, found);
         missingNames.remove(address);

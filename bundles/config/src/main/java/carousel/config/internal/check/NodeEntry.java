@@ -19,7 +19,6 @@ record NodeEntry(
         @Nullable String name,
         SortedMap<Integer, String> addresses) {
 
-    /** Returns a copy with the given node id. */
     NodeEntry withNodeId(long newNodeId) {
         return new NodeEntry(position, newNodeId, nodeIdInvalid, name, addresses);
     }

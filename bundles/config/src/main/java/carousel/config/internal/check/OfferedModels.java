@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The crypto and compression models that the bundles of a node offer. A node without the configured one cannot read the packets of the others,
- * and disturbs their ring when it tries to join.
+ * The crypto and compression models that a node's bundles offer. A node that lacks the configured model cannot read the
+ * other nodes' packets, and disturbs their ring when it tries to join.
  */
 public record OfferedModels(Collection<String> crypto, Collection<String> compression) {
-    /** Adds the models that a running node uses: while their provider is being replaced, other changes stay possible. */
+    /** Adds the models that the running node uses, so that a reload works while their provider is being replaced. */
     public OfferedModels withModelsUsedBy(ClusterConfiguration running) {
         List<String> allCrypto = new ArrayList<>(crypto);
         List<String> allCompression = new ArrayList<>(compression);
@@ -35,18 +35,18 @@ public record OfferedModels(Collection<String> crypto, Collection<String> compre
             return messages;
         }
         CryptoSettings wantedCrypto = configuration.knet().crypto();
-        // All crypto models produce the same packets, so the link manager takes any of them.
+        // All crypto models have the same wire format, so any offered model will do.
         if (wantedCrypto != null && crypto.isEmpty()) {
             messages.add("totem.crypto_model is '" + wantedCrypto.model()
                     + "', but no bundle of this node offers a crypto model;"
-                    + " deploy a crypto provider, or use the distribution standard");
+                    + " deploy a crypto provider, or use the standard distribution");
         }
         CompressionSettings wanted = configuration.knet().compression();
         if (wanted != null && !compression.contains(wanted.model())) {
             messages.add("totem.knet_compression_model is '" + wanted.model()
                     + "', which no bundle of this node offers; deploy its provider, or use "
                     + (compression.isEmpty()
-                            ? "the distribution standard"
+                            ? "the standard distribution"
                             : "one of " + String.join(", ", new TreeSet<>(compression)) + " on all nodes"));
         }
         return messages;

@@ -21,7 +21,6 @@ final class QuorumCheck {
         this.problems = problems;
     }
 
-    /** Rejects an unknown provider. */
     static void checkProvider(String provider, Problems problems) {
         if (!List.of("", "corosync_votequorum", "corosync_ykd").contains(provider)) {
             problems.quorum(provider, "Invalid quorum provider");

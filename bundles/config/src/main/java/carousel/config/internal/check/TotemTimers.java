@@ -14,7 +14,7 @@ final class TotemTimers {
     /** The default datagram size for transports that do not fragment. */
     private static final int ETHERNET_MTU_BYTES = 1500;
 
-    /** Every IP network carries packets of this size. A smaller one would not hold the join message of a large ring. */
+    /** The smallest packet size that every IP network carries. Less would not hold a large ring's join message. */
     private static final int MIN_NET_MTU_BYTES = 576;
 
     private final ConfigurationKeys keys;
@@ -95,7 +95,6 @@ final class TotemTimers {
         return downcheckMillis;
     }
 
-    /** Returns {@code totem.token_retransmits_before_loss_const}. */
     long retransmitsBeforeLoss() {
         return retransmitsBeforeLoss;
     }

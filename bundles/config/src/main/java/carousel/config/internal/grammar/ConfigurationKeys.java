@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** All keys of the file by dotted path, sorted in byte order as in cmap. If a key occurs twice, the last value wins. */
 public final class ConfigurationKeys {
-    /** The key that holds the unencrypted cluster key. It is read but never published. */
+    /** The configuration key whose value is the secret cluster key. It is never published in cmap. */
     public static final String PRIVATE_KEY = "totem.key";
 
     private static final Pattern LEGAL = Pattern.compile("[a-zA-Z0-9._/:-]{3,255}");
@@ -23,7 +23,7 @@ public final class ConfigurationKeys {
     private final Map<String, CmapValue.IntegerValue> numbers = new HashMap<>();
     private final Set<String> rejected = new HashSet<>();
 
-    /** Returns the typed keys of a configuration, which do not include the private key. */
+    /** Returns the typed keys of a configuration, without the secret {@link #PRIVATE_KEY}. */
     public static ConfigurationKeys of(ClusterConfiguration configuration) {
         ConfigurationKeys keys = new ConfigurationKeys();
         configuration.keys().forEach((key, text) -> {
@@ -42,14 +42,12 @@ public final class ConfigurationKeys {
         return copy;
     }
 
-    /** Stores a string. */
     void putText(String key, String value) throws InvalidLineException {
         check(key);
         texts.put(key, value);
         numbers.remove(key);
     }
 
-    /** Stores a number. */
     void putNumber(String key, CmapValue.IntegerValue value) throws InvalidLineException {
         check(key);
         texts.put(key, value.toString());
@@ -129,7 +127,7 @@ public final class ConfigurationKeys {
         numbers.remove(key);
     }
 
-    /** Returns all keys except the private key, with typed values. */
+    /** Returns all keys except the secret {@link #PRIVATE_KEY}, with typed values. */
     public NavigableMap<String, CmapValue> typed() {
         NavigableMap<String, CmapValue> typed = new TreeMap<>();
         texts.forEach((key, text) -> {
@@ -140,7 +138,7 @@ public final class ConfigurationKeys {
         return typed;
     }
 
-    /** Returns all keys except the private key, with string values. */
+    /** Returns all keys except the secret {@link #PRIVATE_KEY}, with string values. */
     public NavigableMap<String, String> published() {
         NavigableMap<String, String> copy = new TreeMap<>(texts);
         copy.remove(PRIVATE_KEY);

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * 2597, 3246).
  */
 public final class Dscp {
-    /** The key whose value is a code point. */
+    /** The configuration key that sets the DSCP of outgoing packets. */
     public static final String KEY = "totem.ip_dscp";
 
     private static final int MAX = 63;
@@ -24,7 +24,6 @@ public final class Dscp {
 
     private Dscp() {}
 
-    /** Returns whether Corosync accepts this value. */
     static boolean isAcceptedByCorosync(String text) {
         return parse(text).isPresent();
     }

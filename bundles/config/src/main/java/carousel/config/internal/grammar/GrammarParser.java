@@ -117,7 +117,7 @@ public final class GrammarParser {
         }
         if (!after.isEmpty()) {
             reportStructureError("Extra characters after opening bracket '{'");
-            // Track the section if only a comment follows the brace, but not if the brace is part of a value.
+            // A comment after the brace still opens a section, which is skipped. A brace in a value does not.
             if (name.indexOf(':') < 0 && after.indexOf('}') < 0) {
                 open.push(new IgnoredSection(parent.path()));
             }
@@ -145,7 +145,7 @@ public final class GrammarParser {
 
     private void item(String key, String value, boolean checksSpelling) {
         Section section = open.element();
-        // The note would quote the cluster key.
+        // Skip the spelling check for the secret cluster key, because the warning would quote it.
         if (!join(section.path(), key).equals(ConfigurationKeys.PRIVATE_KEY)) {
             note(SpellingCheck.ofValue(section.path(), value));
         }
@@ -198,7 +198,6 @@ public final class GrammarParser {
         return path.getBytes(StandardCharsets.UTF_8).length > MAX_PATH_BYTES;
     }
 
-    /** Appends a name to a dotted path. */
     static String join(String path, String name) {
         return path.isEmpty() ? name : path + "." + name;
     }

@@ -45,7 +45,6 @@ final class LineText {
         return text.flip().toString();
     }
 
-    /** Removes leading and trailing blanks. */
     static String trim(String text) {
         int start = 0;
         int end = text.length();

@@ -20,7 +20,6 @@ final class LoggingSection implements Section {
         this.daemonKey = daemonKey;
     }
 
-    /** Creates the section for one subsystem. */
     static LoggingSection ofSubsystem(ConfigurationKeys keys) {
         return new LoggingSection(keys, "logging.logger_subsys", null);
     }

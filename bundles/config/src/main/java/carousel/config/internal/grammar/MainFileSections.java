@@ -7,7 +7,7 @@ public final class MainFileSections {
     private final ConfigurationKeys keys;
     private final HostSystem host;
 
-    /** Nodes seen in the current nodelist. The nodes of a second nodelist overwrite those of the first, key by key. */
+    /** The number of nodes seen in the current nodelist. A second nodelist overwrites the first, key by key. */
     private int nodeCount;
 
     private int applicationCount;

@@ -7,15 +7,15 @@ import java.util.regex.Pattern;
 
 /** The integer types of the configuration map, with their ranges. */
 public enum NumberType {
-    /** One byte. */
+    /** An unsigned 8-bit integer. */
     U8(CmapType.UINT8, "0", "255"),
-    /** Two bytes. */
+    /** An unsigned 16-bit integer. */
     U16(CmapType.UINT16, "0", "65535"),
-    /** Four bytes. */
+    /** An unsigned 32-bit integer. */
     U32(CmapType.UINT32, "0", "4294967295"),
-    /** Four bytes, signed. */
+    /** A signed 32-bit integer. */
     I32(CmapType.INT32, "-2147483648", "2147483647"),
-    /** Eight bytes. */
+    /** An unsigned 64-bit integer. */
     U64(CmapType.UINT64, "0", "18446744073709551615");
 
     private static final Pattern INTEGER = Pattern.compile("[+-]?[0-9]+");

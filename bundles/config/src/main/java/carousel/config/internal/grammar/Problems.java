@@ -28,7 +28,7 @@ public final class Problems {
     /** Additional hints. They are printed after the errors, or as warnings if there are no errors. */
     private final List<String> notes = new ArrayList<>();
 
-    /** The section that each note about an unknown section names. */
+    /** Maps each note about an unknown section to the name of that section. */
     private final Map<String, String> sectionsByNote = new HashMap<>();
 
     /** The number of problems that deploying a missing provider would solve. */
@@ -41,7 +41,6 @@ public final class Problems {
         this.file = file;
     }
 
-    /** Adds an error for one line. */
     void atLine(String lineFile, int line, String text) {
         add(ExitStatus.CONFIGURATION, new ConfigurationProblem(lineFile, line, text, ""));
     }
@@ -138,7 +137,7 @@ public final class Problems {
         }
     }
 
-    /** Adds a {@link #note} on one line. */
+    /** Adds a {@link #note} that refers to a line of the file. */
     void noteAtLine(String lineFile, int line, String message) {
         note(lineFile + ":" + line + ": " + message);
     }
@@ -151,7 +150,7 @@ public final class Problems {
         }
     }
 
-    /** Removes the notes about the sections that {@code totem.extra_sections} lists, which may come after them in the file. */
+    /** Drops the "unknown section" notes for sections listed in {@code totem.extra_sections}. Call after parsing. */
     public void acceptExtraSections(ConfigurationKeys keys) {
         List<String> extra = List.of(keys.text(SpellingCheck.EXTRA_SECTIONS, "").split("[ ,\t]+", -1));
         sectionsByNote.forEach((note, section) -> {
@@ -165,7 +164,7 @@ public final class Problems {
         return notes;
     }
 
-    /** Adds the first problem of another pass, if there is one. */
+    /** Adds the first problem of {@code others}, if there is one. */
     public void addFirstOf(Problems others) {
         if (!others.problems.isEmpty()) {
             add(others.exitStatus, others.problems.get(0));

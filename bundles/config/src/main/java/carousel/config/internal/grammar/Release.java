@@ -8,7 +8,7 @@ import java.lang.module.ModuleDescriptor.Version;
  * @param isNamed whether the file specifies the release
  */
 public record Release(Version version, boolean isNamed) {
-    /** The key that specifies the release. Corosync stores it but ignores it. */
+    /** The key that selects the Corosync release whose rules apply. Corosync itself ignores it. */
     public static final String KEY = "totem.corosync_release";
 
     /** The newest known release, which is the default. */
@@ -29,7 +29,6 @@ public record Release(Version version, boolean isNamed) {
         }
     }
 
-    /** Returns whether this release is {@code first} or later. */
     boolean isAtLeast(Version first) {
         return version.compareTo(first) >= 0;
     }

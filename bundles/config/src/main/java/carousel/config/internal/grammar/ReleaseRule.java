@@ -19,7 +19,7 @@ public record ReleaseRule(Version first, String errorMessage, String remark) {
     /** The resolution of libknet's timers. */
     private static final int MIN_PING_TIMEOUT_MILLIS = 200;
 
-    /** Returns the rule that forbids subsections in this section, or null if they are allowed. */
+    /** Returns the rule that forbids subsections in {@code parent}, or null if it may have subsections. */
     static @Nullable ReleaseRule ofSection(String parent) {
         String name = parent.startsWith("uidgid") ? "uidgid" : parent;
         boolean isClosed = name.equals("uidgid") || name.startsWith("totem.interface.member");
@@ -28,7 +28,7 @@ public record ReleaseRule(Version first, String errorMessage, String remark) {
                 : null;
     }
 
-    /** Returns the rule that a "key: value" line violates, or null. */
+    /** Returns the release-specific check that a "key: value" line fails, or null if it passes all. */
     static @Nullable ReleaseRule ofItem(String path, String value, String line) {
         if (line.startsWith(":") && !line.startsWith(": ")) {
             return new ReleaseRule(STRICT_SECTIONS, "Key name can't be empty", "");
@@ -55,7 +55,7 @@ public record ReleaseRule(Version first, String errorMessage, String remark) {
                 : null;
     }
 
-    /** Returns the warning for a violation that is tolerated. */
+    /** Returns the warning to log when the file fails this check but is accepted anyway. */
     String warning() {
         return "Corosync rejects this since " + first + ": " + errorMessage + (remark.isEmpty() ? "" : "; " + remark);
     }

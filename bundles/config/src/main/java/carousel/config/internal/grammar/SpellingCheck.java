@@ -7,14 +7,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds keys and sections that Corosync stores without acting on them, because they are unknown, mistyped or in the wrong place. The
- * keys inside an unknown section and what people add to a node are not checked.
+ * Finds keys and sections that Corosync stores but ignores, because they are unknown, mistyped or misplaced. Keys
+ * inside an unknown section and custom keys of a nodelist entry are not checked.
  */
 final class SpellingCheck {
     /** The key that lists the top-level sections which other programs or the user's own bundles read. */
     static final String EXTRA_SECTIONS = "totem.extra_sections";
 
-    /** Features whose settings are in a file of their own. */
+    /** Features that are configured in their own settings file instead of corosync.conf. */
     private static final Set<String> WITH_SETTINGS_FILE = Set.of("administration", "console", "metrics", "notify");
 
     private SpellingCheck() {}

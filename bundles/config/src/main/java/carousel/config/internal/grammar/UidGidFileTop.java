@@ -24,7 +24,6 @@ public record UidGidFileTop(ConfigurationKeys keys, HostSystem host) implements 
         return new FlatSection(new UidGidSection(keys, host));
     }
 
-    /** A section that allows no subsections. */
     private record FlatSection(Section section) implements Section {
         @Override
         public String path() {

@@ -28,7 +28,7 @@ public enum UnsupportedEncoding {
         this.problem = problem;
     }
 
-    /** Detects the form of a file. Returns null if Corosync can read the file as it is. */
+    /** Detects an unsupported encoding or line ending. Returns null if Corosync can read the file as it is. */
     public static @Nullable UnsupportedEncoding of(byte[] content) {
         if (startsWith(content, 0xef, 0xbb, 0xbf)) {
             return UTF_8_WITH_MARK;

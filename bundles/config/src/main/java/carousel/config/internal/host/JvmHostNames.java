@@ -9,7 +9,7 @@ import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The JVM's resolver, for a process that cannot call the C library's. */
+/** Resolves host names with the JVM's resolver, for a process that cannot call the C library. */
 final class JvmHostNames implements HostNames {
     /** This system property is set only when the node has a JVM of its own. */
     private static final String HOME = "carousel.home";

@@ -74,7 +74,7 @@ record BundleJar(Path file, String symbolicName, String capabilities, Set<String
         return value.find() ? value.group(1).strip() : "";
     }
 
-    /** Returns an attribute of each capability in a namespace, as {@code udp} for {@code carousel.transport;name=udp}. */
+    /** Returns an attribute's values in a capability namespace: {@code udp} for {@code carousel.transport;name=udp}. */
     List<String> offers(String namespace, String attribute) {
         Matcher values = Pattern.compile("(?:^|,)\\s*" + Pattern.quote(namespace) + "\\s*;[^,]*?\\b" + attribute
                         + "(?::[\\w<>]+)?\\s*=\\s*(?:\"([^\"]*)\"|([^,;\\s]+))")

@@ -36,7 +36,7 @@ public final class Installation {
     public Installation(Directories directories, Consumer<String> warnings) {
         this.directories = directories;
         distributed = bundles(listed(directories.home.resolve("bundles"), warnings));
-        // Hot deployment treats the two directories alike.
+        // The node loads jars and settings files from both etc and deploy.
         Stream.of(directories.etc, directories.deploy)
                 .distinct()
                 .forEach(directory -> settingsFiles.addAll(files(directory, warnings)));
@@ -44,7 +44,7 @@ public final class Installation {
         settingsFiles.removeIf(Installation::isJar);
     }
 
-    /** Returns the jars that the file LIST names. An upgrade leaves the jars of the older version in the directory. */
+    /** Returns the jars named in the file LIST. Other jars in the directory may be left over from an upgrade. */
     private static List<Path> listed(Path directory, Consumer<String> warnings) {
         Path list = directory.resolve("LIST");
         if (Files.exists(list)) {

@@ -10,12 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Finds what a corosync.conf asks for and no bundle of an installation provides. */
+/** Finds the features that a corosync.conf uses but no bundle of the installation provides. */
 public final class MissingBundles {
-    /** This bundle replaces the ring on a satellite, which uses neither links nor crypto or compression models. */
+    /** The bundle that makes a node a satellite: a node outside the ring, without links, crypto or compression. */
     private static final String SATELLITE = "carousel.satellite";
 
-    /** A section, the service that reads it, and whether a satellite's own bundle reads it instead. */
+    /** A corosync.conf section, the service that reads it, and whether the satellite bundle reads it instead. */
     private record Reader(String section, String service, boolean isReadBySatellite) {
         String bundle() {
             return "carousel.service." + service;
@@ -74,7 +74,7 @@ public final class MissingBundles {
         for (Reader reader : READERS) {
             if (hasSection(reader.section) && !isPresent(reader)) {
                 warnings.add("the section " + reader.section + " has no effect: this node lacks the bundle "
-                        + reader.bundle() + "; deploy it, or use the distribution full");
+                        + reader.bundle() + "; deploy it, or use the full distribution");
             }
         }
         if (usesKnet()) {

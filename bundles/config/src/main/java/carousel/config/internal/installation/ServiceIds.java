@@ -29,7 +29,7 @@ public final class ServiceIds {
 
     private ServiceIds() {}
 
-    /** Returns a warning for each conflict. */
+    /** Returns a warning for each user service that has the id of a configured built-in service. */
     public static List<String> conflicts(Installation installation, ClusterConfiguration configuration) {
         List<String> warnings = new ArrayList<>();
         for (BundleJar bundle : installation.bundles().toList()) {
@@ -61,7 +61,7 @@ public final class ServiceIds {
         return ids;
     }
 
-    /** Returns the constant that the method {@code int id()} returns, unless the class is a local service (JVMS 4.1). */
+    /** Returns the constant that the class's {@code int id()} returns; empty for a LocalService (JVMS 4.1). */
     private static OptionalInt constantId(byte[] classFile) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(classFile));
         in.skipNBytes(8); // magic and version

@@ -23,7 +23,7 @@ public final class SettingsCheck {
     private static final String FRAMEWORK = "framework.properties";
     private static final Pattern SYSTEM_PROPERTY = Pattern.compile("-D([^=\\s]+)=(\\S*)");
 
-    /** Endings that editors add or that people choose by mistake. Copies such as NAME.cfg.bak are deliberate. */
+    /** Matches settings files with a wrong or missing extension. Backups such as NAME.cfg.bak do not match. */
     private static final Pattern MISNAMED =
             Pattern.compile("(carousel\\.[a-z]+)(\\.(conf|properties|ini|txt|CFG|cfg\\.txt))?");
 
@@ -57,7 +57,7 @@ public final class SettingsCheck {
         return check.messages;
     }
 
-    /** Collects the properties from the same places as the start script and the launcher. */
+    /** Collects the properties that settings can refer to, from the same places as the start script and launcher. */
     private void defineProperties(Path configuration, @Nullable String nodeName) {
         defineSystemProperties(jvmOptions() + "\n" + Objects.requireNonNullElse(System.getenv("CAROUSEL_OPTS"), ""));
         properties.put("carousel.home", directories.home().toString());
@@ -68,7 +68,7 @@ public final class SettingsCheck {
         if (nodeName != null) {
             properties.put("carousel.node", nodeName);
         }
-        // As in the launcher, a value in one of the two files cannot refer to a key of the other.
+        // As in the launcher, the default and the user's framework.properties cannot refer to each other's keys.
         Map<String, String> frameworkProperties = new HashMap<>();
         for (Path directory : List.of(directories.home().resolve("defaults"), directories.etc())) {
             SettingsFile framework = read(directory.resolve(FRAMEWORK));
@@ -118,7 +118,7 @@ public final class SettingsCheck {
         String name = file.getFileName().toString();
         Matcher misnamed = MISNAMED.matcher(name);
         if (name.endsWith(EXTENSION)) {
-            // FACTORY-NAME.cfg configures an instance of a factory.
+            // A file FACTORY-NAME.cfg configures an instance of the OSGi factory PID FACTORY.
             checkSettings(
                     file, name.substring(0, name.length() - EXTENSION.length()).split("-", 2)[0]);
         } else if (misnamed.matches() && isRead(misnamed.group(1))) {
@@ -143,7 +143,10 @@ public final class SettingsCheck {
         return installation.bundles().anyMatch(bundle -> bundle.pids().contains(pid) || isNamedAfter(pid, bundle));
     }
 
-    /** A bundle that registers a managed service declares its PID nowhere, but usually derives it from its own name. Carousel's do not. */
+    /**
+     * Guesses by name whether a third-party bundle reads this configuration PID, because managed services declare their
+     * PIDs nowhere. Carousel's own PIDs never match.
+     */
     private static boolean isNamedAfter(String pid, BundleJar bundle) {
         String name = bundle.symbolicName();
         return !pid.matches("carousel(\\..*)?") && ((pid + ".").startsWith(name + ".") || name.startsWith(pid + "."));

@@ -17,8 +17,8 @@ import java.util.ServiceLoader;
 import java.util.function.Function;
 
 /**
- * Runs the validators in the bundles of a distribution. Deployed bundles are left out, because only a node verifies their signatures before it
- * runs their code.
+ * Runs the configuration validators of the distribution's bundles. User-deployed bundles are skipped, because their
+ * signatures have not been verified.
  */
 public final class Validators implements AutoCloseable {
     private final URLClassLoader loader;
@@ -38,19 +38,19 @@ public final class Validators implements AutoCloseable {
         }
     }
 
-    /** Returns the mistakes in the sections that bundles read themselves. */
+    /** Returns the errors in the corosync.conf sections that individual bundles parse, such as {@code sam}. */
     public List<String> ofSections(ClusterConfiguration configuration) {
         return run(SectionValidator.class, validator -> validator.validate(configuration));
     }
 
-    /** Returns the mistakes in the settings of one PID. */
+    /** Returns the errors in the settings with this OSGi configuration PID. */
     List<String> ofSettings(String pid, Map<String, ?> properties, Path etc) {
         return run(
                 SettingsValidator.class,
                 validator -> validator.pid().equals(pid) ? validator.validate(properties, etc) : List.of());
     }
 
-    /** A validator that fails does not keep the others from running. */
+    /** Runs all validators of a type and collects their messages, even if one of them throws. */
     private <T> List<String> run(Class<T> type, Function<T, List<String>> validation) {
         List<String> messages = new ArrayList<>();
         try {

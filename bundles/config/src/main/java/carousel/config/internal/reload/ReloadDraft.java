@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /** A parsed configuration whose host names may still need to be resolved. */
 public final class ReloadDraft implements ConfigurationDraft {
-    /** Validates the keys using the names that the table currently knows. */
+    /** Validates the configuration, using only the host names that have been resolved so far. */
     @FunctionalInterface
     public interface Check<T> {
         T run(NameTable names) throws ConfigurationException;
     }
 
-    /** Compares the keys with those of a running node. */
+    /** Plans a reload by comparing the new configuration with the running one. */
     @FunctionalInterface
     public interface Planner {
         ReloadPlan plan(ClusterConfiguration running, NameTable names) throws ConfigurationException;
@@ -71,7 +71,7 @@ public final class ReloadDraft implements ConfigurationDraft {
         }
     }
 
-    /** Runs the check once. If names were missing, discards its result or exception and returns empty. */
+    /** Runs the check once. If it needed an unresolved host name, discards its outcome and returns empty. */
     private static <T> Optional<T> attempt(NameTable names, Check<T> check) throws ConfigurationException {
         try {
             T result = check.run(names);

@@ -34,7 +34,7 @@ public record Action(Kind kind, int node, String subject) {
     /** The impact preview that the operator must confirm. */
     public record Preview(String title, String effect, Votes.Outcome quorum) {}
 
-    /** An action with the impact preview that the operator confirmed. The JSON names are fixed. */
+    /** An action with the impact preview that the operator confirmed. Its JSON field names must not change. */
     public record Confirmed(
             @SerializedName("act") Action action,
             @SerializedName("forecast") Preview preview) {
@@ -44,7 +44,7 @@ public record Action(Kind kind, int node, String subject) {
         }
     }
 
-    /** A confirmed action with the user and address that the serving node has authenticated. */
+    /** A confirmed action with the requesting user and address, as authenticated by the node that serves the page. */
     public record Signed(
             Confirmed confirmed, @SerializedName("who") String user) {}
 

@@ -97,7 +97,7 @@ public final class ActionPlanner {
                 });
     }
 
-    /** Returns whether corosync-quorumtool or last_man_standing has changed the votes, which a reload reverts. */
+    /** Returns whether quorumtool or last_man_standing has changed the votes. A reload resets them. */
     private boolean differsFromFile() {
         Map<Integer, Long> listed = configuration.quorum().nodeVotes();
         long all = votes.device()

@@ -25,7 +25,7 @@ public final class ActionRunner {
         return planner.apply(action).preview();
     }
 
-    /** Performs a confirmed action that was requested through the page of {@code servingNodeId}. */
+    /** Performs a confirmed action that a user requested in the web console of node {@code servingNodeId}. */
     public void perform(Action.Signed signed, int servingNodeId) {
         if (!running.tryAcquire()) {
             throw new ConsoleException("Another action is running on this node. Try again when it has finished.");

@@ -24,7 +24,7 @@ import org.osgi.service.component.runtime.dto.SatisfiedReferenceDTO;
  * A snapshot of which active bundles need which others, through an imported package or a mandatory service reference.
  */
 final class Dependents {
-    /** The direct dependents, by bundle id. */
+    /** Maps a bundle id to the ids of the bundles that depend on it directly. */
     private final Map<Long, Set<Long>> direct = new HashMap<>();
 
     private final BundleContext context;

@@ -29,7 +29,7 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
 final class StopWarning {
     private static final int MAX_NAMES = 20;
 
-    /** The services that clients or other nodes rely on. The watchdog and users' own services are cluster services. */
+    /** The services that clients or other nodes rely on. ClusterService covers the watchdog and user services. */
     private static final Set<String> ESSENTIAL = Stream.of(
                     Node.class,
                     ClusterService.class,
@@ -91,7 +91,7 @@ final class StopWarning {
                 .toList();
     }
 
-    /** Lists the clients without process ids, because the preview must be unchanged when the operator confirms it. */
+    /** Lists the connected clients by name only. Changing process ids would invalidate the impact preview. */
     private static String connectedClients(NodeServices services) {
         try {
             List<String> clients =
@@ -105,7 +105,7 @@ final class StopWarning {
         }
     }
 
-    /** Joins at most {@link #MAX_NAMES} names, because the preview is sent back in a request of limited size. */
+    /** Joins at most {@link #MAX_NAMES} names, because the browser returns the text in a size-limited request. */
     private static String names(Collection<String> all) {
         Set<String> distinct = new TreeSet<>(all);
         return distinct.isEmpty()

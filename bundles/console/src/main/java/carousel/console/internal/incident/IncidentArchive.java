@@ -136,7 +136,7 @@ public final class IncidentArchive {
     }
 
     private void unpack(int nodeId, String nodeName, byte[] part) throws IOException {
-        SecretFilter secrets = new SecretFilter(); // a node of version 0.2.0 sends the environments of its applications
+        SecretFilter secrets = new SecretFilter(); // nodes of version 0.2.0 send unfiltered secrets
         try (ZipInputStream files = new ZipInputStream(new ByteArrayInputStream(part))) {
             ZipEntry file;
             for (int count = 0; (file = files.getNextEntry()) != null; count++) {

@@ -131,7 +131,7 @@ public final class NodeDiagnostics {
         Files.copy(services.stateDirectory().resolve("carousel.log"), out);
     }
 
-    /** Dumps into a temporary directory, because the state directory's {@code fdata} link may point to a crash dump. */
+    /** Copies a new flight recorder dump, made in a temporary directory to keep any crash dump linked. */
     private void flightData(OutputStream out) throws IOException {
         Path directory = Files.createTempDirectory(services.stateDirectory(), "evidence");
         try {

@@ -29,10 +29,7 @@ record RingChange(long epochMicros, List<Row> rows) {
     static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS 'UTC'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
     private static final int MAX_CHANGES = 5;
-    /**
-     * The gap that separates two changes. Joins of one change are closer together, and clock skew is assumed to be
-     * smaller.
-     */
+    /** Join messages further apart than this belong to separate membership changes. Clock skew must be smaller. */
     private static final long GAP_MICROS = 500_000;
 
     /**
@@ -135,9 +132,7 @@ record RingChange(long epochMicros, List<Row> rows) {
         return rows;
     }
 
-    /**
-     * Infers that the sender of the next token received the previous one, even if it runs Corosync or kept no record.
-     */
+    /** Marks a token as received by the node that sent the next token, even if that node has no recording. */
     private static void inferArrivals(List<Row> rows) {
         List<Row> tokens = rows.stream()
                 .filter(row -> row.kind() == Kind.TOKEN || row.kind() == Kind.COMMIT)

@@ -24,7 +24,7 @@ final class SecretFilter {
     private static final String SEPARATOR = " = ";
     private static final byte MASK = '*';
 
-    /** Shorter values, such as "1" or "true", occur everywhere by chance. */
+    /** Shorter values, such as "1" or "true", are not masked, because they also occur in unrelated text. */
     private static final int MIN_MASKED_BYTES = 6;
 
     private static final Pattern ENVIRONMENT = Pattern.compile(".*\\.environment\\..*");
@@ -33,19 +33,19 @@ final class SecretFilter {
     private static final Pattern SECRET_NAME =
             Pattern.compile(".*(key|pwd|pass|auth|community)|.*(secret|passw|passphrase|credential|webhook)[^.]*");
 
-    /** In Corosync's own sections, "token" names a timer. */
+    /** Matches keys that end in "token", except in Corosync's own sections, where "token" is a timeout. */
     private static final Pattern TOKEN_NAME = Pattern.compile("(?!totem\\.|runtime\\.).*token");
 
-    /** The groups are the user with the password, and everything after the host. */
+    /** Matches a URL. Group 1 is the user and password; group 2 is everything after the host. */
     private static final Pattern URL =
             Pattern.compile("://(?:([!-~&&[^/\"]]{1,512})@)?[!-~&&[^/?\"\\\\]]*+[/?]?([!-~&&[^\"\\\\]]*+)");
 
     private static final Pattern WORD_SEPARATOR = Pattern.compile("[\\s=:'\"]+");
 
-    /** UTF-8 bytes, one per character. */
+    /** The secrets to mask. Each char of a string holds one byte of the secret's UTF-8 encoding. */
     private final Set<String> values = new HashSet<>();
 
-    /** Returns lines of the form {@code KEY = VALUE} without the secret values, and remembers these. */
+    /** Removes the secret values from {@code KEY = VALUE} lines, and remembers them for masking other files. */
     private String omitFromConfiguration(String lines) {
         StringBuilder result = new StringBuilder();
         lines.lines().forEach(line -> {
@@ -76,7 +76,7 @@ final class SecretFilter {
                 .filter(url -> url.group(1) != null)
                 .forEach(url -> remember(url.group(1).substring(url.group(1).indexOf(':') + 1)));
         if (COMMAND_LINE.matcher(key).matches()) {
-            // An application that rejects an argument tends to print it. Options and paths are needed to read the log.
+            // Mask each argument too, because applications print rejected ones. Options and paths stay readable.
             WORD_SEPARATOR
                     .splitAsStream(value)
                     .skip(key.endsWith("command") || key.endsWith("health") ? 1 : 0)
@@ -119,7 +119,7 @@ final class SecretFilter {
             case NodeDiagnostics.CONFIGURATION ->
                 omitFromConfiguration(new String(content, UTF_8)).getBytes(UTF_8);
             case NodeDiagnostics.DETAILS -> content.length == 0 ? content : maskEvents(content);
-            case NodeDiagnostics.DATAGRAMS -> content; // numbers and addresses only
+            case NodeDiagnostics.DATAGRAMS -> content; // holds only numbers and addresses, no secrets
             default -> {
                 mask(content);
                 yield content;

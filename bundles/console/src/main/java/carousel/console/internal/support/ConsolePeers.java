@@ -36,7 +36,7 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
     private static final long TIMEOUT_SECONDS = 20;
 
     public enum Kind {
-        /** A broadcast that requests reports, because a browser shows the console. */
+        /** A broadcast that requests a report from every node while a browser has the console open. */
         POLL('L'),
         /** A broadcast that carries a {@link NodeReport}. */
         REPORT('R'),

@@ -12,7 +12,7 @@ import org.osgi.framework.wiring.BundleRevision;
 /**
  * A bundle installed on a node.
  *
- * @param provides its providers, such as {@code transport udp}
+ * @param provides the extensions that it provides, such as {@code transport udp}
  * @param vital whether stopping it would stop the console, which then could not restart it
  */
 public record InstalledBundle(

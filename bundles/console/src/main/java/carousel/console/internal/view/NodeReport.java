@@ -32,6 +32,6 @@ public record NodeReport(int id, String debug, List<Link> links, List<Traffic> t
     /** The rates of messages sent to the ring and of bytes sent on the links. */
     public record Traffic(long epochMillis, long messagesPerSecond, long bytesPerSecond) {}
 
-    /** The large, rarely changing data, which is fetched on demand. */
+    /** The large, rarely changing part of a node's state, which the console fetches on demand. */
     public record Details(List<InstalledBundle> bundles, List<Timeline.Event> events, List<Traffic> traffic) {}
 }

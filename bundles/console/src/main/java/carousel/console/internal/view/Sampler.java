@@ -65,12 +65,11 @@ public final class Sampler {
         }
     }
 
-    /** Returns 0 if the counters were cleared or the clock was set back. */
+    /** Returns the rate per second, or 0 if the counters were cleared or the clock was set back. */
     private static long perSecond(long count, long millis) {
         return count <= 0 || millis <= 0 ? 0 : Math.round(count * 1000.0 / millis);
     }
 
-    /** Returns a report of the latest sample. */
     synchronized NodeReport report(ClusterConfiguration configuration) {
         return new NodeReport(
                 configuration.local().nodeId(),

@@ -44,7 +44,7 @@ public final class Timeline implements QuorumListener, BundleListener {
 
     public Timeline(InstantSource clock) {
         this.clock = clock;
-        revision = clock.millis(); // avoids reusing a revision of the previous process
+        revision = clock.millis(); // so revisions do not repeat after a restart
     }
 
     public synchronized void add(Kind kind, boolean trouble, String text) {
@@ -102,7 +102,7 @@ public final class Timeline implements QuorumListener, BundleListener {
         }
     }
 
-    /** Records every reload, whichever node requested it, until the returned track is closed. */
+    /** Records every configuration reload, whichever node requested it, until the returned tracker is closed. */
     public CmapTrack trackReloads(Cmap cmap) {
         return cmap.track(CmapMap.ICMAP, "config.reload_in_progress", Set.of(CmapEvent.Kind.MODIFY), event -> {
             if (CmapValue.unsigned8(0).equals(event.newValue())) {

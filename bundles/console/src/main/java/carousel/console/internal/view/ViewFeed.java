@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Streams the latest view to the open pages. A view is encoded once for all pages. A slow page skips views and does not
- * delay the others.
+ * Streams the latest cluster view to the open browser pages. A view is encoded once for all pages. A slow page skips
+ * views and does not delay the others.
  */
 public final class ViewFeed {
     public static final int MAX_PAGES = 32;
@@ -24,8 +24,8 @@ public final class ViewFeed {
     private final Set<BlockingQueue<byte[]>> pages = new HashSet<>();
 
     /**
-     * Writes one line per view while the page is connected and {@code wanted} is true. Returns if views stop arriving,
-     * which the page then displays.
+     * Writes one line per cluster view while the browser is connected and {@code wanted} is true. Returns if no view
+     * arrives in time, so that the page shows the interruption.
      */
     public void stream(OutputStream page, BooleanSupplier wanted, Runnable opened)
             throws IOException, InterruptedException {

@@ -36,13 +36,13 @@ public record Votes(
     /** How quorum is decided. */
     public enum Basis {
         VOTES,
-        /** Every node is quorate. */
+        /** No quorum provider is configured, so every node is quorate. */
         NO_PROVIDER,
-        /** The provider is YKD, or the quorum bundle is not running. */
+        /** No votes are counted: the provider is YKD (dynamic linear voting), or the quorum bundle is not running. */
         UNCOUNTED
     }
 
-    /** A prediction. {@code danger} is whether quorum would or might be missing afterwards. */
+    /** A quorum prediction. {@code danger} is true if the cluster would or might not be quorate afterwards. */
     public record Outcome(
             boolean danger, @SerializedName("sentence") String message) {}
 

@@ -25,7 +25,7 @@ record ConnectionLimiter(int port) implements ConnectorFactory {
                 NetworkConnectionLimit limit = new NetworkConnectionLimit(MAX_CONNECTIONS, connector);
                 limit.setEndPointIdleTimeout(CROWDED_IDLE_MILLIS);
                 carrier.addManaged(limit);
-                // A connector looks for such listeners only when it starts, and this one has already started.
+                // Add the listener directly: a connector finds listeners only when it starts, and it already has.
                 network.getSelectorManager().addEventListener(limit);
             }
         }

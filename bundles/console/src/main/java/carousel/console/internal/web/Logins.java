@@ -36,7 +36,7 @@ public final class Logins {
 
     private final Map<String, Account> accounts;
     private final InstantSource clock;
-    // Keyed by the hash of the secret, so that lookup timing reveals nothing.
+    // Both maps are keyed by the hash of the secret, so that lookup timing reveals nothing.
     private final Map<String, Grant> tickets = new LinkedHashMap<>();
     private final Map<String, Grant> sessions = new LinkedHashMap<>();
 
@@ -59,7 +59,7 @@ public final class Logins {
         }
     }
 
-    /** Issues a login ticket. It is valid for one login, because it remains in the terminal and browser histories. */
+    /** Issues a single-use login ticket. A reusable one would leak through the terminal and browser histories. */
     public synchronized String ticket(User user) {
         return grant(tickets, user, TICKET_LIFETIME);
     }
@@ -85,7 +85,7 @@ public final class Logins {
         return valid(sessions.get(hash(token)));
     }
 
-    /** Returns a check for whether the session is still valid. It is cheap enough to run for each view. */
+    /** Returns a test of whether the session is still valid. It is cheap enough to run for every page update. */
     BooleanSupplier sessionCheck(String token) {
         String key = hash(token);
         return () -> {

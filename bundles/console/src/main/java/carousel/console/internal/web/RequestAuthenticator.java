@@ -23,7 +23,7 @@ public final class RequestAuthenticator {
     private static final String BEARER = "Bearer ";
     private static final Logins.User ANONYMOUS = new Logins.User("", false);
 
-    /** A ticket, or a name and a password. */
+    /** The login data: either a single-use ticket, or a user name and a password. */
     public record Credentials(
             @Nullable String ticket,
             @Nullable String name,

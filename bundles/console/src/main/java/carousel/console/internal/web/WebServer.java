@@ -63,7 +63,7 @@ public final class WebServer implements AutoCloseable {
             stop();
             throw new ConsoleException("Jetty cannot listen at " + url + ": " + e.getMessage());
         }
-        // Register this only after the check above: Felix HTTP reports a server with any connector as listening.
+        // Register the limiter only now: its dummy connector would make a failed server look as if it listened.
         connectionLimiter = context.registerService(ConnectorFactory.class, new ConnectionLimiter(port), null);
     }
 

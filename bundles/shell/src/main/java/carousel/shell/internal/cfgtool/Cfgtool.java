@@ -31,7 +31,7 @@ final class Cfgtool {
     private static final int RELOAD_REJECTED = 7;
     private static final String KILL_REASON = "Killed by corosync-cfgtool";
 
-    /** Well above the default of {@code cfg.shutdown_timeout}, the configurable time that clients have for a veto. */
+    /** Well above the default of {@code cfg.shutdown_timeout}, the time that clients have to veto a shutdown. */
     private static final int SHUTDOWN_TIMEOUT_SECONDS = 60;
 
     private final Cfg cfg;

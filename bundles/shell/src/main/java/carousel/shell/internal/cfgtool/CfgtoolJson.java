@@ -60,7 +60,6 @@ final class CfgtoolJson {
                 .with("mtu_bytes", link.mtuBytes());
     }
 
-    /** Returns the result of a reload. */
     static JsonObject reload(ReloadResult result) {
         return new JsonObject()
                 .with("applied", result.isApplied())

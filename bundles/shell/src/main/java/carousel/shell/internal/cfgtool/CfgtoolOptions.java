@@ -15,7 +15,7 @@ import java.util.List;
  * @param nodeId the argument of {@code -k} or {@code -a}; otherwise 0
  */
 record CfgtoolOptions(Action action, boolean brief, boolean force, boolean json, int nodeId) {
-    private static final char FORCE = 'f'; // this option and the next have no short form
+    private static final char FORCE = 'f'; // --force and --json have no short form
     private static final char JSON = 'j';
     private static final int MAX_DIGITS = 10;
 
@@ -33,7 +33,6 @@ record CfgtoolOptions(Action action, boolean brief, boolean force, boolean json,
             new LongOption("help", 'h'),
             new LongOption("json", JSON));
 
-    /** The actions of the tool. */
     enum Action {
         /** Shows this node's links. */
         LINKS,
@@ -41,15 +40,11 @@ record CfgtoolOptions(Action action, boolean brief, boolean force, boolean json,
         NODES,
         /** Makes all nodes reload their configuration. */
         RELOAD,
-        /** Reopens the log files. */
         REOPEN,
-        /** Kills a node. */
         KILL,
         /** Shows a node's addresses. */
         ADDRESSES,
-        /** Shuts down this node. */
         SHUTDOWN,
-        /** Prints the usage. */
         USAGE
     }
 

@@ -228,7 +228,7 @@ final class Cmapctl {
         }
     }
 
-    /** The tool's input other than its arguments. */
+    /** Gives access to the caller's files and standard input. */
     interface ToolInput {
         /** Reads one of the caller's files, or standard input for {@code -}. */
         byte[] read(String file) throws IOException;

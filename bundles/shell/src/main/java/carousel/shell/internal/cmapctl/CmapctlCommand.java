@@ -49,8 +49,8 @@ public final class CmapctlCommand implements KeyNames {
     }
 
     /**
-     * Reads the session variables that the shell client sets when it runs as a standalone tool: its working directory,
-     * whose presence also selects the quit hint, and its standard input in hexadecimal.
+     * Supplies the caller's files and standard input (in hexadecimal) from session variables. The shell client sets
+     * these when it runs as a standalone tool; their presence also selects the hint on how to quit.
      */
     private record SessionInput(CommandSession session) implements Cmapctl.ToolInput {
         @Override

@@ -26,23 +26,18 @@ public record CmapctlOptions(
         boolean json,
         List<String> operands) {
 
-    private static final char JSON = 'j'; // has no short form
+    private static final char JSON = 'j'; // --json has no short form
     /** The valid arguments of {@code -C}. */
     public static final List<String> CLEAR_TARGETS = List.of("knet", "totem", "ipc", "schedmiss", "all");
 
-    /** The actions of the tool. */
     enum Action {
         /** Prints the keys with the given prefixes, or all keys. */
         PRINT,
-        /** Prints keys. */
         GET,
-        /** Sets a key. */
         SET,
-        /** Deletes keys. */
         DELETE,
         /** Deletes the keys with the given prefixes. */
         DELETE_PREFIX,
-        /** Tracks keys. */
         TRACK,
         /** Tracks the keys with the given prefixes. */
         TRACK_PREFIX,
@@ -50,7 +45,6 @@ public record CmapctlOptions(
         CLEAR,
         /** Sets and deletes the keys listed in a file. */
         LOAD,
-        /** Prints the usage. */
         HELP
     }
 

@@ -34,7 +34,7 @@ public record ToolOutput(PrintStream out, PrintStream err) {
         write(stream, text + "\n");
     }
 
-    /** Writes UTF-8, because the stream's own charset may not cover all characters in the map. */
+    /** Writes UTF-8, because the stream's own charset may not cover all characters in cmap values. */
     private static void write(PrintStream stream, String text) {
         stream.writeBytes(text.getBytes(StandardCharsets.UTF_8));
         stream.flush();

@@ -24,7 +24,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 /** The shell command {@code carousel:cpg} and its sub-commands. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
-        // Gogo holds a command's service only while the command runs, but joined groups must outlive that.
+        // Stay active between commands, or the joined groups would be left when Gogo releases this service.
         immediate = true,
         service = {CpgCommand.class, GroupNames.class},
         property = {"osgi.command.scope=carousel", "osgi.command.function=cpg"})
@@ -51,7 +51,7 @@ public final class CpgCommand implements GroupNames {
         }
     }
 
-    /** Closes the sessions of this service, unless another service has already replaced it. */
+    /** Closes the group sessions of a departing CPG service, unless another service has already replaced it. */
     void unbindCpg(Cpg cpg) {
         GroupSessions current = sessions;
         if (current != null && current.belongsTo(cpg)) {
@@ -60,7 +60,6 @@ public final class CpgCommand implements GroupNames {
         }
     }
 
-    /** Leaves every group. */
     @Deactivate
     void deactivate() {
         GroupSessions current = sessions;

@@ -84,7 +84,7 @@ final class Cpgtool {
             throws InterruptedException {
         List<JsonObject> all = new ArrayList<>();
         for (Map.Entry<GroupName, List<GroupMember>> group : groups.entrySet()) {
-            // A name is arbitrary bytes, so two different names may have the same text.
+            // Add the hex form, because group names are arbitrary bytes and two names may decode to the same text.
             JsonObject json = new JsonObject()
                     .with("name", group.getKey().toString())
                     .with("name_hex", HexFormat.of().formatHex(group.getKey().bytes()));

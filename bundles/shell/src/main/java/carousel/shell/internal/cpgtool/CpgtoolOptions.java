@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 record CpgtoolOptions(
         boolean usage, boolean namesOnly, @Nullable String delimiter, boolean raw, boolean json) {
-    private static final char JSON = 'j'; // has no short form
+    private static final char JSON = 'j'; // --json has no short form
     private static final List<LongOption> NAMES = List.of(new LongOption("json", JSON), new LongOption("help", 'h'));
 
     static CpgtoolOptions parse(List<String> arguments) throws CommandFailure {

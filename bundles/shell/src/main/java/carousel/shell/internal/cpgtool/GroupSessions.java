@@ -28,7 +28,6 @@ final class GroupSessions implements AutoCloseable {
         this.cpg = cpg;
     }
 
-    /** Returns the service that the sessions belong to. */
     Cpg cpg() {
         return cpg;
     }
@@ -59,7 +58,6 @@ final class GroupSessions implements AutoCloseable {
         return "Joined " + Printable.of(group) + " as " + session.self() + ".";
     }
 
-    /** Leaves a group that {@link #join} joined. */
     String leave(String group) throws CommandFailure {
         CpgSession session;
         synchronized (this) {
@@ -110,7 +108,7 @@ final class GroupSessions implements AutoCloseable {
         sessions.clear();
     }
 
-    /** Removes the session from the map when it ends. */
+    /** Listens on a joined group, and forgets the group's session when that session ends. */
     private final class Member extends SendOnlyListener {
         private final String group;
 
@@ -126,7 +124,7 @@ final class GroupSessions implements AutoCloseable {
         }
     }
 
-    /** A member that only sends. */
+    /** Ignores received messages, for a group member that only sends. */
     private static class SendOnlyListener implements GroupListener {
         @Override
         public void delivered(GroupMember sender, ByteBuffer message) {}

@@ -112,7 +112,7 @@ final class GroupWatch implements GroupListener {
     public void sessionEnded(String reason) {
         Line line = new Line("", false, reason);
         if (!lines.offer(line)) {
-            // The end must not be lost, so discard the queued lines to make space for it.
+            // The end-of-session marker must not be lost, so discard the queued lines to make space for it.
             lines.clear();
             lines.add(line);
         }

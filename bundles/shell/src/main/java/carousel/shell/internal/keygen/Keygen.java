@@ -141,7 +141,7 @@ final class Keygen {
         try {
             file.close();
         } catch (IOException e) {
-            return; // the earlier error is the one reported
+            return; // report the earlier error instead of this one
         }
     }
 

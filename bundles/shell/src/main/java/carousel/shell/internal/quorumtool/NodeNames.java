@@ -35,7 +35,6 @@ final class NodeNames {
         this.format = format;
     }
 
-    /** Reads the nodelist. */
     static NodeNames of(Cmap cmap, Cfg cfg, QuorumtoolOptions.Format format)
             throws CommandFailure, InterruptedException {
         NavigableMap<String, CmapValue> keys =

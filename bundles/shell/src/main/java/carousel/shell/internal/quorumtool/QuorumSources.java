@@ -15,7 +15,7 @@ record QuorumSources(
         @Nullable Votequorum votequorum,
         @Nullable Cfg cfg,
         @Nullable Node node) {
-    /** Returns the map, which holds the provider and the node names. */
+    /** Returns the cmap service, which holds the quorum provider's name and the node names. */
     Cmap requiredCmap() throws CommandFailure {
         return required(cmap, "Cannot initialize CMAP service");
     }

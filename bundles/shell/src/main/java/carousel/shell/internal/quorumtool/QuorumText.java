@@ -137,7 +137,6 @@ final class QuorumText {
                 + (device.masterWins() ? "MW" : "NMW");
     }
 
-    /** Returns the full status as JSON. */
     static JsonObject statusJson(QuorumReport report) {
         JsonObject json = new JsonObject()
                 .with(
@@ -171,7 +170,6 @@ final class QuorumText {
         return json.with("members", members(report));
     }
 
-    /** Returns the member list as JSON. */
     static JsonObject listJson(QuorumReport report) {
         return new JsonObject().with("members", members(report));
     }

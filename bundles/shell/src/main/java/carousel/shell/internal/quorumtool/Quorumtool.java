@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements corosync-quorumtool, with the same output and exit statuses. */
 final class Quorumtool {
-    /** The provider that counts votes. */
     static final String VOTEQUORUM = "corosync_votequorum";
 
     private static final int NOT_QUORATE = 2;
@@ -114,7 +113,7 @@ final class Quorumtool {
                     output.line("");
                 }
                 if (output.out().checkError()) {
-                    throw new CommandFailure(""); // the reader has closed the output
+                    throw new CommandFailure(""); // the output pipe was closed
                 }
             }
         } finally {

@@ -18,12 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 record QuorumtoolOptions(
         Action action, Format format, long number, @Nullable Integer nodeId) {
-    private static final char JSON = 'j'; // has no short form
+    private static final char JSON = 'j'; // --json has no short form
     private static final List<LongOption> NAMES = List.of(new LongOption("json", JSON), new LongOption("help", 'h'));
     private static final int MAX_DIGITS = 10;
     private static final long MAX_NODE_ID = 0xffff_ffffL;
 
-    /** The actions of the tool. */
     enum Action {
         /** Shows quorum, votes and members. */
         STATUS,
@@ -31,15 +30,11 @@ record QuorumtoolOptions(
         LIST,
         /** Shows the status at each change. */
         MONITOR,
-        /** Sets the expected votes. */
         EXPECTED_VOTES,
         /** Sets a node's votes. */
         VOTES,
-        /** Unregisters the quorum device. */
         UNREGISTER_DEVICE,
-        /** Prints the version. */
         VERSION,
-        /** Prints the usage. */
         USAGE
     }
 
@@ -47,9 +42,7 @@ record QuorumtoolOptions(
     enum Order {
         /** The order of the member list, which is by id. */
         ADDRESS,
-        /** By their names. */
         NAME,
-        /** By their ids. */
         ID
     }
 

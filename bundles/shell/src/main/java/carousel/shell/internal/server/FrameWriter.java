@@ -19,7 +19,7 @@ final class FrameWriter implements Runnable {
     private static final int MAX_QUEUED_FRAMES = 64;
     private static final int MAX_OUTPUT_BYTES = 32 * 1024;
 
-    /** The only empty buffer in the queue. It stops the thread. */
+    /** A sentinel that stops the writer thread. No real frame is empty. */
     private static final ByteBuffer END = ByteBuffer.allocate(0);
 
     private final WritableByteChannel channel;
@@ -85,7 +85,7 @@ final class FrameWriter implements Runnable {
         if (open && !frames.offer(END)) {
             open = false;
             frames.clear();
-            // A command may have refilled the queue meanwhile. The closed channel then stops the thread.
+            // If a command has refilled the queue, this offer fails and the closed channel stops the thread.
             frames.offer(END);
         }
     }

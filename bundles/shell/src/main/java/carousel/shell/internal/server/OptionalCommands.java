@@ -3,7 +3,7 @@ package carousel.shell.internal.server;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that only the distribution {@code full} has. */
+/** The shell commands that exist only in the {@code full} distribution. */
 final class OptionalCommands {
     private static final String SCOPE = "carousel:";
     private static final Map<String, String> BUNDLES = Map.of(
@@ -18,7 +18,7 @@ final class OptionalCommands {
 
     private OptionalCommands() {}
 
-    /** Returns where to get a command that this node lacks, or null if no distribution has it. */
+    /** Returns a message that names the bundle for a missing command, or null if no distribution has the command. */
     static @Nullable String advice(String command) {
         String name = command.startsWith(SCOPE) ? command.substring(SCOPE.length()) : command;
         String bundle = BUNDLES.get(name);

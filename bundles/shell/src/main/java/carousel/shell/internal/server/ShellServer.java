@@ -13,7 +13,6 @@ import org.slf4j.LoggerFactory;
 
 /** Accepts shell clients on a Unix domain socket and gives each a session. */
 final class ShellServer implements AutoCloseable {
-    /** The maximum number of concurrent clients. */
     static final int MAX_CONNECTIONS = 16;
 
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");

@@ -37,7 +37,7 @@ public final class ShellServerComponent {
     /** The framework property with the node's state directory. */
     static final String STATE_PROPERTY = "carousel.state";
 
-    /** The framework property that is false if the framework has its own shell. */
+    /** The framework property that disables this server if false, for hosts with their own shell such as Karaf. */
     private static final String SERVER_PROPERTY = "carousel.shell.server";
 
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");

@@ -116,7 +116,7 @@ final class ShellSocket implements AutoCloseable {
             if (!socket.equals(address.resolveSibling(SOCKET_NAME))) {
                 throw e;
             }
-            // The disk is full. Without the file, clients look for the socket in its usual place.
+            // The disk is full. Without the address file, clients use shell.sock in the state directory.
             next.toFile().delete();
             Files.deleteIfExists(address);
             return;

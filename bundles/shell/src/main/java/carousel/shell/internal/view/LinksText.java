@@ -69,12 +69,10 @@ final class LinksText {
                 .collect(Collectors.joining());
     }
 
-    /** Formats the links as a JSON object. */
     static JsonObject json(NodeStatus status, List<LinkStatus> links) {
         return new JsonObject().with("links", list(status, links));
     }
 
-    /** Returns one JSON object per link. */
     static List<JsonObject> list(NodeStatus status, List<LinkStatus> links) {
         return links.stream().map(link -> json(status, link)).toList();
     }

@@ -135,7 +135,7 @@ public final class OsgiFramework implements Framework {
                 registered);
     }
 
-    /** Relies on the launcher installing exactly the distribution's bundles by {@code reference:} location. */
+    /** Returns the bundles without a {@code reference:} location, which the launcher gives to the distribution's. */
     @Override
     public List<DeployedBundle> deployed() {
         return Stream.of(context.getBundles())

@@ -17,13 +17,9 @@ record Provider(
         Kind kind, String name, String bundle, String version, long bundleId, String state, boolean registered) {
     /** The extension points of a node. */
     enum Kind {
-        /** A link transport. */
         TRANSPORT,
-        /** A compression model. */
         COMPRESSION,
-        /** A crypto model. */
         CRYPTO,
-        /** A cluster service. */
         SERVICE;
 
         /** Returns the name shown in tables. */

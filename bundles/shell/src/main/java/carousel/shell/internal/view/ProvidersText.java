@@ -34,7 +34,6 @@ final class ProvidersText {
             this.label = label;
         }
 
-        /** Returns the value for JSON output. */
         String jsonName() {
             return name().toLowerCase(Locale.ROOT);
         }
@@ -74,7 +73,7 @@ final class ProvidersText {
         return table;
     }
 
-    /** Formats the providers as JSON. A missing provider has no bundle members. */
+    /** Formats the providers as JSON. The entry of a missing provider has no bundle fields. */
     static JsonObject json(List<Provider> providers, @Nullable NodeStatus status) {
         return new JsonObject()
                 .with(
@@ -140,7 +139,7 @@ final class ProvidersText {
         return names;
     }
 
-    /** Returns the model name, which precedes its settings. */
+    /** Returns the model name from a description that consists of the name, a space and the settings. */
     private static String firstWord(String text) {
         int blank = text.indexOf(' ');
         return blank < 0 ? text : text.substring(0, blank);

@@ -33,7 +33,7 @@ record QuorumView(QuorumState state, @Nullable VotequorumInfo votes) {
         try {
             return votequorum.info(0).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            return null; // another provider is in use, or the node is stopping, which its status shows
+            return null; // votequorum is not in use, or the node is stopping
         }
     }
 
@@ -50,7 +50,6 @@ record QuorumView(QuorumState state, @Nullable VotequorumInfo votes) {
                         + known.quorum() + " needed";
     }
 
-    /** Formats the state as JSON. */
     JsonObject json() {
         JsonObject json = new JsonObject().with("provided", state.provided()).with("quorate", state.quorate());
         VotequorumInfo known = votes;

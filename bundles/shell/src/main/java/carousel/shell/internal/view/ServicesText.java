@@ -17,11 +17,11 @@ final class ServicesText {
     private static final String UNKNOWN_CELL = "-";
 
     private enum State {
-        /** Running in the node. */
+        /** The service is running in the node. */
         ATTACHED("attached"),
         /** Another service has the same id. This one takes over when that one stops. */
         STANDING_BY("standing by"),
-        /** Registered, but the configuration does not use it, it failed, or no node is running. */
+        /** The service is registered but not running: it is not configured, it failed, or no node is running. */
         NOT_ATTACHED("not attached"),
         /** Its bundle is stopped, or its component is unsatisfied. */
         NO_SERVICE("no service");
@@ -97,7 +97,7 @@ final class ServicesText {
         Set<String> seen = new HashSet<>();
         for (InstalledService service : services) {
             Map<Integer, String> names = status == null ? Map.of() : status.services();
-            // A local service runs next to another service with its id, and is then listed under another number.
+            // A local service may share its id with another service. The node then lists it under another number.
             String attached = names.containsKey(service.id()) && names.containsValue(service.name())
                     ? service.name()
                     : names.get(service.id());

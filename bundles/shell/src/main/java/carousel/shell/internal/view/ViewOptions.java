@@ -14,7 +14,7 @@ import java.util.List;
  * @param operands the items to show, if the command takes any
  */
 record ViewOptions(boolean usage, boolean json, List<String> operands) {
-    private static final char JSON = 'j'; // has no short form
+    private static final char JSON = 'j'; // --json has no short form
     private static final List<LongOption> NAMES = List.of(new LongOption("json", JSON), new LongOption("help", 'h'));
 
     /** Parses the arguments of a command that takes no operands. */
@@ -27,7 +27,6 @@ record ViewOptions(boolean usage, boolean json, List<String> operands) {
         return options;
     }
 
-    /** Parses the arguments of a command that takes operands. */
     static ViewOptions parseWithOperands(String command, String... arguments) throws CommandFailure {
         Getopt getopt = Getopt.parse(command, "h", NAMES, List.of(arguments));
         return new ViewOptions(isGiven(getopt, 'h'), isGiven(getopt, JSON), getopt.operands());

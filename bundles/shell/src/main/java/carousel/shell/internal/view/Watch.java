@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * it prints one page, or one line of JSON, per interval.
  */
 final class Watch {
-    /** The polling interval for changes. */
+    /** How often the node is polled for changes that need an immediate redraw. */
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final String CLEAR = "\u001b[2J";
@@ -23,13 +23,11 @@ final class Watch {
     private static final String REST_OF_LINE = "\u001b[K";
     private static final String REST_OF_SCREEN = "\u001b[J";
 
-    /** The source of the snapshots. */
     interface Source {
         /** Returns the current state of the node and its quorum. */
         Snapshot take() throws CommandFailure, InterruptedException;
     }
 
-    /** The clock of a watch. */
     interface Clock {
         /** Returns a monotonic time for measuring durations. */
         long nanos();
@@ -37,10 +35,8 @@ final class Watch {
         /** Returns the wall-clock time for display. */
         Instant now();
 
-        /** Sleeps for the given time. */
         void await(long nanos) throws InterruptedException;
 
-        /** The system clock. */
         Clock SYSTEM = new Clock() {
             @Override
             public long nanos() {
@@ -133,7 +129,7 @@ final class Watch {
             output.line("");
         }
         if (output.out().checkError()) {
-            throw new CommandFailure(""); // the reader has closed the output
+            throw new CommandFailure(""); // the output pipe was closed
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.List;
  * @param count {@code --count}: the number of intervals after which the command exits
  */
 record WatchOptions(boolean usage, boolean json, Duration interval, long count) {
-    private static final char JSON = 'j'; // this option and the next two are documented only in long form
+    private static final char JSON = 'j'; // the help lists only --json, --interval and --count
     private static final char INTERVAL = 'i';
     private static final char COUNT = 'c';
 

@@ -52,7 +52,7 @@ record FlowQuery(InetAddress source, int sourcePort, InetAddress destination, in
         return port;
     }
 
-    /** Builds a packet from the middle of this flow. */
+    /** Builds a sample packet of this flow, as if the connection were already established. */
     ByteBuffer packet() {
         return SyntheticPacket.of(source, sourcePort, destination, port, protocol);
     }

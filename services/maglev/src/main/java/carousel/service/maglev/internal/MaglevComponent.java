@@ -41,7 +41,7 @@ public final class MaglevComponent {
 
     private static final long STOP_TIMEOUT_SECONDS = 30;
 
-    /** The timeout for one run of the hook program. */
+    /** The timeout for one run of {@code maglev.hook}, the program that announces and withdraws routes. */
     private static final Duration HOOK_TIMEOUT = Duration.ofSeconds(10);
 
     private final ExecutorService thread = thread("maglev-tables");
@@ -68,7 +68,7 @@ public final class MaglevComponent {
         });
     }
 
-    /** Withdraws the addresses before forwarding stops, unless the planes are persistent. */
+    /** Withdraws the virtual addresses' routes and stops forwarding, unless {@code maglev.persistent} is set. */
     @Deactivate
     void deactivate() throws InterruptedException {
         registration.unregister();

@@ -40,7 +40,7 @@ public final class MaglevStatistics implements StatisticsSource {
         return PREFIX;
     }
 
-    /** Returns no keys on a node that has no virtual address. */
+    /** Returns the counters, or an empty map if this node serves no virtual address. */
     @Override
     public CompletionStage<Map<String, CmapValue>> read() {
         ForwardingState state = installer.current();

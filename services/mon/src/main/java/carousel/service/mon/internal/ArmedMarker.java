@@ -87,7 +87,7 @@ final class ArmedMarker {
         try {
             return PREFIX + Files.readString(bootIdFile).strip() + ".";
         } catch (IOException e) {
-            // Every marker then counts as one of this boot, which at worst delays the opening of the device.
+            // Without a boot id, markers of earlier boots count as current. At worst the watchdog is opened late.
             LOG.debug("Cannot read {}: {}", bootIdFile, FileErrors.reason(e));
             return PREFIX + "unknown.";
         }

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The base of the services that monitor the local machine and send no messages. The map may be bound or unbound on any
- * thread.
+ * The base of the services that monitor the local machine and send no messages. The cmap service may be bound or
+ * unbound on any thread.
  */
 abstract class MachineService implements ClusterService {
     private final Logger log;
@@ -20,18 +20,15 @@ abstract class MachineService implements ClusterService {
         this.log = log;
     }
 
-    /** Starts the service when the node and its map are available. Called on the loop. */
+    /** Starts the service when the node and its cmap are available. Called on the event loop. */
     abstract void start(ServiceContext node, Icmap keys);
 
-    /**
-     * Stops the service before the node or the map is removed or replaced. Called on the loop, even if the service was
-     * not started.
-     */
+    /** Stops the service before the node or cmap goes away. Called on the event loop, even if it never started. */
     abstract void stop();
 
-    /** Called on the loop after {@link #stop}, when the service leaves its node. */
+    /** Called on the event loop after {@link #stop}, when the service leaves its node. */
     void detached() {
-        // Most state depends on the map and is released in stop().
+        // Nothing to do by default: stop() releases the state that depends on cmap.
     }
 
     final void bind(Icmap newMap) {
@@ -46,7 +43,7 @@ abstract class MachineService implements ClusterService {
         }
     }
 
-    /** Runs a task on the loop. Drops it if the service is not attached to a node. */
+    /** Runs a task on the event loop. Drops it if the service is not attached to a node. */
     final void onLoop(Runnable task) {
         ServiceContext node = context;
         if (node != null) {
@@ -54,7 +51,7 @@ abstract class MachineService implements ClusterService {
         }
     }
 
-    /** Restarts the service after one of its dependencies has changed. Call on the loop. */
+    /** Restarts the service after one of its dependencies has changed. Call on the event loop. */
     final void restart() {
         stop();
         Icmap keys = map;

@@ -32,7 +32,7 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Registers the resource monitoring service (6) and the watchdog service (7) with the engine. */
+/** Registers the resource monitoring service (id 6) and the watchdog service (id 7) with the engine. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
         service = {},
@@ -44,7 +44,7 @@ public final class MonComponent {
     private static final String EXPIRY = "carousel.watchdog.expiry";
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
-    /** Limits the wait for a stalled disk. The device itself is closed before the disk is accessed. */
+    /** Limits the wait for a stalled disk at shutdown. The watchdog device is closed before any disk access. */
     private static final long WORKER_TIMEOUT_SECONDS = 2;
 
     private final ExecutorService worker = Executors.newSingleThreadExecutor(task -> {
@@ -75,7 +75,7 @@ public final class MonComponent {
                 expiry(framework.getBundleContext())));
     }
 
-    /** Returns {@link NodeProcess#expiry}. It is a service of the framework itself, which outlives this bundle. */
+    /** Returns {@link NodeProcess#expiry}. It is kept as a service of the system bundle, to survive bundle restarts. */
     @SuppressWarnings({"unchecked", "rawtypes"}) // Only this method registers the service.
     private static AtomicReference<@Nullable Runnable> expiry(BundleContext system) {
         try {
@@ -107,7 +107,7 @@ public final class MonComponent {
         registrations.forEach(ServiceRegistration::unregister);
         worker.shutdown();
         if (!worker.awaitTermination(WORKER_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-            LOG.warn("The state directory does not respond, so the next start may open the watchdog late.");
+            LOG.warn("Timed out writing to the state directory, so the next start may open the watchdog late.");
         }
     }
 

@@ -12,13 +12,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Service 6: monitors the machine's memory use and load. */
+/** Corosync's resource monitoring service (id 6), which monitors the machine's memory use and load. */
 final class MonService extends MachineService {
     private static final int SERVICE_ID = 6;
 
     private final MachineReadings machine;
 
-    /** Empty while there is no map or no node. This field and the next are confined to the loop. */
+    /** Empty while cmap or the node is unavailable. This field and the next are confined to the event loop. */
     private List<MonitoredResource> resources = List.of();
 
     private @Nullable CmapTrack track;

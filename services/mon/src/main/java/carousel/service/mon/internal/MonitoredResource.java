@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A monitored system resource with the keys {@code resources.system.NAME.*} (services reference 8). It is polled while
  * the key {@code max} is set. Once the value exceeds that limit, the resource stays failed until {@code max} changes.
- * Use only on the loop.
+ * Use only on the event loop.
  */
 final class MonitoredResource {
     private static final Logger LOG = LoggerFactory.getLogger("MON");
@@ -37,7 +37,6 @@ final class MonitoredResource {
         }
     }
 
-    /** Reads the resource's current value. */
     interface Reading {
         double get() throws IOException;
     }
@@ -89,7 +88,6 @@ final class MonitoredResource {
         timer.cancel();
     }
 
-    /** Handles a change of a key in the map. */
     void changed(String key) {
         if (key.equals(prefix + "max")) {
             maxChanged();
@@ -98,7 +96,7 @@ final class MonitoredResource {
         }
     }
 
-    /** Replaces a value that is not an unsigned 64-bit number with the default, as a daemon does. */
+    /** Resets {@code poll_period} to the default unless it is an unsigned 64-bit number, as Corosync does. */
     private void checkPeriod() {
         if (!(map.get(prefix + "poll_period") instanceof CmapValue.IntegerValue period)
                 || period.type() != CmapType.UINT64) {

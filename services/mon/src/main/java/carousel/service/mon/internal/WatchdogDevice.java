@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The watchdog device of a running node. The event loop sends the keepalives, so that they stop when it hangs. The
- * worker opens and closes the device, because that involves the {@link ArmedMarker}. Call all methods on the loop,
- * except {@link #disarm}.
+ * worker opens and closes the device, because that involves the {@link ArmedMarker}. Call all methods on the event
+ * loop, except {@link #disarm}.
  */
 final class WatchdogDevice {
     private static final Logger LOG = LoggerFactory.getLogger("WD");
@@ -35,7 +35,7 @@ final class WatchdogDevice {
     private final LoopTimer keepalive;
     private boolean isStopped;
 
-    /** Written by the worker. */
+    /** The open device, or null. Only the worker thread writes this field. */
     private volatile @Nullable Watchdog opened;
 
     WatchdogDevice(
@@ -63,7 +63,7 @@ final class WatchdogDevice {
                 open();
                 return;
             }
-            // Opening the device would already restart its timer.
+            // Do not open the device yet: that would restart its timer and prevent the pending reset.
             LOG.error(
                     Priority.ALERT,
                     "The previous process of this node did not stop cleanly and left the watchdog armed, so this"
@@ -81,12 +81,12 @@ final class WatchdogDevice {
         keepalive.cancel();
     }
 
-    /** Closes the device so that it does not reset the machine. Call it on the worker, after {@link #stop}. */
+    /** Closes the device so that it does not reset the machine. Call on the worker thread, after {@link #stop}. */
     void disarm() {
         Watchdog device = opened;
         opened = null;
         if (device == null) {
-            return; // The marker of an earlier process, if any, is still valid.
+            return; // This process never opened the device, so keep any "armed" marker file of an earlier process.
         }
         LOG.info("magically closing the watchdog.");
         try {
@@ -106,7 +106,7 @@ final class WatchdogDevice {
     }
 
     private void open() {
-        marker.write(configuredSeconds); // First, so that no crash can leave an armed device without a marker.
+        marker.write(configuredSeconds); // Write it first, so that a crash cannot leave an armed device unrecorded.
         Watchdog device;
         try {
             device = system.open(Path.of(path), configuredSeconds);

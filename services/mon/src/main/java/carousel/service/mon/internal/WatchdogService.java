@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Service 7: sends keepalives to a watchdog device while the node's loop runs and no resource has failed. It also
- * performs the {@code recovery} action of a failed resource (services reference 8).
+ * Corosync's watchdog service (id 7). Sends keepalives to a watchdog device while the event loop runs and no resource
+ * has failed, and performs the {@code recovery} action of a failed resource (services reference 8).
  */
 final class WatchdogService extends MachineService implements NodeFailureListener {
     private static final Logger LOG = LoggerFactory.getLogger("WD");
@@ -39,7 +39,7 @@ final class WatchdogService extends MachineService implements NodeFailureListene
     private final SortedMap<String, WatchedResource> resources = new TreeMap<>();
     private @Nullable CmapTrack track;
 
-    /** Null without a watchdog. It does not depend on the map, so a replacement of the map does not affect it. */
+    /** The watchdog device, or null if there is none. It stays open when the cmap service is replaced. */
     private @Nullable WatchdogDevice device;
 
     private boolean hasJoined;
@@ -110,7 +110,7 @@ final class WatchdogService extends MachineService implements NodeFailureListene
         resource.start();
     }
 
-    /** As in Corosync, a resource exists as long as its key {@code state} does. */
+    /** Handles a cmap change. As in Corosync, a resource exists for as long as its key {@code state} does. */
     private void changed(CmapEvent event, Icmap keys, EventLoop loop) {
         Matcher matcher = RESOURCE.matcher(event.key());
         if (!matcher.matches()) {
@@ -189,14 +189,14 @@ final class WatchdogService extends MachineService implements NodeFailureListene
         }
         if (started != null || process.expiry().get() != null) {
             LOG.error(Priority.ALERT, "The node has failed. The watchdog stays armed and will reset this machine.");
-            process.expiry().set(() -> {}); // Not even the shutdown of the process disarms it.
+            process.expiry().set(() -> {}); // With this no-op, even a clean shutdown leaves the watchdog armed.
         }
         hasFailed = true;
     }
 
     @Override
     void detached() {
-        // Corosync detects the errors of a start before it opens the device, so they must not reset the machine.
+        // Startup errors must not reset the machine: Corosync detects them before it opens the watchdog.
         if (!hasFailed && hasJoined && process.exitStatus().getAsInt() != 0) {
             nodeFailed();
         }

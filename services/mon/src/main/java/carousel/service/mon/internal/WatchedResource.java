@@ -13,13 +13,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks a resource, {@code resources.system.NAME} or {@code resources.process.PID}, and triggers the action in its key
- * {@code recovery} when it fails (services reference 8). Use only on the loop.
+ * {@code recovery} when it fails (services reference 8). Use only on the event loop.
  */
 final class WatchedResource {
     private static final Logger LOG = LoggerFactory.getLogger("WD");
     private static final long DEFAULT_PERIOD_MILLIS = 6000;
 
-    /** Corosync tolerates an update that is late by half of the period. */
+    /** A resource fails if it is not updated for this many poll periods, as in Corosync. */
     private static final double TOLERATED_PERIODS = 1.5;
 
     /** A resource in one of these states is not expected to update its keys. */
@@ -49,7 +49,7 @@ final class WatchedResource {
         this.timer = loop.newTimer(this::check);
     }
 
-    /** Starts the checks of a new resource. The first check is late, so that its monitor has time to start. */
+    /** Starts checking a new resource. The first check is delayed, so that its monitor has time to start. */
     void start() {
         if (!isWatched()) {
             LOG.info("resource {} missing a recovery key.", name);
@@ -73,7 +73,6 @@ final class WatchedResource {
         }
     }
 
-    /** Returns whether the resource has a recovery action. */
     boolean isWatched() {
         return !text("recovery").isEmpty();
     }

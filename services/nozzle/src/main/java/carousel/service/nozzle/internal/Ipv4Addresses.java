@@ -13,7 +13,6 @@ final class Ipv4Addresses {
     private static final String NUMBER = "(0[xX][0-9A-Fa-f]+|[0-9]+)";
     private static final Pattern NUMERIC = Pattern.compile(NUMBER + "(\\." + NUMBER + ")*");
 
-    /** Looks up a host name. */
     interface Resolver {
         InetAddress[] resolve(String name) throws UnknownHostException;
     }
@@ -38,7 +37,7 @@ final class Ipv4Addresses {
         }
     }
 
-    /** Each part is one byte, except the last, which fills the remaining bytes. */
+    /** Combines the dotted parts of an address. Each is one byte, except the last, which fills the remaining bytes. */
     private static OptionalInt numeric(String[] parts) {
         if (parts.length > Integer.BYTES) {
             return OptionalInt.empty();

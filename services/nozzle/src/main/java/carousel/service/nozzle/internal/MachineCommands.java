@@ -25,7 +25,7 @@ final class MachineCommands implements Commands {
         try {
             output = Files.createTempFile(Path.of(System.getProperty("java.io.tmpdir")), "carousel-nozzle", null);
         } catch (IOException e) {
-            // The interface matters more than the text of an error.
+            // Without a temporary file, run the command anyway and discard its output.
             run(command, NULL_DEVICE);
             return;
         }

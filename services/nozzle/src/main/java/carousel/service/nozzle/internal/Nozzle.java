@@ -12,24 +12,24 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An open virtual interface. A dedicated thread reads the frames that the kernel sends. Frames from other nodes are
- * written to the kernel on the loop.
+ * written to the kernel on the event loop.
  */
 final class Nozzle implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
-    /** The reader notices a close within a second, also while it waits for a buffer. */
+    /** How long close() waits for the reader thread, which normally exits within a second. */
     private static final long READER_TIMEOUT_MILLIS = 5000;
 
     private final NozzleSettings settings;
     private final VirtualInterface device;
 
-    /** Reading pauses while the loop holds all batches. The kernel then drops frames that overflow its own queue. */
+    /** Queues frames for the event loop. While it is full, reading pauses and the kernel may drop frames. */
     private final PacketBatches<NozzleSettings> outgoing;
 
     private final Thread reader;
     private volatile boolean isClosed;
 
-    /** Creates the reader thread. {@code receiver} is called on the loop with each frame from the kernel. */
+    /** Creates the reader thread. {@code receiver} is called on the event loop with each frame from the kernel. */
     Nozzle(NozzleSettings settings, VirtualInterface device, EventLoop loop, Consumer<ByteBuffer> receiver) {
         this.settings = settings;
         this.device = device;
@@ -81,7 +81,7 @@ final class Nozzle implements AutoCloseable {
         device.write(frame);
     }
 
-    /** Waits for the reader, because the kernel keeps the interface and its name while a thread polls it. */
+    /** Closes the interface and waits for the reader thread, because the kernel keeps an interface that is polled. */
     @Override
     public void close() {
         isClosed = true;

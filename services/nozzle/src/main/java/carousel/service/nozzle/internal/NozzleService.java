@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Maintains the virtual interface that corosync.conf defines. Frames use a link channel and bypass the ring. */
+/** Maintains the virtual Ethernet interface (nozzle) of corosync.conf. Its frames use knet and bypass the ring. */
 final class NozzleService implements LocalService {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final int SERVICE_ID = 34;
@@ -38,16 +38,16 @@ final class NozzleService implements LocalService {
     private final Commands commands;
     private final Executor worker;
 
-    // On the loop.
+    // Confined to the event loop.
 
     private @Nullable ServiceContext context;
     private @Nullable Channel channel;
     private @Nullable LoopTimer retry;
 
-    /** Set by the worker. */
+    /** The open interface, or null. Only the worker thread writes this field. */
     private volatile @Nullable Nozzle open;
 
-    // On the worker.
+    // Confined to the worker thread.
 
     private Path scripts = Path.of("updown.d");
 
@@ -107,7 +107,7 @@ final class NozzleService implements LocalService {
         });
     }
 
-    /** Applies the section even if it has not changed, because a setup that failed earlier may succeed now. */
+    /** Applies the nozzle section even if it is unchanged, because a setup that failed earlier may succeed now. */
     @Override
     public void configurationReread(ReloadPlan change) {
         ServiceContext node = context;
@@ -171,7 +171,7 @@ final class NozzleService implements LocalService {
         }
     }
 
-    // ---- on the worker
+    // ---- methods that run on the worker thread
 
     /** Replaces the interface unless it works and has the wanted settings. */
     private void reconcile(EventLoop loop) {

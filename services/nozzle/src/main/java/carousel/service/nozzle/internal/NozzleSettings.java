@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 record NozzleSettings(String name, String address, int prefixLength, String hardwareAddress) {
     private static final String DEFAULT_HARDWARE_ADDRESS = "54:54:01:00:00:00";
 
-    /** The node id replaces the last five characters, so Corosync accepts any there. */
+    /** Matches a MAC address. Like Corosync, accepts anything in the last two bytes, which the node id replaces. */
     private static final Pattern HARDWARE_ADDRESS = Pattern.compile("([0-9A-Fa-f]{2}:){4}.{5}");
 
     private static final Pattern IPV6_NETWORK = Pattern.compile("([0-9A-Fa-f]{1,4}(:[0-9A-Fa-f]{1,4}){0,5})?");
@@ -93,7 +93,7 @@ record NozzleSettings(String name, String address, int prefixLength, String hard
         return number.lookingAt() ? Integer.parseInt(number.group(1)) : 0;
     }
 
-    /** As in Corosync, the node id replaces everything after the first "::". */
+    /** Returns the node's IPv6 address. As in Corosync, the node id replaces everything after the first "::". */
     private static String ipv6(String address, int nodeId) throws InvalidSettingsException {
         String network = address.substring(0, address.indexOf("::"));
         if (!IPV6_NETWORK.matcher(network).matches()) {

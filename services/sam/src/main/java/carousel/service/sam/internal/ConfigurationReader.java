@@ -10,7 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rereads the node's configuration after a change, once for each burst of changes. Use only on the supervisor's loop.
+ * Rereads the node's configuration after a change, once for each burst of changes. Use only on the supervisor's event
+ * loop.
  */
 final class ConfigurationReader {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");

@@ -14,7 +14,7 @@ import org.osgi.framework.ServiceReference;
  * this bundle. It therefore holds only JDK classes, in the {@link HandoverFormat}.
  */
 final class HandoverStore {
-    /** Shared with release 0.2.0. */
+    /** The OSGi property that identifies the store. It must not change, because release 0.2.0 uses it too. */
     private static final String SERVICE_PROPERTY = "carousel.sam.estate";
 
     private HandoverStore() {}

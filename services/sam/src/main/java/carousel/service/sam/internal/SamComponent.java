@@ -55,10 +55,9 @@ public final class SamComponent implements Sam {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     private static final String SECTION = "sam.";
 
-    /** Shorter than the time that the launcher allows for stopping all bundles. */
+    /** How long applications have to stop at node shutdown. The launcher's timeout for all bundles is longer. */
     private static final long SHUTDOWN_TIMEOUT_MILLIS = 5000;
 
-    /** The system bundle. */
     private final Bundle framework;
 
     private final LocalHost host;
@@ -141,7 +140,7 @@ public final class SamComponent implements Sam {
         context.onLoop(this::readConfiguration);
     }
 
-    /** Applications keep running, because either another node service follows or the process is about to exit. */
+    /** Unbinds the node. Applications keep running: either a new node service follows or the process exits. */
     void unbindNode(Node oldNode) {
         ConfigurationReader present = configurationReader;
         if (present != null && present.belongsTo(oldNode)) {
@@ -190,7 +189,7 @@ public final class SamComponent implements Sam {
         addTrack(newQuorum, track);
     }
 
-    /** Without a quorum service, the node counts as not quorate. */
+    /** Unbinds the quorum service. Until another is bound, the node counts as not quorate. */
     void unbindQuorum(Quorum oldQuorum) {
         closeTrack(oldQuorum);
         if (oldQuorum.equals(quorumService)) {
@@ -201,7 +200,7 @@ public final class SamComponent implements Sam {
 
     private void applyQuorum(QuorumState state) {
         if (isNodeStopping()) {
-            // The node has left the ring. Treating that as a loss of quorum would restart the applications.
+            // The node is shutting down. Stop the applications, because reporting lost quorum would restart them.
             Futures.logFailure(supervisor.stopAll(SHUTDOWN_TIMEOUT_MILLIS), LOG, "Stopping the applications");
         } else {
             quorum = state;
@@ -229,7 +228,7 @@ public final class SamComponent implements Sam {
         }
     }
 
-    // ---- Sam
+    // ---- methods of the Sam interface
 
     private CompletableFuture<Void> runOnLoop(Runnable task) {
         return loop.call(() -> {

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** The keys {@code stats.sam.NAME.*}. */
+/** Publishes the statistics of supervised applications under {@code stats.sam.NAME.*}. */
 final class SamStatistics implements StatisticsSource {
     private static final String PREFIX = "stats.sam.";
 

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Manages all supervised applications, whether from corosync.conf or added by clients. Use only on its loop. */
+/** Manages all supervised applications, whether from corosync.conf or added by clients. Use only on its event loop. */
 final class Supervisor implements ChildAcceptor {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
@@ -141,7 +141,7 @@ final class Supervisor implements ChildAcceptor {
                 start(next.get(), snapshot);
             }
         });
-        // A handover fails the pending stop, and the next supervisor completes it.
+        // The future fails if the supervisor is replaced meanwhile. The next supervisor then finishes the job.
         Futures.logFailureAtDebug(replaced, LOG, "Replacing application " + name);
     }
 
@@ -272,7 +272,7 @@ final class Supervisor implements ChildAcceptor {
     List<Handover> handOver() {
         List<Handover> handovers = new ArrayList<>();
         applications.forEach((name, application) -> {
-            // If it is being replaced or removed, corosync.conf tells the next supervisor what to do with it.
+            // For an application that is being replaced or removed, the next supervisor follows corosync.conf.
             boolean isConfigured = configured.contains(name) || successors.containsKey(name);
             handovers.add(new Handover(
                     name, ApplicationKeys.of(application.settings()), isConfigured, application.handOver()));

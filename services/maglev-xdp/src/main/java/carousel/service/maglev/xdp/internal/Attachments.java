@@ -33,7 +33,7 @@ final class Attachments {
     private final boolean vethPeersReady;
     private final Map<String, Integer> links = new HashMap<>();
 
-    /** The last error logged for each interface, to avoid repeating it. A new state may arrive every second. */
+    /** The last error logged for each interface. Attaching may be retried every second and must not flood the log. */
     private Map<String, String> loggedErrors = Map.of();
 
     /**

@@ -42,7 +42,7 @@ final class BackendRows {
     /** The rows that connections may refer to: those in use now or earlier. */
     private final BitSet referenced = new BitSet(ROWS);
 
-    /** Reads the rows that an earlier process left. */
+    /** Wraps the BPF map and recovers the backend rows that an earlier process left in it. */
     BackendRows(ByteBuffer rows) {
         this.rows = rows;
         for (int row = 0; row < ROWS; row++) {
@@ -65,7 +65,7 @@ final class BackendRows {
         return state(row) != FREE;
     }
 
-    /** The row changes for a new state. Packets see none of them before {@link #applyBeforeSwitch}. */
+    /** The row updates for a new forwarding state. Packets see none of them before {@link #applyBeforeSwitch}. */
     final class Change {
         private final Map<Long, Integer> next = new HashMap<>();
         private final List<Runnable> beforeSwitch = new ArrayList<>();
@@ -179,12 +179,12 @@ final class BackendRows {
         rows.put(row * ROW_BYTES + field, address.getAddress());
     }
 
-    /** Returns the nonzero number that identifies a pool in rows and services. */
+    /** Returns the nonzero number that identifies a backend pool in the BPF maps. */
     static int poolNumber(String name) {
         return (int) Digest.number(name) | 1;
     }
 
-    /** Releases the unused rows for reuse. No connection may refer to them any more. */
+    /** Makes unused rows available for reuse. Call only when no connection entry refers to them any more. */
     void releaseUnusedRows() {
         for (int row = referenced.nextSetBit(0); row >= 0; row = referenced.nextSetBit(row + 1)) {
             if (!isUsed(row)) {

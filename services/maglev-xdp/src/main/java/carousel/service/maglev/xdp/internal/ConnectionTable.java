@@ -18,12 +18,12 @@ final class ConnectionTable {
     private static final int SEEN_SHIFT = 16;
     private static final int SEEN_MASK = 0x1ff;
 
-    /** The lifetime of an entry by state, in units of 2^32 ns. */
+    /** The lifetime of an entry, indexed by its connection state, in units of 2^32 ns (about 4.3 s). */
     private static final int[] LIFETIMES = {14, 210, 3, 14};
 
     private static final int UNIT_SHIFT = 32;
 
-    /** How far an entry's timestamp may be ahead of the start of a sweep, in the same units. */
+    /** How far an entry's timestamp may be ahead of the start of a sweep, in units of 2^32 ns. */
     private static final int MAX_CLOCK_LEAD = 8;
 
     private final ByteBuffer connections;

@@ -35,7 +35,7 @@ final class CounterRows {
         }
     }
 
-    /** Returns the row of each name. Rows of other names are reused only when no row is free. */
+    /** Returns the counter row of each virtual address. Rows of removed addresses are reused only if none is free. */
     Map<String, Integer> of(Set<String> names) throws IOException {
         if (names.size() > ROWS) {
             throw new PlaneFullException(names.size(), "virtual addresses", ROWS);

@@ -15,7 +15,7 @@ public final class DetachedPlane implements DataPlane, AutoCloseable {
 
     private @Nullable KernelState kernel;
 
-    /** Creates a plane that loads the program when the first state is installed. */
+    /** Creates a data plane that loads the XDP program when the first forwarding state is installed. */
     public DetachedPlane() {}
 
     @Override

@@ -10,7 +10,7 @@ import java.net.Inet4Address;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** Writes {@code struct epoch}: the settings and the service hash table, with the hash function of the XDP program. */
+/** Serializes one version of the configuration for the XDP program ({@code struct epoch}): settings and services. */
 final class EpochImage {
     static final int SERVICE_ROWS = 16_384;
     static final int FAMILY_V4 = 4;
@@ -20,7 +20,7 @@ final class EpochImage {
     private static final int SERVICE_BYTES = 64;
     static final int BYTES = SETTINGS_BYTES + SERVICE_ROWS * SERVICE_BYTES;
 
-    /** The maximum number of rows that the XDP program probes. */
+    /** The maximum number of rows that the XDP program probes in the service hash table. */
     private static final int PROBES = 64;
 
     // Fields of struct settings.
@@ -84,7 +84,7 @@ final class EpochImage {
 
     /**
      * Sets the additional interfaces through which packets may leave. Index 0 stands for a missing interface. Packets
-     * for interfaces beyond the limit are passed to the next plane.
+     * for interfaces beyond the limit are left to the user-space data plane.
      */
     void interfaces(int... indexes) {
         for (int i = 0; i < Math.min(indexes.length, MAX_INTERFACES); i++) {
@@ -114,7 +114,7 @@ final class EpochImage {
         image.putInt(row + SLOTS, pool.table().size());
     }
 
-    /** Marks an address as virtual if it has no service for all protocols. Call after all services are added. */
+    /** Adds a marker row that identifies the IP address as virtual for unmatched packets. Call after all services. */
     void mark(VirtualAddress address) throws IOException {
         int row = allocateRow(address, 0, 0);
         if (image.getInt(row + POOL) == 0) {
@@ -147,7 +147,7 @@ final class EpochImage {
                 + address.name() + ". Remove some addresses, or change maglev.hash_key.");
     }
 
-    /** See {@code product} in hash.h. */
+    /** Computes one term of the service hash. Must match {@code product} in the XDP program's hash.h. */
     private long product(int one, int other, int secret) {
         return Integer.toUnsignedLong(one + secrets[secret]) * Integer.toUnsignedLong(other + secrets[secret + 1]);
     }

@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 final class KernelState implements AutoCloseable {
     private static final int COUNTERS_BYTES = 64;
 
-    /** The minimum slot capacity: enough for several tables of the default size. */
+    /** The minimum number of lookup table slots: enough for several pools with tables of the default size. */
     private static final int MIN_SLOTS = 1 << 19;
 
-    /** Leaves capacity for all tables to change together, and for fragmentation. */
+    /** Allocate this multiple of the needed slots, so that old and new lookup tables fit despite fragmentation. */
     private static final int SPARE_FACTOR = 3;
 
     private static final int MAX_SLOTS = 1 << 28;
 
-    /** The minimum interval between two counts of the flows. */
+    /** The minimum interval between two scans of the connection table that count the active flows. */
     private static final long COUNT_INTERVAL_NANOS = 10_000_000_000L;
 
     private final XdpProgram program;
@@ -43,7 +43,7 @@ final class KernelState implements AutoCloseable {
     private int[] flows = new int[0];
     private long flowsNanos;
 
-    /** A backend in its pool. */
+    /** Identifies a backend by its pool and its name. */
     record Member(String pool, String backend) {}
 
     /** Loads the program with enough capacity for the state. See {@link XdpProgram} for the other parameters. */
@@ -182,7 +182,6 @@ final class KernelState implements AutoCloseable {
         return addressNames;
     }
 
-    /** Returns the backends by row. */
     Map<Integer, Member> members() {
         return members;
     }

@@ -3,7 +3,7 @@ package carousel.service.maglev.xdp.internal;
 import com.sun.jna.Memory;
 import java.io.IOException;
 
-/** Fills the next-hop map {@code ways} for an unattached program, for which the kernel's route lookup finds nothing. */
+/** Fills the BPF map of next hops ({@code ways}) for test runs, in which the kernel's route lookup finds nothing. */
 final class NextHops {
     static final int ROW_BYTES = 56;
 

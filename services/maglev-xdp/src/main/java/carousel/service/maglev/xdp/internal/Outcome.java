@@ -32,7 +32,7 @@ enum Outcome {
         this.reason = reason;
     }
 
-    /** Returns the drop reason, or null if the packet is passed to the next plane. */
+    /** Returns the drop reason, or null if the XDP program leaves the packet to the user-space data plane. */
     @Nullable
     DropReason reason() {
         return reason;

@@ -11,7 +11,7 @@ final class Pins {
     /** The mount point that systemd uses. */
     static final Path FILE_SYSTEM = Path.of("/sys/fs/bpf");
 
-    /** The version of the persistent maps in layout.h. Maps of another version are not reused, but links are. */
+    /** The layout version of the pinned maps (layout.h). Maps of another version are not reused, but BPF links are. */
     static final int LAYOUT = 1;
 
     private static final String MAPS_PREFIX = "maps-";
@@ -27,12 +27,12 @@ final class Pins {
         return fileSystem.resolve("carousel-" + device.replaceAll("[^A-Za-z0-9_-]", "_") + network());
     }
 
-    /** Returns a suffix with the namespace's number, which is stable for as long as its interfaces exist. */
+    /** Returns a suffix with the network namespace's number, which is stable while its interfaces exist. */
     private static String network() {
         try {
             return "-" + Files.readSymbolicLink(NETWORK).toString().replaceAll("[^0-9]", "");
         } catch (IOException e) {
-            return ""; // a kernel without namespaces
+            return ""; // the kernel has no network namespaces
         }
     }
 
@@ -61,7 +61,7 @@ final class Pins {
                 remove(file);
             }
         }
-        if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) { // only root can look into the file system
+        if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) { // false if a non-root user cannot see it
             Files.delete(directory);
         }
     }

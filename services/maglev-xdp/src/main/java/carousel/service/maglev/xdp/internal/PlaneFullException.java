@@ -2,7 +2,7 @@ package carousel.service.maglev.xdp.internal;
 
 import java.io.IOException;
 
-/** Thrown if a state exceeds the capacity of the XDP program. */
+/** Thrown if the load balancer's configuration does not fit into the XDP program's maps. */
 final class PlaneFullException extends IOException {
     private static final long serialVersionUID = 1;
 

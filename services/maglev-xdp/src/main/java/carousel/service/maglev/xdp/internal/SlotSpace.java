@@ -19,7 +19,7 @@ final class SlotSpace {
     private final int capacity;
     private Map<String, Placed> current = new HashMap<>();
 
-    /** A table at its location. {@code rows} holds the rows of the pool's backends. */
+    /** A lookup table stored from slot {@code first} on. {@code rows} are its backends' rows in the BPF map. */
     private record Placed(LookupTable table, List<Integer> rows, int first) {
         boolean holds(LookupTable other, List<Integer> otherRows) {
             return table == other && rows.equals(otherRows);

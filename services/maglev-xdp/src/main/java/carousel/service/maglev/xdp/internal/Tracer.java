@@ -6,7 +6,7 @@ import com.sun.jna.Memory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Runs the program {@code trace}, which decides like {@code maglev} but stores and counts nothing. */
+/** Traces a packet with the BPF program {@code trace}, a dry run of the forwarding program {@code maglev}. */
 final class Tracer {
     private static final int ETHERNET_BYTES = 14;
     private static final int ETHERTYPE = 12;

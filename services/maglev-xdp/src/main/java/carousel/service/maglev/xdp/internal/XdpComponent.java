@@ -22,7 +22,7 @@ import org.osgi.service.component.annotations.Deactivate;
         immediate = true,
         service = {})
 public final class XdpComponent {
-    /** Sees packets before the user-space plane, which has the lowest ranking. */
+    /** The OSGi ranking. It is above that of the user-space data plane, because XDP sees packets first. */
     private static final int RANKING = 100;
 
     private static final long SWEEP_INTERVAL_MILLIS = 600_000;
@@ -32,7 +32,6 @@ public final class XdpComponent {
             Pins.FILE_SYSTEM, System::nanoTime, Runtime.getRuntime().availableProcessors());
     private final ServiceRegistration<DataPlane> registration;
 
-    /** Registers the plane. */
     @Activate
     public XdpComponent(BundleContext context) {
         registration = context.registerService(
@@ -48,7 +47,7 @@ public final class XdpComponent {
                 SWEEP_INTERVAL_MILLIS);
     }
 
-    /** Unregisters the plane. A persistent program continues to forward in the kernel. */
+    /** Unregisters the data plane. With {@code maglev.persistent}, the XDP program keeps forwarding. */
     @Deactivate
     void deactivate() {
         registration.unregister();

@@ -80,7 +80,7 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
         }
     }
 
-    /** Installs the state in the running program. Returns false if a new program is needed. */
+    /** Installs the forwarding state in the running XDP program. Returns false if a new program must be loaded. */
     private boolean updateRunningProgram(ForwardingState state) throws IOException {
         ForwardingSettings before = settings;
         ForwardingSettings wanted = state.settings();
@@ -93,7 +93,7 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
                 || before.connections() != wanted.connections()) {
             return false;
         }
-        links.attach(running.program().entry("maglev"), wanted.interfaces()); // first, because it may fail
+        links.attach(running.program().entry("maglev"), wanted.interfaces()); // may fail, so do it first
         try {
             if (!running.install(state)) {
                 return false;
@@ -236,7 +236,7 @@ public final class XdpPlane implements DataPlane, AutoCloseable {
         }
     }
 
-    /** Releases the program. A persistent program continues to forward. */
+    /** Releases the XDP program. With {@code maglev.persistent}, it keeps forwarding in the kernel. */
     @Override
     public synchronized void close() {
         if (attachments != null) {

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The compiled program with its maps, loaded into the kernel. */
+/** The load balancer's XDP program and its BPF maps, loaded into the kernel. */
 final class XdpProgram implements AutoCloseable {
     private static final String CONNECTIONS = "connections";
 
@@ -125,7 +125,7 @@ final class XdpProgram implements AutoCloseable {
                 LibBpf.bpf_program__fd(LibBpf.check(LibBpf.bpf_object__find_program_by_name(object, name))));
     }
 
-    /** Writes an epoch that packets do not see yet, and returns its descriptor for {@link #exchangeEpoch}. */
+    /** Writes a new configuration version (epoch) into a fresh BPF map. Returns the map for {@link #exchangeEpoch}. */
     static int prepareEpoch(Epoch next) throws IOException {
         Memory options = Structs.options(32);
         options.setInt(28, MMAPABLE);
@@ -139,16 +139,15 @@ final class XdpProgram implements AutoCloseable {
         }
     }
 
-    /** Replaces the epoch. When this returns, no packet uses the previous one. */
+    /** Activates a prepared configuration version (epoch). When this returns, no packet uses the previous one. */
     void exchangeEpoch(int next) throws SystemCallException {
         try {
             put("epochs", 0, Structs.of(next));
         } finally {
-            LibC.close(next); // the outer map holds a reference
+            LibC.close(next); // the map "epochs" keeps its own reference
         }
     }
 
-    /** Writes an epoch. */
     interface Epoch {
         void write(EpochImage image) throws IOException;
     }

@@ -35,7 +35,7 @@ record AgreedState(
         return new AgreedState(newEpoch, version, keys, steps, dead, nodes);
     }
 
-    /** Returns the state in which the keys from a node's file have become the cluster's keys. */
+    /** Returns a copy with version 1, which marks the keys from a node's file as the cluster's configuration. */
     AgreedState adopted() {
         return new AgreedState(epoch + 1, 1, keys, steps, dead, nodes);
     }
@@ -44,7 +44,7 @@ record AgreedState(
         return new AgreedState(epoch + 1, epoch + 1, newKeys, steps, dead, nodes);
     }
 
-    /** Replaces the steps without advancing the epoch, as part of the same event. */
+    /** Replaces the slow start steps without advancing the epoch, because they belong to the same event. */
     AgreedState withStepsInSameEpoch(SortedMap<String, Integer> newSteps) {
         return new AgreedState(epoch, version, keys, newSteps, dead, nodes);
     }

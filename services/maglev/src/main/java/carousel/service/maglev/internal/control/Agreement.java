@@ -23,15 +23,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replicates the balancers' state. Every member applies the same messages and membership changes in the same order.
- * When members join, all members send their state and the newest configuration wins. Use only on the loop.
+ * When members join, all members send their state and the newest configuration wins. Use only on the event loop.
  */
 final class Agreement {
     /** The number of slow start steps in which a new backend reaches its full share. */
     static final int STEPS = 10;
 
     /**
-     * The epoch increment for a membership change. It exceeds the number of messages that a single node can still
-     * receive while the ring breaks, so later decisions of the other nodes are always newer than that node's state.
+     * The epoch increment for a membership change. It exceeds the number of messages that one node can still receive
+     * while its ring breaks up, so the other nodes' later states always have a higher epoch than that node's.
      */
     private static final long EPOCHS_PER_VIEW = 1000;
 
@@ -59,7 +59,7 @@ final class Agreement {
     private final Listener listener;
     private AgreedState agreed;
 
-    /** When these keys, or the keys that they were derived from, first took effect. */
+    /** When the current configuration, or the one that it was derived from by changes, first took effect. */
     private long sinceNanos;
 
     /** The parsed agreed keys, or the last valid configuration if this release cannot parse them. */
@@ -67,10 +67,10 @@ final class Agreement {
 
     private boolean isConfigurationValid = true;
 
-    /** The participants of the group. */
+    /** The balancers in the process group. Observers, such as clients that joined the group, are excluded. */
     private List<GroupMember> members = List.of();
 
-    /** The members that {@link #view} is computed from. Balancers of release 0.2.0 include the observers. */
+    /** The members that {@link #view} hashes. They include observing clients if a balancer runs release 0.2.0. */
     private List<GroupMember> viewMembers = List.of();
 
     private final HealthVotes votes = new HealthVotes();
@@ -116,12 +116,12 @@ final class Agreement {
         return states == null && !members.isEmpty();
     }
 
-    /** Returns whether the node proposes the changes that only one member needs to propose. */
+    /** Returns whether this is the lowest balancer node, which proposes on behalf of all, such as slow start steps. */
     boolean isLeader(int nodeId) {
         return votes.isFirst(nodeId);
     }
 
-    /** Proposes changes; an empty value deletes its key. An empty map adopts the keys of this node's file. */
+    /** Proposes key changes; an empty value deletes its key. An empty map proposes the keys of the local file. */
     void propose(SortedMap<String, Optional<String>> changes) {
         group.accept(BalancerMessages.encode(new Change(view(), changes)));
     }
@@ -139,7 +139,7 @@ final class Agreement {
         group.accept(BalancerMessages.encode(new Steps(steps)));
     }
 
-    /** Ends the state exchange without the members that are silent. Returns false if it has already ended. */
+    /** Ends the state exchange without waiting for members that sent no state. Returns false if it has ended. */
     boolean settle() {
         boolean isWaiting = states != null;
         if (isWaiting) {
@@ -149,10 +149,10 @@ final class Agreement {
     }
 
     /**
-     * Applies a membership change.
+     * Applies a membership change of the process group.
      *
-     * @param now the participants
-     * @param commonView the participants, and the observers if some participant counts them
+     * @param now the balancers in the group
+     * @param commonView the balancers, plus the observing clients if a balancer of release 0.2.0 counts them
      */
     void membershipChanged(List<GroupMember> now, List<GroupMember> commonView, boolean memberJoined) {
         members = List.copyOf(now);
@@ -174,7 +174,7 @@ final class Agreement {
         }
     }
 
-    /** Returns a state message without keys, backends and findings, which observers must not read. */
+    /** Returns a state message for observing clients, without the configuration, backends and health results. */
     ByteBuffer publicState() {
         return BalancerMessages.encode(new State(
                 view(),
@@ -207,7 +207,7 @@ final class Agreement {
         return view;
     }
 
-    /** Applies a message. Ignores malformed messages and senders that are not participants. */
+    /** Applies a group message. Ignores malformed messages and senders that are not balancers. */
     void delivered(GroupMember sender, ByteBuffer bytes) {
         Optional<Message> message = BalancerMessages.decode(bytes);
         if (message.isEmpty() || !members.contains(sender)) {
@@ -221,7 +221,7 @@ final class Agreement {
             if (awaited.size() == viewMembers.size()) {
                 settle(awaited);
             } else if (awaited.size() == members.size()) {
-                // Old balancers would wait for the observers. This message ends the exchange for all at the same point.
+                // Balancers of 0.2.0 would also wait for observing clients. Settle ends the exchange on all nodes.
                 group.accept(BalancerMessages.encode(new Settle(view())));
             }
         } else if (message.get() instanceof Health health) {
@@ -229,7 +229,7 @@ final class Agreement {
         } else if (message.get() instanceof Settle settle && settle.view() == view() && !awaited.isEmpty()) {
             settle(awaited);
         }
-        // Changes and steps were proposed to an earlier membership. Their senders propose them again.
+        // Ignore Change and Steps during a state exchange: they are outdated, and their senders will repeat them.
     }
 
     private static State with(State state, HealthResults results) {
@@ -248,7 +248,7 @@ final class Agreement {
             configuration = ConfigurationParser.parse(newest.keys());
             isConfigurationValid = true;
         } catch (InvalidConfigurationException e) {
-            isConfigurationValid = false; // the listener reports the error when it reads the same keys from its map
+            isConfigurationValid = false; // the listener parses the same keys and logs the error
         }
         publish(new AgreedState(
                 epoch + EPOCHS_PER_VIEW, newest.version(), newest.keys(), newest.steps(), votes.dead(), votes.nodes()));
@@ -268,7 +268,7 @@ final class Agreement {
         }
     }
 
-    /** Applies steps. Ignores duplicates and backends that have been removed. */
+    /** Applies proposed slow start steps. Ignores duplicates and backends that have been removed. */
     private void apply(Steps next) {
         SortedMap<String, Integer> steps = new TreeMap<>(agreed.steps());
         next.steps().forEach((backend, step) -> steps.replace(backend, step - 1, step));

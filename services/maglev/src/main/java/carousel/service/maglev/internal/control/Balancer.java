@@ -32,14 +32,14 @@ import org.slf4j.LoggerFactory;
 /**
  * This node's member of the balancer group, which it joins when the first {@code maglev.*} key appears. It proposes
  * local key changes to the group, and applies the agreed state to the map, the health checks and the data planes. Use
- * only on the loop.
+ * only on the event loop.
  */
 final class Balancer implements InternalGroupListener, Agreement.Listener {
     static final String GROUP = InternalGroup.LOAD_BALANCER.groupName();
 
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
-    /** Keys that are set within this time of each other are proposed as one change. */
+    /** Configuration keys that are set within this time of each other are proposed to the group as one change. */
     private static final long BATCH_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -47,7 +47,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
     /** The number of polls between two retries of a failed data plane. */
     private static final int POLLS_PER_RETRY = 10;
 
-    /** The timeout of a state exchange. A participant on a node of release 0.2.0 may be a silent client. */
+    /** Limits a state exchange, because a member on a 0.2.0 node may be a client that never sends a state. */
     private static final long STATE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final String HASH_KEY = "hash_key";
@@ -73,13 +73,13 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
     private String problem = "";
     private int pollCount;
 
-    /** Needed because the group still delivers the events that precede this node's leave. */
+    /** Used to ignore the group events that are still delivered between {@link #stop} and this node's leave. */
     private boolean isStopped;
 
     /**
      * Creates a balancer, and joins the group if the map has keys.
      *
-     * @param isQuorate supplies whether the configuration may be changed; called on the loop
+     * @param isQuorate supplies whether the configuration may be changed; called on the event loop
      * @param ownHashKey supplies 32 random hexadecimal digits, used if the cluster has no hash key yet
      */
     Balancer(
@@ -174,7 +174,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         }
     }
 
-    /** A program that joins the group to find the balancers waits for a state message from each. */
+    /** Sends a state message to clients that joined the group, which use it to discover the balancers. */
     private void sendStateToObservers() {
         Agreement current = agreement;
         CpgSession group = session;
@@ -202,7 +202,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         }
     }
 
-    /** Proposes the local changes of the map to the group, if the resulting configuration is valid. */
+    /** Proposes this node's changes of {@code maglev.*} cmap keys to the group, if the result is valid. */
     private void propose() {
         Agreement current = agreement;
         SortedMap<String, String> desired = keys.read();
@@ -288,7 +288,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         }
     }
 
-    /** Retries failed hooks and planes, and checks the backends that routers have reported unreachable. */
+    /** Retries failed route hooks and data planes, and checks backends that routers have reported unreachable. */
     private void poll() {
         pollTimer.start(POLL_INTERVAL_NANOS);
         installer.announcer().retryFailed();
@@ -323,7 +323,7 @@ final class Balancer implements InternalGroupListener, Agreement.Listener {
         return weights;
     }
 
-    /** Returns why the keys in the map are not in effect, or an empty string if they are. */
+    /** Returns why the {@code maglev.*} keys in cmap are not in effect, or an empty string if they are. */
     String problem() {
         return problem.isEmpty() && startupGate.isWaiting() ? StartupGate.WAITING : problem;
     }

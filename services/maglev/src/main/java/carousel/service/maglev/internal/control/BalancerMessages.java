@@ -40,7 +40,6 @@ final class BalancerMessages {
 
     private BalancerMessages() {}
 
-    /** A message of the group. */
     sealed interface Message {}
 
     /**
@@ -80,7 +79,6 @@ final class BalancerMessages {
      */
     record Settle(int view) implements Message {}
 
-    /** Writes one part of a message. */
     private interface Writer {
         void write(DataOutputStream output) throws IOException;
     }

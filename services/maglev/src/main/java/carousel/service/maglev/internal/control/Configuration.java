@@ -56,11 +56,9 @@ record Configuration(
         DISABLED
     }
 
-    /** A configured backend. */
     record BackendSettings(
             String name, InetAddress address, int weight, AdminState adminState, Encapsulation encapsulation) {}
 
-    /** The kinds of health check. */
     enum CheckType {
         /** Succeeds if a TCP connection can be established. */
         TCP,

@@ -125,7 +125,7 @@ final class ConfigurationParser {
         try {
             return HashKey.parse(digits);
         } catch (IllegalArgumentException e) {
-            // The value is left out because a mistyped key is still nearly the secret.
+            // Do not quote the value: a mistyped hash key would reveal most of the secret.
             throw new InvalidConfigurationException("maglev.hash_key is invalid, expected 32 hexadecimal digits.");
         }
     }

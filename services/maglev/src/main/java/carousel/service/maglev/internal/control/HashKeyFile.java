@@ -30,9 +30,9 @@ final class HashKeyFile {
     private @Nullable String stored;
 
     /**
-     * Reads the file, and so must not be called on the loop.
+     * Reads the file, and so must not be called on the event loop.
      *
-     * @param threads for writing, which the loop does not wait for
+     * @param threads for writing, which the event loop does not wait for
      */
     HashKeyFile(Path stateDirectory, Executor threads) {
         file = stateDirectory.resolve(NAME);
@@ -40,7 +40,7 @@ final class HashKeyFile {
         stored = read(file);
     }
 
-    /** Returns the stored key, or a fresh one, which is then stored. Does not touch the disk on the calling thread. */
+    /** Returns the stored hash key, or generates one and writes it in the background. */
     String key(Supplier<String> fresh) {
         if (stored != null) {
             return stored;

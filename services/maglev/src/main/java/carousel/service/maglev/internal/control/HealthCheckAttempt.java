@@ -32,7 +32,7 @@ final class HealthCheckAttempt {
     private @Nullable SelectableChannel channel;
     private boolean isFinished;
 
-    /** Creates an attempt that calls {@code answer} once, unless it is {@link #abandon abandoned}. */
+    /** Creates an attempt that calls {@code callback} once, unless it is {@link #abandon abandoned}. */
     HealthCheckAttempt(Probe probe, long nowNanos, Consumer<Boolean> callback) {
         this.probe = probe;
         this.callback = callback;
@@ -67,7 +67,7 @@ final class HealthCheckAttempt {
         }
     }
 
-    /** Continues the check when its key is ready. */
+    /** Continues the health check when the selector reports its channel as ready. */
     void advance(SelectionKey key) throws IOException {
         if (key.channel() instanceof DatagramChannel datagrams) {
             datagrams.read(received);

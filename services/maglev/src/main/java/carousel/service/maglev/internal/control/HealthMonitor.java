@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the periodic health checks and reports the results. Pools with the same check share one probe per address. Use
- * only on the loop.
+ * only on the event loop.
  */
 final class HealthMonitor {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
@@ -34,7 +34,7 @@ final class HealthMonitor {
     /** The configuration being monitored; null before the first one. */
     private @Nullable Configuration monitored;
 
-    /** By probe name. */
+    /** The state of each health probe, by probe name. */
     private Map<String, ProbeState> watches = new HashMap<>();
 
     private HealthResults reported = HealthResults.NONE;
@@ -61,7 +61,7 @@ final class HealthMonitor {
         private boolean isPending;
         private long startedNanos;
 
-        /** Inherits the state of {@code before}, the watch with the same name but different settings, if any. */
+        /** Creates a probe's state. If its settings have changed, {@code before} supplies its health and statistics. */
         ProbeState(Probe probe, @Nullable ProbeState before) {
             this.probe = probe;
             if (before != null) {
@@ -83,11 +83,11 @@ final class HealthMonitor {
             }
         }
 
-        /** Records a result. The first result applies immediately, because there is no known state to protect. */
+        /** Records a check result. The first result takes effect immediately, without the rise and fall thresholds. */
         private void recordResult(boolean isAlive) {
             isPending = false;
             if (!equals(watches.get(probe.name()))) {
-                return; // the watch was removed or replaced
+                return; // the probe was removed or replaced
             }
             boolean isFirst = !isKnown();
             statistics = statistics.withResult(isAlive, TimeUnit.NANOSECONDS.toMicros(loop.nanoTime() - startedNanos));
@@ -166,8 +166,8 @@ final class HealthMonitor {
     }
 
     /**
-     * Reports changed results. Once complete they stay complete, so a new backend does not void this node's other
-     * votes.
+     * Reports changed results. They stay marked as complete once they were, so that adding a backend does not
+     * invalidate this node's votes on the other backends.
      */
     private void report() {
         Set<String> dead = new HashSet<>();

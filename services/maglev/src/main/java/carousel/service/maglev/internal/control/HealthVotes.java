@@ -22,7 +22,6 @@ final class HealthVotes {
         return results.containsKey(member);
     }
 
-    /** Removes all members except these. */
     void retainOnly(Collection<GroupMember> members) {
         results.keySet().retainAll(members);
     }
@@ -31,12 +30,12 @@ final class HealthVotes {
         return results.keySet().stream().map(GroupMember::nodeId).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Returns whether the node has the lowest member. */
+    /** Returns whether the lowest-ordered balancer in the group runs on this node id. */
     boolean isFirst(int nodeId) {
         return !results.isEmpty() && results.firstKey().nodeId() == nodeId;
     }
 
-    /** Returns the probes that a majority of the members with a result for them finds dead. */
+    /** Returns the health probes reported as dead by a majority of the balancers that have a result for them. */
     Set<String> dead() {
         Map<String, Integer> counts = new HashMap<>();
         results.values().forEach(found -> found.dead().forEach(name -> counts.merge(name, 1, Integer::sum)));

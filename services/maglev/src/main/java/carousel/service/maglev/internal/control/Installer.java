@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds the lookup tables and installs forwarding states in the data planes, off the loop. If several states queue up,
- * only the newest is installed. Planes are updated in order of ranking, lowest first.
+ * Builds the lookup tables and installs forwarding states in the data planes, off the event loop. If several states
+ * queue up, only the newest is installed. Planes are updated in order of ranking, lowest first.
  */
 public final class Installer {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
@@ -33,13 +33,11 @@ public final class Installer {
     /** The time that routers get to withdraw a route before packets for its address are dropped. */
     private static final long WITHDRAWAL_MILLIS = 2000;
 
-    /** The timeout for the hook program that withdraws the addresses. */
+    /** The timeout for {@code maglev.hook} to withdraw the routes of the virtual addresses. */
     private static final long HOOK_TIMEOUT_SECONDS = 10;
 
-    /** A state to install. */
     private record Request(int nodeId, AgreedState agreed, Configuration configuration) {}
 
-    /** The sort key of a data plane. */
     private record Rank(int ranking, long serviceId) implements Comparable<Rank> {
         @Override
         public int compareTo(Rank other) {

@@ -19,7 +19,7 @@ final class KeyReader {
     private static final Pattern KEY =
             Pattern.compile("[a-zA-Z0-9._/:-]{1," + (Icmap.MAX_KEY_LENGTH - PREFIX.length()) + "}");
 
-    /** The length of an IPv6 literal that ends in an IPv4 address. */
+    /** The longest IP address literal, which is an IPv6 address that ends in a dotted quad. */
     private static final int MAX_ADDRESS_LENGTH = 45;
 
     private static final int MAX_SHOWN_LENGTH = 80;
@@ -48,7 +48,6 @@ final class KeyReader {
         throw invalid(key, text, "a number from " + min + " to " + max);
     }
 
-    /** Returns a string that must match the pattern. */
     String text(String key, String defaultValue, Pattern pattern, String expected)
             throws InvalidConfigurationException {
         String text = text(key, defaultValue);
@@ -94,7 +93,7 @@ final class KeyReader {
                 return AddressLiteral.parse(text);
             }
         } catch (IllegalArgumentException e) {
-            // reported below
+            // Fall through to the error below.
         }
         throw invalid(key, text, "an IP address");
     }

@@ -39,19 +39,19 @@ public final class MaglevService implements LocalService {
     private volatile @Nullable Quorum quorum;
     private volatile @Nullable ServiceContext context;
 
-    // On the loop.
+    // The following fields are confined to the event loop.
 
     private @Nullable Balancer balancer;
     private @Nullable NetworkProber prober;
 
-    /** Null until the file has been read. */
+    /** Supplies the flow hash key that this node proposes. Null until {@link HashKeyFile} has been read. */
     private @Nullable Supplier<String> ownHashKey;
 
     /**
      * Creates a service that is not attached to a node yet.
      *
-     * @param installer has the data planes
-     * @param disk runs the tasks that read and write files, which the loop must not do
+     * @param installer installs forwarding states in the data planes
+     * @param disk runs file I/O, which must not block the event loop
      */
     public MaglevService(Installer installer, Executor disk) {
         this.installer = installer;
@@ -143,7 +143,7 @@ public final class MaglevService implements LocalService {
         });
     }
 
-    /** The hook runs as root, so it is read from this node's configuration and never from the map or the group. */
+    /** Sets the route hook program. It runs as root, so it comes from corosync.conf, never from cmap or other nodes. */
     private void useHook(ClusterConfiguration configuration) {
         installer.announcer().setHook(configuration.keys().getOrDefault(MapKeys.PREFIX + MapKeys.HOOK, ""));
     }
@@ -167,7 +167,7 @@ public final class MaglevService implements LocalService {
         }
     }
 
-    /** Returns the balancer's status. It is empty if no balancer runs or the loop does not respond within 5 s. */
+    /** Returns the balancer's status. It is empty if no balancer runs or the event loop does not respond within 5 s. */
     public CompletableFuture<Report> report() {
         CompletableFuture<Report> result = new CompletableFuture<>();
         ServiceContext node = context;

@@ -11,11 +11,11 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The {@code maglev.*} keys in this node's map. Users write their changes there and read the agreed configuration. */
+/** The {@code maglev.*} keys in this node's cmap, where users write changes and read the agreed configuration. */
 final class MapKeys {
     static final String PREFIX = "maglev.";
 
-    /** The key that names a program, which runs as root. It is never sent to other nodes or accepted from them. */
+    /** The key of the route announcement program. It runs as root, so the key is never exchanged between nodes. */
     static final String HOOK = "hook";
 
     /**
@@ -33,7 +33,7 @@ final class MapKeys {
         this.map = map;
     }
 
-    /** Returns whether a key from another node may be adopted. It must not name a program, and must fit into the map. */
+    /** Returns whether a key from another node is acceptable: it must not be {@link #HOOK}, and must fit into cmap. */
     static boolean isShareable(String key, String value) {
         return !key.equals(HOOK)
                 && KeyReader.isWellFormed(key)
@@ -48,7 +48,7 @@ final class MapKeys {
         return replicated(keys);
     }
 
-    /** Selects the replicated keys from a map or file, and gives them the names that they have in the group. */
+    /** Selects the {@code maglev.*} keys that nodes replicate, and converts them to the names used on the wire. */
     static SortedMap<String, String> replicated(Map<String, String> all) {
         SortedMap<String, String> keys = new TreeMap<>();
         all.forEach((key, value) -> {
@@ -86,7 +86,7 @@ final class MapKeys {
         difference(before, agreed).forEach((key, value) -> {
             String localKey = localKey(key);
             if (!localKey.equals(PREFIX + key)) {
-                map.delete(PREFIX + key); // a stale value must not reappear when the current key is deleted
+                map.delete(PREFIX + key); // drop the deprecated alias, or its stale value could reappear
             }
             CmapValue present = map.get(localKey);
             if (value.isEmpty()) {
@@ -98,7 +98,7 @@ final class MapKeys {
         map.setAll(values);
     }
 
-    /** Returns the map's key for a replicated key. A fallback keeps its deprecated name unless the map has the new one. */
+    /** Returns the cmap name of a replicated key. {@code last_resort} maps to {@code fallback} if cmap has that key. */
     private String localKey(String key) {
         Matcher deprecated = REPLICATED_FALLBACK_KEY.matcher(key);
         if (deprecated.matches()) {

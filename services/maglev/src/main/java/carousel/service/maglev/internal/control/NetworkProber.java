@@ -96,7 +96,6 @@ final class NetworkProber implements Prober, AutoCloseable {
         }
     }
 
-    /** One I/O step of a check. */
     private interface Step {
         void run() throws IOException;
     }

@@ -8,7 +8,7 @@ interface Prober {
     /**
      * Runs one check.
      *
-     * @param callback called at most once, on the loop, within the check's timeout
+     * @param callback called at most once, on the event loop, within the check's timeout
      */
     void check(Probe probe, Consumer<Boolean> callback);
 }

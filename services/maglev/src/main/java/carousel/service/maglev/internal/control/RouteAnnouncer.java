@@ -101,7 +101,7 @@ public final class RouteAnnouncer {
         lastAttemptNanos = nanoTime.getAsLong();
         String requested = requestedProgram;
         if (!requested.equals(program)) {
-            announced.forEach(address -> runHook("withdraw", address)); // with the hook that announced them
+            announced.forEach(address -> runHook("withdraw", address)); // uses the previous hook program
             announced.clear();
             program = requested;
         }

@@ -21,7 +21,7 @@ final class SlowStart {
     }
 
     /**
-     * Returns the steps after an event. A backend that is new, re-enabled or alive again starts at step 1.
+     * Returns each backend's slow start step after an event. A new, re-enabled or recovered backend starts at 1.
      *
      * @param steps the steps before the event
      */

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /**
  * Signals when backends in slow start are due for their next step. The signal repeats until the step is agreed, because
- * the node that should propose it may have left. Use only on the loop.
+ * the node that should propose it may have left. Use only on the event loop.
  */
 final class SlowStartTimers {
     private static final long MIN_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);

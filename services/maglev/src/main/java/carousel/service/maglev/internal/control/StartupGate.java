@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes the agreed state to the data planes. Persistent planes keep forwarding while the node is down, possibly with a
  * newer state than the node's file. They are therefore left unchanged until there is quorum or a timeout expires. Use
- * only on the loop.
+ * only on the event loop.
  */
 final class StartupGate {
-    /** The problem reported while the planes are left unchanged. */
+    /** The status message shown while the node waits for quorum before it updates the data planes. */
     static final String WAITING =
             "Waiting up to 10 s for quorum. Until then, persistent data planes keep the state from before this node started.";
 
@@ -24,7 +24,7 @@ final class StartupGate {
     private final LoopTimer timeout;
     private boolean isOpen;
 
-    /** The state that is held back, or null. */
+    /** The agreed state that is held back until there is quorum, or null. */
     private @Nullable State waiting;
 
     StartupGate(int nodeId, EventLoop loop, Installer installer) {

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class StateFactory {
     private static final String BALANCERS = "balancers";
 
-    /** The inputs from which a table was built. */
+    /** The inputs of a lookup table: its size, and the names and weights of its backends. */
     private record Shares(int size, List<String> names, List<Integer> weights) {}
 
     private record Filled(Shares shares, LookupTable table, PoolReport report) {}
@@ -163,10 +163,7 @@ final class StateFactory {
         return reports;
     }
 
-    /**
-     * Returns the pool of members that have a tunnel address. It is empty for a single balancer, which need not
-     * redirect fragments.
-     */
+    /** Returns the pool of all balancers, to which IP fragments are redirected. It is empty if there is only one. */
     private Pool balancers(
             AgreedState agreed, Configuration configuration, @Nullable Inet4Address own4, Map<String, Filled> kept) {
         List<Backend> backends = new ArrayList<>();

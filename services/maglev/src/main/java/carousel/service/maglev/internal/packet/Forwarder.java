@@ -44,7 +44,7 @@ public final class Forwarder {
     /** Serializes installing and reporting. Packet processing never takes this lock. */
     private final Object controlLock = new Object();
 
-    // Guarded by book.
+    // Guarded by controlLock.
 
     private Map<String, Integer> flows = Map.of();
     private long flowsNanos;
@@ -115,7 +115,7 @@ public final class Forwarder {
         batch.clear();
     }
 
-    /** Does the work that does not depend on earlier packets of the batch. */
+    /** Classifies the packet and computes its hash. Neither depends on earlier packets of the batch. */
     private void prepare(PacketContext packet) {
         ForwardingTables now = tables;
         if (now != null) {

@@ -52,7 +52,6 @@ final class FragmentInput {
         }
     }
 
-    /** A datagram in an expiry queue. */
     private record Deadline(Key key, HeldDatagram datagram) {}
 
     private final BackendSelector selector;
@@ -106,7 +105,7 @@ final class FragmentInput {
                 : services.findWithoutPort(packet.flow, packet.fragmentProtocol);
     }
 
-    /** Returns the balancer that owns the datagram, or null if it is this one. */
+    /** Returns the balancer that handles all fragments of this datagram, or null if it is this one. */
     private static @Nullable Target owner(PacketContext packet, ForwardingTables tables) {
         if (tables.balancers().table().size() == 0) {
             return null;

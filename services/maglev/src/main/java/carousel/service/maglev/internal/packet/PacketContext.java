@@ -30,7 +30,7 @@ public final class PacketContext {
         FORWARDED,
         ANSWERED,
         HELD,
-        /** Consumed by the balancer itself. */
+        /** The packet was meant for the balancer itself, such as a router's ICMP error. */
         NOTED,
         DROPPED
     }
@@ -80,7 +80,7 @@ public final class PacketContext {
     public long hash;
     public boolean isKnown;
 
-    /** The selector's cache version when {@link BackendSelector#prepare} looked up the flow. */
+    /** The version of the recent-flow cache when {@link BackendSelector#prepare} looked up the flow. */
     public long cacheVersion;
 
     @Nullable

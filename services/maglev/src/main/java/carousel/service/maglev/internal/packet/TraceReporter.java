@@ -11,9 +11,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/**
- * Reports to the traced client where its packets go, with one datagram per packet from this balancer's tunnel address.
- */
+/** Sends the client configured as {@code maglev.tracer} a UDP datagram per packet that names the chosen backend. */
 final class TraceReporter {
     private static final int MAX_REPORT_BYTES = 1280;
     private static final int UDP_BYTES = 8;

@@ -5,7 +5,7 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.FileDescriptor;
 import java.io.IOException;
 
-/** Calls read(2) and write(2) on a non-blocking descriptor. Each packet costs these two calls. */
+/** Reads and writes packets on a non-blocking TUN descriptor, with one system call per packet. */
 sealed interface PacketCalls {
     /** Reads a packet to a memory address. Returns its length, or 0 if none is available. */
     int read(long address, int capacityBytes) throws IOException;
@@ -13,12 +13,12 @@ sealed interface PacketCalls {
     /** Writes a packet. Returns false if the kernel rejects it. */
     boolean write(long address, int length);
 
-    /** Uses Netty's native library if available. With JNA a packet takes a sixth longer. */
+    /** Returns the Netty implementation if its native library is available. With JNA a packet takes a sixth longer. */
     static PacketCalls fastest(int descriptor) {
         return Epoll.isAvailable() ? new ByNetty(new FileDescriptor(descriptor)) : new ByJna(descriptor);
     }
 
-    /** Uses JNA, which the device requires anyway. */
+    /** Calls read and write through JNA, which is always available, because opening the TUN device needs it. */
     record ByJna(int descriptor) implements PacketCalls {
         @Override
         public int read(long address, int capacityBytes) throws IOException {
@@ -39,7 +39,7 @@ sealed interface PacketCalls {
         }
     }
 
-    /** Uses Netty. The device still owns and closes the descriptor. */
+    /** Calls read and write through Netty's native library. {@link TunDevice} still owns the descriptor. */
     record ByNetty(FileDescriptor descriptor) implements PacketCalls {
         @Override
         public int read(long address, int capacityBytes) throws IOException {

@@ -105,7 +105,7 @@ final class TunLoop {
         return !thread.isAlive();
     }
 
-    /** Sets whether the device remains after this loop ends. */
+    /** Sets whether the device remains after this event loop ends. */
     void persist(boolean persistent) throws IOException {
         device.persist(persistent);
     }

@@ -9,7 +9,7 @@ final class FreeSlots {
     /** One byte per slot, a quarter of the table's size, so that the search stays in the CPU caches. */
     private final byte[] marks;
 
-    /** Lists the free slots once only this few remain. Probing for them would take half of all steps. */
+    /** The last few free slots, listed explicitly because probing for them would take half of the build's steps. */
     private final int[] last;
 
     private int count;
@@ -37,7 +37,7 @@ final class FreeSlots {
         return slot;
     }
 
-    /** Probes two slots per iteration, so that the CPU can overlap the steps. */
+    /** Returns the first free slot of the sequence. Probes two slots per iteration, which the CPU can overlap. */
     private static int walk(byte[] marks, int from, int skip) {
         int size = marks.length;
         int twice = wrapped(skip + skip - size, size) - size;
@@ -47,7 +47,7 @@ final class FreeSlots {
             first = wrapped(first + twice, size);
             second = wrapped(second + twice, size);
         }
-        return first + ((second - first) & marks[first]); // the second if the first is taken
+        return first + ((second - first) & marks[first]); // branch-free: isTaken(first) ? second : first
     }
 
     /** Adds the size to a negative index. Avoids a branch, which would be unpredictable. */

@@ -5,7 +5,7 @@ import java.util.List;
 
 /** The state of a lookup table while the backends take turns to fill it. */
 final class TableBuilder {
-    /** Small, so that the JIT compiler, which counts calls, compiles the loop early in the first table of a process. */
+    /** Kept small, so that the method is called often and the JIT compiles it early while the first table is built. */
     private static final int TURNS_PER_CALL = 16;
 
     private final int[] weights;
@@ -17,7 +17,7 @@ final class TableBuilder {
     /** Each backend's step size. */
     private final int[] skip;
 
-    /** The value that round times weight must reach before the backend claims another slot. */
+    /** For each backend, the value that {@code round * weight} must reach before it claims another slot. */
     private final long[] due;
 
     private final int[] slots;

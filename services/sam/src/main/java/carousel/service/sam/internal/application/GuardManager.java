@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a guard process running for as long as an application needs one. Use only on the supervisor's loop. */
+/** Manages the guard process, which kills an application if the node dies. Use only on the supervisor's event loop. */
 final class GuardManager {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
-    /** How long an application keeps running without a supervisor. */
+    /** How long the guard process lets an application run while its supervisor is being replaced. */
     private static final int HANDOVER_TIMEOUT_SECONDS = 30;
 
     private final String name;
@@ -69,7 +69,6 @@ final class GuardManager {
         }
     }
 
-    /** Notifies the guard that an instance has exited. */
     void instanceExited(Process instance) {
         Guard present = guard;
         if (present != null) {
@@ -98,7 +97,7 @@ final class GuardManager {
         return present.process();
     }
 
-    /** Drops the exit callback, so that the process holds no reference to this bundle. */
+    /** Forgets the guard and cancels its exit callback, so that the Process object does not retain this bundle. */
     private void detach() {
         guard = null;
         CompletableFuture<Process> exit = exitFuture;

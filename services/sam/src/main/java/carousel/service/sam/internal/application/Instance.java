@@ -15,11 +15,11 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One process of an application, from its start to its exit. Use only on the supervisor's loop. */
+/** One process of an application, from its start to its exit. Use only on the supervisor's event loop. */
 public final class Instance {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
-    /** The minimum health deadline after a handover, which gives the instance time to reconnect. */
+    /** The minimum health check timeout after the supervisor was replaced, so that the process can reconnect. */
     private static final long RESUME_MILLIS = 5000;
 
     private static final int PROBES_PER_INTERVAL = 2;
@@ -38,7 +38,6 @@ public final class Instance {
     interface Owner {
         StatusPublisher statusPublisher();
 
-        /** Called when the instance has become ready. */
         void instanceReady();
 
         /** Called when the instance requests to be killed without a restart. */
@@ -121,7 +120,7 @@ public final class Instance {
         }
     }
 
-    /** Cancels all timers and callbacks, after an exit or before a handover. */
+    /** Cancels all timers and callbacks, after the process has exited or before the supervisor is replaced. */
     void detach() {
         isStopping = true;
         exit.cancel(false);
@@ -172,23 +171,23 @@ public final class Instance {
         return fault.isEmpty() && settings.restarts().finalStatuses().contains(process.exitValue());
     }
 
-    /** Returns why the exited process has failed. */
+    /** Describes why the exited process counts as failed. */
     String failure() {
         if (!fault.isEmpty()) {
             return fault;
         }
         int status = process.exitValue();
         int signal = status - SIGNAL_STATUS_BASE;
-        // Java reports a signal as such a status, so an exit with the same number cannot be distinguished.
+        // Java reports death by signal N as status 128 + N, so a normal exit with that status looks the same.
         return signal > 0 && signal <= MAX_SIGNAL && !HARMLESS_SIGNALS.contains(signal)
                 ? "was killed by signal " + signal
                 : "exited with status " + status;
     }
 
     /**
-     * Returns whether the exited process responded to its warning signal with a clean stop. libsam does not report a
-     * failure to the watchdog after {@code sam_stop}. For an application without that call, the equivalent is status 0
-     * after a loss of quorum.
+     * Returns whether the process stopped cleanly after its warning signal, so that no failure is reported to the
+     * watchdog. As in libsam, a heartbeat application must have called {@code sam_stop}. Any other must have exited
+     * with status 0 after a loss of quorum.
      */
     boolean hasStoppedCleanlyWhenWarned() {
         return settings.health() instanceof Health.Heartbeat
@@ -213,7 +212,7 @@ public final class Instance {
         owner.statusPublisher().setState(State.WAITING_FOR_QUORUM);
     }
 
-    /** Stops the health deadline. A stopping or exited instance keeps its kill timer and must not change the state. */
+    /** Stops health monitoring. If the instance is already stopping, its kill timer and state are left alone. */
     void stopMonitoring() {
         isMonitored = false;
         if (isStopping) {
@@ -270,7 +269,7 @@ public final class Instance {
         boolean isAffected = isMonitored || !(settings.health() instanceof Health.Heartbeat);
         if (!isQuorate && settings.needsQuorum() && isAffected) {
             if (isProbed()) {
-                owner.statusPublisher().unmonitored(); // The probes end here.
+                owner.statusPublisher().unmonitored(); // Health probes stop, so the watchdog must expect no updates.
             }
             fail(NO_QUORUM);
         }

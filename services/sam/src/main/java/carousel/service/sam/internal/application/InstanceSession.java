@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Handles the protocol with one instance, across reconnections. Use only on the supervisor's loop. */
+/** Speaks the SAM protocol with one process, across reconnections. Use only on the supervisor's event loop. */
 public final class InstanceSession implements ChildListener {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
@@ -100,7 +100,7 @@ public final class InstanceSession implements ChildListener {
         Child starter = waiting;
         if (isQuorate && starter != null) {
             waiting = null;
-            owner.statusPublisher().recordActivity(); // last_updated was not refreshed during the wait
+            owner.statusPublisher().recordActivity(); // the cmap key last_updated went stale while waiting for quorum
             instance.startMonitoring();
             starter.send(Frame.done(Kind.START));
         }

@@ -7,7 +7,7 @@ final class RestartBackoff {
     private final RestartRules rules;
     private int count;
 
-    /** Starts from the {@code count} of the previous supervisor. */
+    /** Creates a backoff. {@code count} is the number of failures that the previous supervisor had recorded. */
     RestartBackoff(RestartRules rules, int count) {
         this.rules = rules;
         this.count = count;
@@ -17,7 +17,7 @@ final class RestartBackoff {
         return count;
     }
 
-    /** Records a failure. The count restarts at 1 if the instance ran for at least the settling time. */
+    /** Records a failure. The count restarts at 1 if the process ran long enough to count as stable. */
     void add(long ranMillis) {
         count = ranMillis >= rules.settlingMillis() ? 1 : count + 1;
     }
@@ -26,7 +26,6 @@ final class RestartBackoff {
         count = 0;
     }
 
-    /** Returns whether the restart limit is exceeded. */
     boolean isOverLimit() {
         return rules.limit() > 0 && count > rules.limit();
     }

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /** Keeps the environment and the passwords of an application out of the node's log. */
 final class Secrets {
-    /** Shorter values, such as {@code 1} or {@code yes}, are too short for secrets and occur in unrelated text. */
+    /** Shorter values, such as {@code 1} or {@code yes}, are not masked, because they also occur in unrelated text. */
     private static final int MIN_SECRET_LENGTH = 4;
 
     private static final Pattern URL_PASSWORD = Pattern.compile("://[^/:@]*+:([^/@]++)@");
@@ -19,7 +19,7 @@ final class Secrets {
 
     private Secrets() {}
 
-    /** Replaces the values of the application's {@code environment}, and its passwords, in a line of its output. */
+    /** Masks the application's environment values and passwords in a line of its output. */
     static String mask(String line, Application application) {
         String command = String.join(" ", application.command());
         Stream<String> passwords = Stream.concat(application.environment().values().stream(), Stream.of(command))

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Provides the process for an application's next instance. With a spare, the process is started in advance and begins
- * its work when it reads a line from standard input. Use only on the supervisor's loop.
+ * its work when it reads a line from standard input. Use only on the supervisor's event loop.
  */
 final class SpareProcess {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
@@ -44,7 +44,7 @@ final class SpareProcess {
         }
     }
 
-    /** Begins an instance, using the waiting spare or else a new process. */
+    /** Starts the application's next instance, using the pre-started spare process if there is one. */
     Process startInstance(int number, long guardId) throws IOException {
         Process process = waiting;
         waiting = null;
@@ -67,7 +67,6 @@ final class SpareProcess {
         }
     }
 
-    /** Kills the waiting spare, if any. */
     void kill() {
         Process process = waiting;
         waiting = null;

@@ -5,7 +5,7 @@ import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus.State;
 import org.jspecify.annotations.Nullable;
 
-/** Holds an application's state and publishes it in cmap, if configured. Use only on the supervisor's loop. */
+/** Holds an application's state and publishes it in cmap, if configured. Use only on the supervisor's event loop. */
 final class StatusPublisher {
     private final EventLoop loop;
     private final @Nullable ResourceKeys keys;
@@ -27,7 +27,7 @@ final class StatusPublisher {
         return keys == null ? 0 : keys.pid();
     }
 
-    /** Publishes the keys under the guard's pid before an instance starts. */
+    /** Publishes the cmap keys before an instance starts. They are named after the pid of its {@code Guard}. */
     void registered(long guardId) {
         if (keys != null) {
             keys.registered(guardId, loop.nanoTime());
@@ -41,7 +41,7 @@ final class StatusPublisher {
         }
     }
 
-    /** Deletes the keys, so that the watchdog ignores the states that follow until the next start. */
+    /** Deletes the application's cmap keys, so that the watchdog ignores the application until its next start. */
     void unregister() {
         if (keys != null) {
             keys.publish(State.STOPPED);
@@ -63,14 +63,14 @@ final class StatusPublisher {
         }
     }
 
-    /** Records a message or a successful health check. */
+    /** Refreshes the cmap key {@code last_updated} after a message or a successful health check. */
     void recordActivity() {
         if (keys != null) {
             keys.updated(loop.nanoTime());
         }
     }
 
-    /** Writes the keys into a map that has appeared or been replaced. */
+    /** Rewrites the application's keys after the cmap service has appeared or been replaced. */
     void mapChanged() {
         if (keys != null) {
             keys.writeAll();

@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the successive instances of one application according to its settings. Use only on the supervisor's loop. */
+/**
+ * Runs the successive instances of one application according to its settings. Use only on the supervisor's event loop.
+ */
 public final class SupervisedApplication implements Instance.Owner {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
@@ -191,7 +193,7 @@ public final class SupervisedApplication implements Instance.Owner {
                 Futures.logFailureAtDebug(
                         terminate(after, settings.stopTimeoutMillis()), LOG, "Stopping " + settings.name());
             }
-        } else if (process != null) { // the guard was killed during the handover
+        } else if (process != null) { // its guard process died while the supervisor was being replaced
             context.host().killLeftovers(settings.name(), 0);
             if (after == null) {
                 relaunch();
@@ -235,7 +237,7 @@ public final class SupervisedApplication implements Instance.Owner {
     }
 
     private void guardLost() {
-        spare.kill(); // the next guard would not cover this spare
+        spare.kill(); // the next guard process would not know this pre-started process
         Instance present = instance;
         if (present != null) {
             LOG.warn(
@@ -299,7 +301,7 @@ public final class SupervisedApplication implements Instance.Owner {
         }
     }
 
-    /** Enters a state without processes, which only a start request ends. */
+    /** Enters a state in which no process of the application runs until a start is requested. */
     private void becomeIdle(State next) {
         statusPublisher.setState(next);
         spare.kill();

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The context that all supervised applications share.
  *
- * @param loop the supervisor's loop
+ * @param loop the supervisor's event loop
  * @param map supplies the configuration map, or null while it is unavailable
  * @param isQuorate supplies whether the node is quorate
  */
 public record SupervisorContext(
         EventLoop loop, Host host, Probes probes, Supplier<@Nullable Icmap> map, BooleanSupplier isQuorate) {
-    /** Passes a task from another thread to the loop. Drops it if the loop has stopped. */
+    /** Passes a task from another thread to the event loop. Drops it if the event loop has stopped. */
     public void onLoop(Runnable task) {
         loop.tryExecute(task);
     }

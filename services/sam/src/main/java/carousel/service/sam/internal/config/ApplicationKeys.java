@@ -42,7 +42,7 @@ public final class ApplicationKeys {
         List<String> of(String mainClass, String classPath, List<String> options);
     }
 
-    /** The deprecated names of release 0.2.0, by current name. */
+    /** Maps each renamed key to the deprecated name that it had in release 0.2.0. */
     private static final Map<String, String> DEPRECATED_NAMES = Map.of(
             "working_dir", "folder",
             "restart_delay", "restart_pause",
@@ -248,7 +248,7 @@ public final class ApplicationKeys {
         if (address != null) {
             return new Health.Address(address);
         }
-        // Anything but a single word may be a URL or a command with a password.
+        // Quote the value only if it is a single word. A URL or a command may contain a password.
         String shown = text.matches("[a-zA-Z]*") ? "\"" + text + "\"" : "invalid";
         throw new IllegalArgumentException(
                 "its health is " + shown + ", expected alive, heartbeat, command PROGRAM, or an http or https URL");

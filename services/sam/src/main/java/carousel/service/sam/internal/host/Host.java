@@ -7,8 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The supervisor's access to processes and their output. Use only on the supervisor's loop. Error reasons have no final
- * period.
+ * The supervisor's access to processes and their output. Use only on the supervisor's event loop. Error reasons have no
+ * final period.
  */
 public interface Host {
     /** Returns why the application cannot be started on this host, or null if it can. */
@@ -24,7 +24,7 @@ public interface Host {
      */
     Process start(Application application, int instance, long guardId) throws IOException;
 
-    /** Starts the process that guards an application and outlives its instances; it reads what {@link Guard} writes. */
+    /** Starts the application's guard process, which kills it if the node dies and is controlled by {@link Guard}. */
     Process startGuard(String name) throws IOException;
 
     /** Marks the position in the application's output at which a new instance begins. */

@@ -48,7 +48,7 @@ public final class LocalHost implements Host {
 
     private final Path directory;
 
-    /** Identifies this directory. Processes in containers are visible here and may have the same paths and pids. */
+    /** Identifies the directory by device and inode, because a node in a container may have the same path and pids. */
     private final String directoryId;
 
     private final Path java;
@@ -59,7 +59,7 @@ public final class LocalHost implements Host {
     /** Applications whose output file is being trimmed. */
     private final Set<String> trimming = ConcurrentHashMap.newKeySet();
 
-    /** A stalled disk must not block the thread that reads heartbeats. This thread exits when it is idle. */
+    /** Trims output files on its own thread, so that a stalled disk cannot delay heartbeats. It exits when idle. */
     private final Executor trimmer =
             new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
                 Thread thread = new Thread(task, "carousel-sam-output");
@@ -132,7 +132,7 @@ public final class LocalHost implements Host {
                 : problem;
     }
 
-    /** Returns whether arguments and environment arrive intact. Java would silently replace characters by "?". */
+    /** Returns whether the encoding covers the command and environment. Java would silently substitute "?". */
     public static boolean isEncodable(Application application, Charset encoding) {
         List<String> strings = new ArrayList<>(application.command());
         strings.addAll(application.environment().keySet());
@@ -212,7 +212,7 @@ public final class LocalHost implements Host {
         return builder;
     }
 
-    /** A JVM decodes its arguments by its locale, so a {@code class} needs the locale in which they were encoded. */
+    /** Passes the node's locale to a Java application, so that it decodes its arguments as the node encoded them. */
     private static void useLocaleOfNode(Map<String, String> environment) {
         for (String name : LOCALE_VARIABLES) {
             String value = System.getenv(name);
@@ -236,7 +236,7 @@ public final class LocalHost implements Host {
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
         builder.environment()
                 .keySet()
-                // inherited if this node is itself a supervised application
+                // The node inherits these variables if it is itself a supervised application.
                 .removeAll(Set.of(DIRECTORY_VARIABLE, GUARD_VARIABLE));
         return builder.start();
     }

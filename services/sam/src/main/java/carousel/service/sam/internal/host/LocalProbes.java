@@ -46,7 +46,7 @@ public final class LocalProbes implements Probes, AutoCloseable {
                     : application.health() instanceof Health.Address address
                             && respondsWithSuccess(address, timeoutMillis);
         } catch (IOException e) {
-            // The message may contain the URL, and with it a password.
+            // Log only the exception class, because the message may contain a URL with a password.
             LOG.debug(
                     "The health check of {} failed: {}",
                     application.name(),

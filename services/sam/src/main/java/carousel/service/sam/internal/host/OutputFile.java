@@ -21,7 +21,7 @@ public record OutputFile(Path path) {
     private static final int LAST_BYTES = 4096;
     private static final int LAST_LINES = 10;
 
-    /** Returns 0 if the file does not exist. */
+    /** Returns the size of the file, or 0 if it does not exist. */
     long sizeBytes() {
         return path.toFile().length();
     }
@@ -29,7 +29,7 @@ public record OutputFile(Path path) {
     /** Returns the last few lines after the given offset, for the log. */
     public List<String> lastLines(long beginBytes) {
         try {
-            // A truncated first line could begin within a secret, which would then not be recognised and masked.
+            // Skip a truncated first line: it could start in the middle of a secret, which would escape masking.
             boolean isTruncated = sizeBytes() - beginBytes > LAST_BYTES;
             List<String> lines = new String(tail(beginBytes, LAST_BYTES), StandardCharsets.UTF_8)
                     .stripTrailing()

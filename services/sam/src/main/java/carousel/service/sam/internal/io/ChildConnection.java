@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The socket connection to one instance of an application. Use only on the supervisor's loop. */
+/** The socket connection to one instance of an application. Use only on the supervisor's event loop. */
 final class ChildConnection implements Child {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
-    /** An application that reads its responses never has more than a few queued. */
+    /** With more unsent frames the connection is closed. A working application never has more than a few queued. */
     private static final int MAX_UNSENT_FRAMES = 1000;
 
     private final SocketChannel channel;
@@ -72,7 +72,7 @@ final class ChildConnection implements Child {
         try {
             flush();
             if (unsent.size() > MAX_UNSENT_FRAMES) {
-                throw new IOException(MAX_UNSENT_FRAMES + " responses are queued");
+                throw new IOException(MAX_UNSENT_FRAMES + " responses are still unread");
             }
         } catch (IOException e) {
             LOG.debug("Closing the connection of an application that does not read: {}", e.getMessage());

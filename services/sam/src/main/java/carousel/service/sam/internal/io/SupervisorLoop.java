@@ -22,13 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The supervisor's event loop, with sockets and timers. It is separate from the node's loop, because starting a process
- * blocks for milliseconds and because supervision must continue while the engine is replaced.
+ * The supervisor's event loop, with sockets and timers. It is separate from the node's event loop, because starting a
+ * process blocks for milliseconds and because supervision must continue while the engine is replaced.
  */
 public final class SupervisorLoop implements EventLoop {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
 
-    /** Handles a channel that is ready for I/O. */
     interface ReadyHandler {
         void run() throws IOException;
     }
@@ -41,7 +40,7 @@ public final class SupervisorLoop implements EventLoop {
 
     private boolean closed;
 
-    /** The running timers, earliest first. Confined to the loop thread. */
+    /** The running timers, earliest first. Confined to the event loop thread. */
     private final PriorityQueue<Timer> timers =
             new PriorityQueue<>((one, other) -> Long.signum(one.dueNanos - other.dueNanos));
 
@@ -99,7 +98,7 @@ public final class SupervisorLoop implements EventLoop {
         }
     }
 
-    /** Rejects a task without an exception: events that arrive while the node stops are normal. */
+    /** Queues a task. Returns false instead of throwing once closed, because late events are normal at shutdown. */
     @Override
     public boolean tryExecute(Runnable task) {
         synchronized (tasks) {
@@ -112,7 +111,7 @@ public final class SupervisorLoop implements EventLoop {
         return true;
     }
 
-    /** Runs an operation on the loop. The future completes on another thread, so its callbacks may block. */
+    /** Runs an operation on the event loop. The future completes on another thread, so its callbacks may block. */
     public <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> operation) {
         CompletableFuture<T> result = new CompletableFuture<>();
         boolean isSubmitted = tryExecute(() -> {
@@ -161,7 +160,7 @@ public final class SupervisorLoop implements EventLoop {
                     next.cancel();
                     run(next.task);
                     if (selector.isOpen()) {
-                        // If the task was slow, heartbeats that arrived meanwhile count before the next deadline.
+                        // Read the heartbeats that arrived during a slow timer task, before the next timeout fires.
                         selector.selectNow(this::ready);
                     }
                 }
@@ -199,7 +198,7 @@ public final class SupervisorLoop implements EventLoop {
 
     private void ready(SelectionKey key) {
         if (!key.isValid()) {
-            return; // closed while an earlier key was handled
+            return; // the channel was closed while an earlier key was handled
         }
         try {
             ((ReadyHandler) key.attachment()).run();
@@ -229,7 +228,7 @@ public final class SupervisorLoop implements EventLoop {
     }
 
     /**
-     * Runs the queued tasks and stops the thread. Must not be called on the loop thread.
+     * Runs the queued tasks and stops the thread. Must not be called on the event loop thread.
      *
      * @param last the final task; it runs before the connections are closed, and nothing is read after it
      */

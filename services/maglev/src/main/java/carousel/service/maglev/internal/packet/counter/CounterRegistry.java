@@ -12,7 +12,7 @@ public final class CounterRegistry {
     private final Map<String, EnumCounters<DropReason>> serviceDrops = new HashMap<>();
     private final Map<String, EnumCounters<TargetCounter>> targets = new HashMap<>();
 
-    /** By counter name prefix. */
+    /** The packet and byte counters, by name prefix such as {@code vip.web.}. */
     private final Map<String, TrafficCounters> traffic = new HashMap<>();
 
     public TrafficCounters serviceTraffic(String name) {

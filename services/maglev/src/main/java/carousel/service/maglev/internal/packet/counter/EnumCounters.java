@@ -7,7 +7,7 @@ import java.util.Map;
 
 /** One counter for each constant of an enum. One thread writes, and any thread may read. */
 @SuppressWarnings("EnumOrdinal")
-public // a map would spread the counters of a packet over many cache lines
+public // an array indexed by ordinal touches fewer cache lines than a map
 final class EnumCounters<E extends Enum<E>> {
     private static final VarHandle COUNT = MethodHandles.arrayElementVarHandle(long[].class);
 
@@ -20,8 +20,7 @@ final class EnumCounters<E extends Enum<E>> {
     }
 
     /**
-     * Adds without a costly atomic operation. There is only one writer, and releasing the forwarder's lock publishes
-     * it.
+     * Adds to a counter non-atomically. There is only one writer, which publishes by releasing the forwarder's lock.
      */
     public void add(E what, long number) {
         counts[what.ordinal()] += number;

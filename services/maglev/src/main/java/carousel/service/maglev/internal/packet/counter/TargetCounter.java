@@ -3,6 +3,6 @@ package carousel.service.maglev.internal.packet.counter;
 /** The event counters of a backend. {@link TrafficCounters} counts its packets and bytes. */
 public enum TargetCounter {
     NEW_FLOWS,
-    /** ICMP messages that reported the backend unreachable. */
+    /** The number of ICMP messages that reported the backend as unreachable. */
     PASSIVE_SIGNALS
 }

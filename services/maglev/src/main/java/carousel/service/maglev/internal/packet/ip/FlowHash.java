@@ -4,8 +4,8 @@ import carousel.api.maglev.HashKey;
 import carousel.api.maglev.VirtualAddress.FlowKey;
 
 /**
- * Computes SipHash-2-4 over a flow's fields in wire order. Inputs of different kinds differ in length, which is part of
- * the hash. Not thread-safe.
+ * Computes SipHash-2-4 over a flow's fields in wire order. Different field selections have different lengths, and the
+ * length is hashed too. Not thread-safe.
  */
 public final class FlowHash {
     private static final int LENGTH_SHIFT = 56;
@@ -67,7 +67,7 @@ public final class FlowHash {
     }
 
     /**
-     * Runs two rounds per word and four final rounds. The inner loop has a fixed length, so the compiler unrolls it.
+     * Computes SipHash-2-4 of the first {@code count} words. The inner loop has a fixed length, so the JIT unrolls it.
      */
     private long hash(int count) {
         long a = first ^ 0x736f_6d65_7073_6575L;

@@ -21,9 +21,9 @@ public final class BackendSelector {
     private FlowTable connections;
 
     /**
-     * The version of the {@link RecentFlowCache} cache. While it is unchanged, a packet without SYN, FIN or RST would not
-     * modify its flow's connection entry. It advances every second, the resolution of entry ages, and when an entry is
-     * replaced.
+     * The version of the {@link RecentFlowCache} entries that are valid. It advances every second, the resolution of
+     * connection ages, and when a connection entry is replaced. Until then, a packet without SYN, FIN or RST need not
+     * update its connection entry.
      */
     private long cacheVersion;
 
@@ -43,7 +43,7 @@ public final class BackendSelector {
         return connections;
     }
 
-    /** Clears the cache for a new state and resizes the connection table to its capacity. */
+    /** Clears the recent-flow cache for a new forwarding state, and resizes the connection table. */
     public void reset(int capacity) {
         recent.clear();
         if (connections.capacity() != capacity) {
@@ -51,7 +51,7 @@ public final class BackendSelector {
         }
     }
 
-    /** Advances the time. Call before preparing packets. */
+    /** Invalidates the recent-flow cache once per second. Call before {@link #prepare}. */
     public void tick(long nowNanos) {
         long second = nowNanos / NANOS_PER_SECOND;
         if (second != cacheSecond) {
@@ -66,9 +66,7 @@ public final class BackendSelector {
         return selectByHash(packet, service, tables);
     }
 
-    /**
-     * Works like {@link #select} for a prepared packet. Other packets may have been processed since it was prepared.
-     */
+    /** Works like {@link #select} after {@link #prepare}. Other packets may have been processed in between. */
     public @Nullable DropReason selectPrepared(PacketContext packet, VirtualService service, ForwardingTables tables) {
         if (packet.isKnown && packet.cacheVersion == cacheVersion) {
             count(packet, service, ServiceCounter.CONN_HIT);
@@ -163,8 +161,8 @@ public final class BackendSelector {
     }
 
     /**
-     * Looks up the flow's connection entry. A SYN matches only an entry in the SYN state, as a retransmission.
-     * Otherwise it starts a new flow that reuses the ports of an old one.
+     * Looks up the flow's connection entry. A SYN matches only an entry in the SYN state, as a retransmission. Any
+     * other SYN starts a new flow that reuses the ports of an old one.
      */
     private boolean findKnown(PacketContext packet, VirtualService service, int seconds) {
         boolean isNew = (packet.tcpFlags & (SYN | ACK)) == SYN;

@@ -109,7 +109,7 @@ public record ForwardingTables(
                 new PackedAddress(flow.isV6, flow.destinationHigh, flow.destinationLow), List.of());
     }
 
-    /** Returns whether the balancer is this node. */
+    /** Returns whether this member of the balancer pool is the local node. */
     public boolean isSelf(Target balancer) {
         InetAddress address = balancer.backend.address();
         return address.equals(settings.tunnel4()) || address.equals(settings.tunnel6());

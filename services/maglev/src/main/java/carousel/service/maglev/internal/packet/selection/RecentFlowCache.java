@@ -24,7 +24,7 @@ final class RecentFlowCache {
         @Nullable
         VirtualService service;
 
-        /** Null in an empty slot. */
+        /** The flow's backend, or null if this cache slot is empty. */
         @Nullable
         Target target;
     }

@@ -21,7 +21,7 @@ public final class Target {
     public final EnumCounters<TargetCounter> counts;
     public final Encapsulator encapsulation;
     public final Backend backend;
-    /** A copy of the backend's state, which saves a cache line access. */
+    /** A copy of {@code backend.state()}, which saves a cache miss per packet. */
     private final Backend.State state;
 
     private int pathMtuBytes;

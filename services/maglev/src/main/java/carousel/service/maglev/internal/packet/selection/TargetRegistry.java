@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 public final class TargetRegistry {
     private static final int GENERATIONS = 256;
 
-    /** An id with its generation. */
     private record Slot(int id, int generation) {}
 
     private record Key(String pool, String name, InetAddress address, Backend.Encapsulation encapsulation) {}
@@ -26,7 +25,7 @@ public final class TargetRegistry {
     private @Nullable Target[] byId = new Target[0];
     private Map<Key, Target> byKey = new HashMap<>();
 
-    /** Released ids, oldest first, because connections to their previous owners are the most likely to have expired. */
+    /** Released ids, reused oldest first, because their old connection entries are the most likely to have expired. */
     private final Deque<Slot> free = new ArrayDeque<>();
 
     private int used;
@@ -41,7 +40,7 @@ public final class TargetRegistry {
         return target != null && target.generation == generation ? target : null;
     }
 
-    /** Begins a new state. Backends that are not requested before {@link Update#commit} are removed. */
+    /** Starts to collect the backends of a new forwarding state. {@link Update#commit} removes all others. */
     public Update update(ForwardingSettings settings) {
         return new Update(settings);
     }
@@ -79,7 +78,7 @@ public final class TargetRegistry {
             return target;
         }
 
-        /** Releases the ids of backends that were not requested. Packets are not affected until {@link #publish}. */
+        /** Releases the ids of backends that the new state lacks. Packets are not affected until {@link #publish}. */
         public void commit() {
             byKey.forEach((key, target) -> {
                 if (!next.containsKey(key)) {
