@@ -106,7 +106,7 @@ class ReloadIT {
         ring.awaitRing(1, 2, 3);
     }
 
-    /** Follows the knet introduction: each link moves in turn while the other one carries all traffic. */
+    /** Each link moves in turn while the other one carries all traffic (config reference 9.3). */
     @Test
     void bothLinksMoveToAnotherNetworkOneAfterTheOther() throws Exception {
         start(0, 3, "--links", "2");

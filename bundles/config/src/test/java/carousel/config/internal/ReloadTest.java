@@ -185,7 +185,7 @@ class ReloadTest {
         assertEquals(List.of("ADDED node 1 link 0", "ADDED node 2 link 0"), links(added));
     }
 
-    /** Moves the cluster to another network in two reloads, as the knet introduction describes. */
+    /** Moves the cluster to another network in two reloads (config reference 9.3). */
     @Test
     void allLinksMoveInTwoSteps() throws Exception {
         String first = TWO_LINKS.replaceAll("ring0_addr: 10.0.0", "ring2_addr: 10.9.0");

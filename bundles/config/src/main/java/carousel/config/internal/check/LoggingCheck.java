@@ -27,7 +27,7 @@ final class LoggingCheck {
     private static final String COMMON = "logging.";
     private static final String SUBSYSTEMS = "logging.logger_subsys.";
 
-    /** The number of logging subsystems that libqb allows in addition to the 15 that Corosync creates at startup. */
+    /** The number of logging subsystems that libqb allows in addition to those that Corosync creates at startup. */
     private static final int MAX_EXTRA_SUBSYSTEMS = 17;
 
     private static final int MAX_SUBSYSTEM_BYTES = 63;

@@ -209,7 +209,7 @@ final class NozzleService implements LocalService {
         if (!failure.equals(lastFailure)) {
             lastFailure = failure;
             LOG.error(
-                    "The virtual interface {} cannot be made: {}. The node tries again at least every {} s.",
+                    "Cannot create the virtual interface {}: {}. Retrying at least every {} s.",
                     settings.name(),
                     failure,
                     TimeUnit.MILLISECONDS.toSeconds(MAX_RETRY_MILLIS));
